@@ -208,7 +208,7 @@ final class FeedReaders {
             .process()
             .state()
             .parts(key)
-            .forEach((part, held) -> readField(owner, part, held.in(object), known));
+            .forEach((part, held) -> readField(owner, part, held.withObject(object), known));
       }
     }
     return known;

@@ -121,9 +121,9 @@ final class FieldClients {
     if (key.equals(FieldScenes.NUMBER)) {
       checkNumber(held);
     } else if (key.equals(FieldScenes.COUNT)) {
-      checkNumber(held.in(state.held(key.object())).shown(0));
+      checkNumber(held.withObject(state.held(key.object())).shown(0));
     } else if (key.isPart()) {
-      checkField(key, held.in(state.held(key.object())).shown(0));
+      checkField(key, held.withObject(state.held(key.object())).shown(0));
     }
   }
 

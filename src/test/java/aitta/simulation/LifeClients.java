@@ -219,9 +219,9 @@ final class LifeClients {
     Siblings object = state.held(FieldScenes.LIFE);
     long now = cluster.timeline().now();
     long millis = owner.clock.millis();
-    Siblings field = state.held(FIELD).in(object);
+    Siblings field = state.held(FIELD).withObject(object);
     String fields = values(field, millis);
-    ClientView number = ClientView.of(state.held(NUMBER).in(object), false, millis);
+    ClientView number = ClientView.of(state.held(NUMBER).withObject(object), false, millis);
     BigInteger left =
         number instanceof ClientView.One one
             ? new BigInteger(new String(one.version().value(), StandardCharsets.US_ASCII))

@@ -182,7 +182,7 @@ final class LifeFlaws {
                         new RangeReplica.AssignVersion(
                             asked.epoch(),
                             change.instead(node, asked.write(), true),
-                            asked.learned(),
+                            asked.readContext(),
                             asked.above(),
                             asked.prepared(),
                             asked.isStored(),
@@ -192,7 +192,7 @@ final class LifeFlaws {
                         new HintStore.AssignVersion(
                             asked.owners(),
                             change.instead(node, asked.write(), false),
-                            asked.learned(),
+                            asked.readContext(),
                             asked.above(),
                             asked.waiting());
                   }

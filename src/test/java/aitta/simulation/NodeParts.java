@@ -352,7 +352,7 @@ final class NodeParts {
         () -> SimulatedCluster.HINT_RATE,
         () -> false,
         key -> owners.replicaSet(key.range(SimulatedCluster.RANGES)),
-        new RouteTable(node::view, owners, SimulatedCluster::spreadOf)::keepersOf,
+        new RouteTable(node::view, owners, SimulatedCluster::spreadOf)::hintHoldersOf,
         member -> owners.ring().members().containsKey(member),
         owners::isReachable,
         () -> owners.ring().isLeaving(node.id),

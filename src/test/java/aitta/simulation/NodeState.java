@@ -70,7 +70,7 @@ final class NodeState {
 
   /** Newest replica set that the node's replica knows; null if no replica is running. */
   ReplicaSet replicaSetOfReplica(int range) {
-    return statistics().of(range).map(ReplicaStatistics.ReplicaSummary::list).orElse(null);
+    return statistics().of(range).map(ReplicaStatistics.ReplicaSummary::replicaSet).orElse(null);
   }
 
   boolean isSealed(int range) {
@@ -96,7 +96,7 @@ final class NodeState {
                               + (replica.sealed() ? " sealed " : " ")
                               + replica.status()
                               + " of "
-                              + replica.list().owners())
+                              + replica.replicaSet().owners())
                   .orElse(" starting"))
           .append(", heard ")
           .append(parts.local().peerPositions().of(range))

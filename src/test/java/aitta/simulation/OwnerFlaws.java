@@ -62,7 +62,7 @@ final class OwnerFlaws {
         new Flaw() {
           @Override
           LocalReplicas replicas(LocalReplicas replicas) {
-            return caughtUpWhere(replicas, replica -> replica.list().epoch() > 16);
+            return caughtUpWhere(replicas, replica -> replica.replicaSet().epoch() > 16);
           }
         });
     all.put(
@@ -89,7 +89,10 @@ final class OwnerFlaws {
               if (question instanceof PeerMessage.Fetch fetch
                   && fetch.epoch() != PeerMessage.OfReplica.ANY_EPOCH
                   && isOf(
-                      node, fetch, copy -> copy.sealed() && fetch.epoch() == copy.list().epoch())) {
+                      node,
+                      fetch,
+                      replica ->
+                          replica.sealed() && fetch.epoch() == replica.replicaSet().epoch())) {
                 return new PeerMessage.Fetch(
                     fetch.id(), fetch.key(), fetch.maxBytes(), PeerMessage.OfReplica.ANY_EPOCH);
               }
@@ -97,7 +100,7 @@ final class OwnerFlaws {
             }));
     all.put(
         "a write of an old epoch is accepted after the next one was decided",
-        Flaw.asked(takingWrites((replica, epoch) -> epoch < replica.list().epoch())));
+        Flaw.asked(takingWrites((replica, epoch) -> epoch < replica.replicaSet().epoch())));
     all.put(
         "an owner conceals the replica set that it has accepted",
         Flaw.answered(
@@ -161,7 +164,7 @@ final class OwnerFlaws {
           || store.epoch() == PeerMessage.OfReplica.ANY_EPOCH) {
         return question;
       }
-      boolean taken = isOf(node, store, copy -> where.test(copy, store.epoch()));
+      boolean taken = isOf(node, store, replica -> where.test(replica, store.epoch()));
       return taken
           ? new PeerMessage.Store(
               store.id(),

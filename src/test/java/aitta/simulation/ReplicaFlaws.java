@@ -171,9 +171,9 @@ final class ReplicaFlaws {
         replica.status(),
         replica.recovery(),
         replica.status().seqNr(),
-        replica.list(),
+        replica.replicaSet(),
         replica.sealed(),
-        replica.vouches(),
+        replica.canVerifyPeer(),
         replica.predecessor());
   }
 

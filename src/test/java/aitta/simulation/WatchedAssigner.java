@@ -59,8 +59,8 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
   }
 
   @Override
-  public void heard(int range, NodeId peer, long incarnation, long seqNr) {
-    real.heard(range, peer, incarnation, seqNr);
+  public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {
+    real.recordPosition(range, peer, incarnation, seqNr);
   }
 
   @Override
@@ -71,7 +71,7 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
         new RangeReplica.AssignVersion(
             request.epoch(),
             request.write(),
-            request.learned(),
+            request.readContext(),
             request.above(),
             request.prepared(),
             request.isStored(),
@@ -84,7 +84,7 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
         new HintStore.AssignVersion(
             request.owners(),
             request.write(),
-            request.learned(),
+            request.readContext(),
             request.above(),
             new Watched(request.waiting(), ledger, request.write(), false, null)));
   }

@@ -186,7 +186,8 @@ public final class PartsRound {
     for (Map.Entry<Key, Siblings> field : merged.entrySet()) {
       byte[] position = range.order().of(field.getKey(), field.getValue());
       if (position != null && range.has(position)) { // its number may have changed
-        placed.put(position, new PartPage.Part(field.getKey(), field.getValue().in(object)));
+        placed.put(
+            position, new PartPage.Part(field.getKey(), field.getValue().withObject(object)));
       }
     }
     Collection<PartPage.Part> parts =

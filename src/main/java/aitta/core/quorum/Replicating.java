@@ -186,11 +186,11 @@ final class Replicating extends WritePhase {
   static final class NewerVersions {
     private record Answer(NodeId owner, boolean caughtUp) {}
 
-    private final Set<Answer> heard = new HashSet<>();
+    private final Set<Answer> considered = new HashSet<>();
 
     /** Whether that owner holds a newer version than {@code timestamp}, and is considered. */
     boolean isAt(WriteRound.Stored reply, long timestamp) {
-      return heard.add(new Answer(reply.from(), reply.caughtUp()))
+      return considered.add(new Answer(reply.from(), reply.caughtUp()))
           && reply.newestTimestamp() > timestamp;
     }
   }

@@ -8,9 +8,11 @@ import java.util.List;
 
 /**
  * What a version knows of additions to its key's number. Each writer keeps one running total, which
- * replaces its last one; the number is the sum of all of them, and of the value that was set.
- * Shapiro et al., <em>Conflict-free Replicated Data Types</em>, 2011, section 3.1, with removal as
- * in Almeida et al., <em>Delta State Replicated Data Types</em>, 2018.
+ * replaces its last one; the number is the sum of all of them, and of the value that was set. Say A
+ * has added 5, and B sets the number to 0, which records that it replaced 5 of A. Meanwhile A adds
+ * 2, so its total is 7. Joined, the number is 0 + 7 - 5 = 2. Shapiro et al., <em>Conflict-free
+ * Replicated Data Types</em>, 2011, section 3.1, with removal as in Almeida et al., <em>Delta State
+ * Replicated Data Types</em>, 2018.
  */
 public sealed interface Additions {
   /**

@@ -59,7 +59,7 @@ public sealed interface ClientView {
     if (versions.size() > 1) { // a time to live of fields is nothing beside them
       versions = versions.stream().filter(one -> !ObjectEnd.isTimeToLive(one)).toList();
     }
-    if (Numbers.areIn(versions)) {
+    if (Numbers.hasTotals(versions)) {
       Version sum = Numbers.sum(versions, nowMillis);
       return sum == null ? Nothing.INSTANCE : new One(sum);
     }

@@ -27,7 +27,7 @@ public record Digest(Context context, List<Dot> dots, Newest newest, Digest obje
   }
 
   /** Copies the digest with that of the object. */
-  public Digest in(Digest other) {
+  public Digest withObject(Digest other) {
     return new Digest(context, dots, newest, other);
   }
 
@@ -74,10 +74,10 @@ public record Digest(Context context, List<Dot> dots, Newest newest, Digest obje
   /**
    * @throws MalformedException unless the bytes are what {@link #writeTo} makes
    */
-  public static Digest readFrom(Input in) {
-    Context context = Context.readFrom(in);
-    Newest newest = Newest.readFrom(in);
-    List<Dot> dots = Dot.readAscending(in);
+  public static Digest readFrom(Input withObject) {
+    Context context = Context.readFrom(withObject);
+    Newest newest = Newest.readFrom(withObject);
+    List<Dot> dots = Dot.readAscending(withObject);
     if (!dots.stream().allMatch(context::covers)) {
       throw new MalformedException("a version that its context does not cover");
     }

@@ -28,7 +28,7 @@ public final class HybridTime {
    * Advances the clock to a received timestamp. Ignores timestamps more than {@code maxAheadMillis}
    * ahead, so that one broken clock does not spread.
    */
-  public static long observe(long last, long heard, long nowMillis, long maxAheadMillis) {
-    return heard > ofMillis(nowMillis + maxAheadMillis) ? last : Math.max(last, heard);
+  public static long observe(long last, long received, long nowMillis, long maxAheadMillis) {
+    return received > ofMillis(nowMillis + maxAheadMillis) ? last : Math.max(last, received);
   }
 }

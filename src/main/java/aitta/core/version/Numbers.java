@@ -51,7 +51,7 @@ public final class Numbers {
       return null;
     }
     long expires = shown == null ? 0 : shown.expiresAtMillis();
-    long ended = Life.of(versions, newestSet(versions)).endedAt(nowMillis);
+    long ended = Life.of(versions, newestBase(versions)).endedAt(nowMillis);
     Version own = null;
     Context replaced = Context.EMPTY;
     for (Version version : versions) {
@@ -103,7 +103,7 @@ public final class Numbers {
     return new String(value, StandardCharsets.US_ASCII);
   }
 
-  private static boolean sets(Version version) {
+  private static boolean setsValue(Version version) {
     return version.additions() == null || version.additions() instanceof Replaced;
   }
 
@@ -119,7 +119,7 @@ public final class Numbers {
   }
 
   /** Whether clients see the sum of these versions, and not siblings. */
-  static boolean areIn(List<Version> versions) {
+  static boolean hasTotals(List<Version> versions) {
     for (Version version : versions) {
       if (version.additions() instanceof Total) {
         return true;
@@ -137,33 +137,33 @@ public final class Numbers {
    * @return a version that stands for all of them; null if nothing is live
    */
   static Version sum(List<Version> versions, long nowMillis) {
-    Version set = newestSet(versions);
-    Life life = Life.of(versions, set);
+    Version base = newestBase(versions);
+    Life life = Life.of(versions, base);
     long ended = life.endedAt(nowMillis);
-    boolean isSet = set != null && !set.deleted() && set.timestamp() >= ended;
+    boolean hasBase = base != null && !base.deleted() && base.timestamp() >= ended;
     List<Version> totals = new ArrayList<>(versions.size());
     Version newest = null;
     for (Version version : versions) {
       if (version.additions() instanceof Total
           && version.timestamp() >= ended
-          && !(set != null && set.latest() && set.isNewerThan(version))) {
+          && !(base != null && base.latest() && base.isNewerThan(version))) {
         totals.add(version);
         newest = newest == null || version.isNewerThan(newest) ? version : newest;
       }
     }
-    BigDecimal base = isSet ? parse(set.value()) : BigDecimal.ZERO;
-    if (newest == null || base == null && set.isNewerThan(newest)) {
-      return isSet ? set : null;
+    BigDecimal baseValue = hasBase ? parse(base.value()) : BigDecimal.ZERO;
+    if (newest == null || baseValue == null && base.isNewerThan(newest)) {
+      return hasBase ? base : null;
     }
     List<Seen> replaced = replaced(versions);
-    BigDecimal sum = base == null ? BigDecimal.ZERO : base;
+    BigDecimal sum = baseValue == null ? BigDecimal.ZERO : baseValue;
     for (Version total : totals) {
       sum = sum.add(addedSince(total, replaced));
     }
     long expires = life.expiresAtMillis > nowMillis ? life.expiresAtMillis : 0;
     return new Version(
-        name(versions),
-        Math.max(newest.timestamp(), set == null ? 0 : set.timestamp()),
+        dotOfSum(versions),
+        Math.max(newest.timestamp(), base == null ? 0 : base.timestamp()),
         false,
         false,
         expires,
@@ -173,20 +173,20 @@ public final class Numbers {
   }
 
   /**
-   * Life of a number. It expires as a whole, also with what was added without knowledge of its time
-   * to live.
+   * Lifetime of a number. It expires as a whole: if A gives it a time to live, then what B has
+   * added without knowing that expires, too.
    *
    * @param sinceMillis everything from before has ended
    * @param expiresAtMillis 0 for never
    */
   private record Life(long sinceMillis, long expiresAtMillis) {
-    static Life of(List<Version> versions, Version set) {
+    static Life of(List<Version> versions, Version base) {
       long since = ObjectEnd.ended(versions, 0).millis();
       long expires = 0;
       for (Version version : versions) {
         expires = Math.max(expires, version.expiresAtMillis());
       }
-      boolean isEndless = set != null && !set.deleted() && set.expiresAtMillis() == 0;
+      boolean isEndless = base != null && !base.deleted() && base.expiresAtMillis() == 0;
       return new Life(since, isEndless ? 0 : expires);
     }
 
@@ -197,13 +197,15 @@ public final class Numbers {
     }
   }
 
-  /** Finds the newest version that sets a value; null for none. */
-  private static Version newestSet(List<Version> versions) {
-    Version set = null;
+  /**
+   * Finds the base, to which totals are added: the newest version that sets a value; null for none.
+   */
+  private static Version newestBase(List<Version> versions) {
+    Version base = null;
     for (Version version : versions) {
-      set = sets(version) && (set == null || isShownOver(version, set)) ? version : set;
+      base = setsValue(version) && (base == null || isShownOver(version, base)) ? version : base;
     }
-    return set;
+    return base;
   }
 
   /** A delete does not hide a value that it has not seen, however new it is. */
@@ -238,7 +240,7 @@ public final class Numbers {
   }
 
   /** Dot that names a sum: another one after each change of the versions in it. */
-  private static Dot name(List<Version> versions) {
+  private static Dot dotOfSum(List<Version> versions) {
     long hash = 0;
     for (Version version : versions) {
       hash = 31 * (31 * hash + version.dot().writer()) + version.dot().counter();
@@ -277,13 +279,16 @@ public final class Numbers {
         && next.since().counter() > total.since().counter();
   }
 
-  /** Whether a version says only which totals were replaced. */
+  /** Whether a version is a marker: a tombstone that says which totals were replaced. */
   static boolean isReplacement(Version version) {
     return version.deleted() && version.additions() instanceof Replaced;
   }
 
-  /** Notes what a total was when it was replaced with its object; the same wherever it is made. */
-  static Siblings noteOf(Version total) {
+  /**
+   * Makes a marker: a tombstone with the sum that a total had when its object was replaced. Every
+   * replica makes the same one.
+   */
+  static Siblings markerOf(Version total) {
     return Siblings.of(
         Version.tombstone(total.dot().ofDerived(), total.timestamp(), false)
             .with(replacedBy(List.of(total), Context.ofDot(total.dot()), List.of())));

@@ -13,17 +13,17 @@ import java.util.List;
  *   <li>Versions of conditional writes are renewed, so a context says nothing about those of other
  *       keys. Here the later timestamp wins.
  *   <li>A time to live is a tombstone whose time is still to come. Then it ends all that is older.
- *       The next write puts a tombstone of its own in its place, which notes that time as {@link
- *       Version#sinceMillis()}; whatever replaces that one notes it, too.
+ *       The next write puts a tombstone of its own in its place, which records that time as {@link
+ *       Version#sinceMillis()}; whatever replaces that one records it, too.
  *   <li>Somebody may have prolonged the time to live where that end was not known. A tombstone
- *       whose time is to come notes since when the object has had one: A sets 10:00 at 9:00, B
+ *       whose time is to come records since when the object has had one: A sets 10:00 at 9:00, B
  *       makes it 11:00, and C, who has missed that, ends the object at 10:00. The one of B is from
  *       9:00, so what C has not seen lives until 11:00. One that D sets at 10:30, for a new object,
  *       is from 10:30, and brings nothing back.
  *   <li>Somebody may write down an end though the object was deleted before: A sets 10:00 at 9:00,
  *       B deletes the object at 9:30, and begins another one. C has missed that, and ends the first
- *       one at 10:00. So an end also notes since when there was to be one: a write or delete of the
- *       object between the two times has ended that life, and the end is for nothing later.
+ *       one at 10:00. So an end also records since when there was to be one: a write or delete of
+ *       the object between the two times has ended that life, and the end is for nothing later.
  *   <li>A value and fields can begin at once. A time to live that the fields get later is that of
  *       the value, too, or it would show again once they have ended.
  * </ul>
@@ -80,13 +80,13 @@ public final class ObjectEnd {
   /**
    * Returns up to when everything has ended by the object's expiry, ms since 1970.
    *
-   * @param nowMillis wall clock; 0 for only what a write has noted
+   * @param nowMillis wall clock; 0 for only what a write has recorded
    */
   public long endedMillis(long nowMillis) {
     return ended(nowMillis).millis();
   }
 
-  /** Returns the same with its beginning, to be noted by the next write. */
+  /** Returns the same with its beginning, to be stored by the next write. */
   public Ended ended(long nowMillis) {
     return ended(object.versions(), nowMillis);
   }
@@ -133,7 +133,7 @@ public final class ObjectEnd {
   /**
    * Whether a version of a field has ended with its object.
    *
-   * @param nowMillis wall clock; 0 for only what a write has noted
+   * @param nowMillis wall clock; 0 for only what a write has recorded
    */
   public boolean hasEnded(Version field, long nowMillis) {
     return isReplaced(field) || isBefore(field, endedMillis(nowMillis));
@@ -197,8 +197,9 @@ public final class ObjectEnd {
   }
 
   /**
-   * Notes how much of a field's totals has ended with the object. Their writers may go on with them
-   * without knowing that, and the totals themselves are not kept beside others.
+   * Makes markers of how much of a field's totals has ended with the object. Say A has added 5 to
+   * the field, and B deletes the object. A misses that and adds 2, so its total is 7. The marker
+   * says 5, so the field reads 2.
    *
    * @param others siblings that come, or stay, beside those of the field
    */
@@ -208,22 +209,22 @@ public final class ObjectEnd {
         others.versions().stream()
             .filter(one -> one.additions() instanceof Total && !hasEnded(one, millis))
             .toList();
-    Siblings notes = Siblings.EMPTY;
+    Siblings markers = Siblings.EMPTY;
     for (Version version : totals.isEmpty() ? List.<Version>of() : field.versions()) {
       if (version.additions() instanceof Total total
           && hasEnded(version, millis)
           && totals.stream().noneMatch(other -> Numbers.isNextOf(other, total))) {
-        notes = notes.join(Numbers.noteOf(version));
+        markers = markers.join(Numbers.markerOf(version));
       }
     }
-    return notes;
+    return markers;
   }
 
   /**
    * Leaves out the versions of a field that have ended with their object, and gives the others its
    * expiry.
    *
-   * @param nowMillis wall clock; 0 for only what a write has noted
+   * @param nowMillis wall clock; 0 for only what a write has recorded
    */
   Siblings of(Siblings field, long nowMillis) {
     long ended = endedMillis(nowMillis);

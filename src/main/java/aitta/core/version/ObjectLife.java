@@ -11,25 +11,25 @@ public final class ObjectLife {
   private ObjectLife() {}
 
   /**
-   * Returns the row of an object as a write to a field, or an addition to its number, has to find
-   * it: what has expired is deleted, and the time to live is long enough.
+   * Returns the row of an object with its expiry up to date, before a write to a field or an
+   * addition to its number: what has expired is deleted, and the time to live is long enough.
    *
-   * @param names names new versions, for a writer that has every version it assigned before for the
+   * @param dots of new versions, from a writer that has every version it assigned before for the
    *     object
    * @param untilMillis time to which the write prolongs the life of the object, to a hundredth
    *     exact; 0 for none. It never shortens it. An object that has a time to live outlives the
    *     write in any case, if only for a moment: else that would begin another one without an end
    * @param above new versions have higher timestamps
    */
-  public static Siblings at(
-      Siblings object, Supplier<Dot> names, long untilMillis, long above, long nowMillis) {
+  public static Siblings updated(
+      Siblings object, Supplier<Dot> dots, long untilMillis, long above, long nowMillis) {
     Siblings row = object;
     if (isOver(object, nowMillis)) {
       ObjectEnd.Ended ended = ObjectEnd.of(row).ended(nowMillis);
       // As if it was done in time: others may have begun the next object already.
       long timestamp = Math.max(row.highestTimestamp() + 1, HybridTime.ofMillis(ended.millis()));
       Version end =
-          Version.tombstone(names.get(), timestamp, false)
+          Version.tombstone(dots.get(), timestamp, false)
               .after(ended)
               .with(Numbers.replacedBy(row.versions(), row.context(), List.of()));
       row = row.write(row.context(), end);
@@ -45,7 +45,7 @@ public final class ObjectLife {
     }
     return row.write(
         timesToLive(row).context(),
-        timeToLive(row, names.get(), timestamp, Math.max(least, untilMillis)));
+        timeToLive(row, dots.get(), timestamp, Math.max(least, untilMillis)));
   }
 
   /** Whether nothing of the object's row is live any more, since it has expired. */

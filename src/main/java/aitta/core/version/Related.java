@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What siblings say of the other rows of their object while they travel: a field with the object's
- * end is understood everywhere, in whatever order messages come. Never stored with them.
+ * What is sent with siblings about the other rows of their object. A field carries its object's
+ * deletes and expiry, so a replica that gets the field first can still tell whether it has ended.
+ * Never stored with them.
  *
  * @param object of a field: siblings of its object, their values left out
  * @param fields of an object that is judged or replaced as a whole: context of its fields
@@ -56,7 +57,7 @@ public record Related(Siblings object, Context fields, Newest newest) {
 
   /**
    * Siblings to be joined into the row of the object; empty for none. Values do not come this way,
-   * as they have been left out; nor do other versions of their writers, which would claim to know
+   * as they have been left out; nor do other versions of their writers, whose context would cover
    * them.
    */
   public Siblings ends() {

@@ -88,7 +88,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
 
   /**
    * Drops the versions that {@code other} shows to be superseded. Changes nothing if {@code other}
-   * has versions that are unknown here, since its context would claim to know them.
+   * has versions that are unknown here, since its context would cover them, and so drop them in a
+   * later join.
    */
   public Siblings informedBy(Digest other) {
     Digest own = digest();
@@ -100,7 +101,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
     Siblings known = join(new Siblings(other.context(), shared, other.newest()));
     return related.object() == null || other.object() == null
         ? known
-        : known.in(related.object().informedBy(other.object()));
+        : known.withObject(related.object().informedBy(other.object()));
   }
 
   private static Siblings normal(
@@ -153,27 +154,27 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
 
   /** Whether the versions are parts of one number that was added to. */
   public boolean isNumber() {
-    return Numbers.areIn(versions);
+    return Numbers.hasTotals(versions);
   }
 
   /** Copies siblings of a field with those of its object, which say what has ended with it. */
-  public Siblings in(Siblings object) {
+  public Siblings withObject(Siblings object) {
     return with(Related.to(object));
   }
 
   /** Copies siblings of a field with what is known of its object elsewhere. */
-  public Siblings alsoIn(Siblings object) {
+  public Siblings joinObject(Siblings object) {
     return with(related.join(Related.to(object)));
   }
 
   /** Returns siblings of a field as they are stored: without what belongs to their object. */
-  public Siblings alone() {
+  public Siblings withoutObject() {
     return new Siblings(
         context, versions.stream().map(version -> version.expiringAt(0)).toList(), newest);
   }
 
-  /** Whether there is more than notes about totals that have ended. */
-  public boolean hasMoreThanNotes() {
+  /** Whether there is more than markers of ended totals, see {@link ObjectEnd#endedTotals}. */
+  public boolean hasMoreThanMarkers() {
     return versions.stream().anyMatch(one -> !Numbers.isReplacement(one));
   }
 
@@ -234,7 +235,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
    *
    * @param written the writer's siblings, already joined into these
    */
-  public long toExceed(Siblings written) {
+  public long timestampToExceed(Siblings written) {
     if (Numbers.isAdditionLast(written.versions)) {
       return newest.equals(written.newest) ? 0 : newest.timestamp() + 1;
     }
@@ -262,8 +263,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
   }
 
   /** Returns what is left of a field, still with its object: new versions build on it. */
-  public Siblings left(long nowMillis) {
-    return shown(nowMillis).alone().with(related);
+  public Siblings withoutEnded(long nowMillis) {
+    return shown(nowMillis).withoutObject().with(related);
   }
 
   public boolean hasLive(long nowMillis) {

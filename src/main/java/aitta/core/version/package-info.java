@@ -9,7 +9,7 @@
  * <ul>
  *   <li>Merging is a join: commutative, associative, idempotent. It depends on no clock, bucket
  *       property or limit.
- *   <li>A vector entry {@code i:n} claims every earlier dot of writer {@code i} on that key. So
+ *   <li>A vector entry {@code i:n} covers every earlier dot of writer {@code i} on that key. So
  *       siblings are always sent as a whole, and a writer assigns a version only if it has all
  *       versions that it assigned before for the key.
  *   <li>The vector covers the dots of all present versions. Single dots come only from clients,

@@ -189,7 +189,7 @@ public final class ExchangeRound {
         reply -> {
           if (reply instanceof PeerMessage.Stored) {
             compare();
-          } else if (isOlderMark(reply)) {
+          } else if (hasOtherCollections(reply)) {
             questions.end(oldReplica(to));
           } else {
             questions.end(new ExchangeStep.Failed(OpenQuestions.describe(to, reply)));
@@ -197,7 +197,7 @@ public final class ExchangeRound {
         });
   }
 
-  private static boolean isOlderMark(PeerMessage.Reply reply) {
+  private static boolean hasOtherCollections(PeerMessage.Reply reply) {
     return reply instanceof PeerMessage.Refused refused
         && refused.reason() == Reason.OTHER_COLLECTIONS;
   }

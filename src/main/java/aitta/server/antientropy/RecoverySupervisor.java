@@ -180,7 +180,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     unverified.forEach(
         (range, replica) ->
             verification.add(
-                new RangeIncarnation(range, replica.incarnation(), replica.startedAt()),
+                new RangeIncarnation(range, replica.incarnation(), replica.seqNrToVerify()),
                 owners.othersOf(range)));
     settle(unverified);
     closeLate();
@@ -275,7 +275,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     catchingUp.forEach(
         (range, replica) -> {
           List<NodeId> others = owners.othersOf(range);
-          boolean isNewcomer = replica.vouches() || replica.predecessor() != null;
+          boolean isNewcomer = replica.canVerifyPeer() || replica.predecessor() != null;
           if (replica.recovery() == RecoveryState.UNVERIFIED) {
             exchanges.addCopied(range, replica.incarnation(), others);
           } else if (!isNewcomer && mayHaveLostAnOwner(range)) {

@@ -46,7 +46,7 @@ public record VerificationAnswer(int[] confirmed, int[] denied) {
   private static boolean knows(LocalReplicas replicas, RangeIncarnation position) {
     return replicas
         .of(position.range())
-        .filter(own -> own.recovery() != RecoveryState.CATCHING_UP || own.vouches())
+        .filter(own -> own.recovery() != RecoveryState.CATCHING_UP || own.canVerifyPeer())
         .isPresent();
   }
 

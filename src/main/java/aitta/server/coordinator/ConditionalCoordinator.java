@@ -30,8 +30,8 @@ final class ConditionalCoordinator implements Coordinator {
   /** Outcome of a write for which nothing was done, as this node leads no more. */
   static final Outcome FOR_NEXT_LEADER = null;
 
-  /** Time between two looks whether the client's node can still say that it goes on. */
-  private static final Duration LOOK = Duration.ofMillis(50);
+  /** Time between two checks whether the client's node can still say that it goes on. */
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
   private final CoordinatorContext shared;
   private final Coordinators.Lead lead;
@@ -44,7 +44,7 @@ final class ConditionalCoordinator implements Coordinator {
   private AssignedVersion version; // null before there is one
   private SentVersion sent; // null before that is on its way
   private WriteRound round; // of the same; null before
-  private final Set<NodeId> heard = new HashSet<>(); // nodes that have answered it
+  private final Set<NodeId> answered = new HashSet<>(); // nodes that have answered it
   private final Set<NodeId> unaware = new HashSet<>(); // owners that do not serve this leader yet
   private boolean fails; // whether the version makes the precondition fail
 
@@ -82,7 +82,7 @@ final class ConditionalCoordinator implements Coordinator {
   }
 
   private void trace(String what, NodeId who) {
-    running.caller().trace().tell(what, who);
+    running.caller().trace().add(what, who);
   }
 
   @Override
@@ -97,7 +97,7 @@ final class ConditionalCoordinator implements Coordinator {
       return onWake();
     }
     if (version != null) {
-      return askedBack(reply);
+      return onGoOn(reply);
     }
     if (reply instanceof PeerMessage.DataReply full) {
       if (full.isOther() && full.caughtUp() && write.content() != null) {
@@ -121,7 +121,7 @@ final class ConditionalCoordinator implements Coordinator {
           VersionAssignment.conditional(current, write, dot(current), shared.clock().hybrid(), now);
       shared.clock().observe(version.timestamp());
       lead.request().askBack(id);
-      awaitWord();
+      awaitGoOn();
     } else if (step instanceof ConditionalRound.Renew renew) {
       Dot dot = dot(renew.current());
       Siblings renewed = renew.current().renewed(dot.counter());
@@ -138,19 +138,20 @@ final class ConditionalCoordinator implements Coordinator {
     return this;
   }
 
-  /** The dot of this turn, or a later one: a range that has lost most owners may number again. */
+  /** The dot of this turn, or a later one: a range that has lost most owners may repeat numbers. */
   private Dot dot(Siblings current) {
     Dot dot = lead.turn().dot();
     long highest = current.context().highestOf(dot.writer());
     return highest < dot.counter() ? dot : new Dot(dot.writer(), highest + 1);
   }
 
-  private void awaitWord() {
-    running.wakeAt(Math.min(running.deadlineNanos(), shared.clock().nanos() + LOOK.toNanos()));
+  private void awaitGoOn() {
+    running.wakeAt(
+        Math.min(running.deadlineNanos(), shared.clock().nanos() + CHECK_INTERVAL.toNanos()));
   }
 
   /** Whether the client's node may still say that it goes on. Others wait for this write. */
-  private boolean isWordDue() {
+  private boolean mayGoOnCome() {
     NodeId client = lead.request().from();
     return version != null
         && !isLate()
@@ -158,7 +159,7 @@ final class ConditionalCoordinator implements Coordinator {
   }
 
   /** Owners refuse nothing as late before the deadline: only the client's node does. */
-  private Coordinator askedBack(PeerMessage.Reply reply) {
+  private Coordinator onGoOn(PeerMessage.Reply reply) {
     boolean isUnwanted =
         reply instanceof PeerMessage.Refused refused && refused.reason() == PeerMessage.Reason.LATE;
     return isUnwanted
@@ -194,17 +195,17 @@ final class ConditionalCoordinator implements Coordinator {
   }
 
   /**
-   * Takes the word of an owner. One that has yet to hear of this leader, as after its election,
+   * Takes the reply of an owner. One that has yet to hear of this leader, as after its election,
    * gets the version from anybody once it is decided.
    */
   private Coordinator stored(NodeId from, PeerMessage.Reply reply) {
-    heard.add(from);
+    answered.add(from);
     if (reply instanceof PeerMessage.LeaderIs) {
       unaware.add(from);
     } else {
       round.replied(sent.read(from, reply)).forEach(sent::send);
     }
-    long silent = route.owners().stream().filter(owner -> !heard.contains(owner)).count();
+    long silent = route.owners().stream().filter(owner -> !answered.contains(owner)).count();
     if (isDecided()) {
       unaware.forEach(owner -> sent.send(new WriteRound.SendStore(owner)));
       unaware.clear();
@@ -235,8 +236,8 @@ final class ConditionalCoordinator implements Coordinator {
 
   @Override
   public Coordinator onWake() {
-    if (sent == null && isWordDue()) {
-      awaitWord();
+    if (sent == null && mayGoOnCome()) {
+      awaitGoOn();
       return this;
     }
     if (sent == null) {

@@ -25,7 +25,7 @@ final class ContextReader {
   private final int epoch;
   private final RunningRequest running;
   private final long id; // of the questions
-  private final boolean patient;
+  private final boolean isStrict;
   private final long latestNanos;
   private final Runnable slow;
   private final boolean owner; // this node
@@ -36,8 +36,8 @@ final class ContextReader {
 
   /**
    * @param isWhole whether to bring its siblings to this node, too
-   * @param patient whether to wait for owners that are starting or catching up, and ask them again:
-   *     one of them may be the only reachable owner with the newest version
+   * @param isStrict whether to wait for owners that are starting or catching up, and ask them
+   *     again: one of them may be the only reachable owner with the newest version
    * @param latestNanos when the version must be assigned
    * @param slow told once answers are overdue
    */
@@ -47,7 +47,7 @@ final class ContextReader {
       Key key,
       boolean isWhole,
       RunningRequest running,
-      boolean patient,
+      boolean isStrict,
       long latestNanos,
       Runnable slow) {
     this.shared = shared;
@@ -57,7 +57,7 @@ final class ContextReader {
     this.epoch = route.epoch();
     this.running = running;
     this.id = running.open(shared);
-    this.patient = patient;
+    this.isStrict = isStrict;
     this.latestNanos = latestNanos;
     this.slow = slow;
     this.owner = route.isOwner(shared.self());
@@ -92,7 +92,7 @@ final class ContextReader {
   }
 
   void replied(NodeId from, PeerMessage.Reply reply) {
-    if (patient && isPassing(reply)) {
+    if (isStrict && isTransient(reply)) {
       return; // treated as no answer
     }
     Long asked = askedNanos.remove(from);
@@ -120,7 +120,7 @@ final class ContextReader {
    * Whether the owner will answer in a moment: it is starting, or takes this node's messages for
    * late since this node was paused.
    */
-  private static boolean isPassing(PeerMessage.Reply reply) {
+  private static boolean isTransient(PeerMessage.Reply reply) {
     return reply instanceof PeerMessage.Refused refused
         && (refused.reason() == PeerMessage.Reason.STARTING
             || refused.reason() == PeerMessage.Reason.LATE);
@@ -147,14 +147,14 @@ final class ContextReader {
       untilNanos = now + (latestNanos - now) / 2;
       slow.run();
     }
-    long left = (patient && !hasQuorum() ? latestNanos : untilNanos) - now;
+    long left = (isStrict && !hasQuorum() ? latestNanos : untilNanos) - now;
     isOver = left <= 0;
     if (isOver) {
       return;
     }
     askedNanos.keySet().forEach(node -> shared.health().silent(node, now));
     Set<NodeId> again = new HashSet<>(askedNanos.keySet());
-    again.addAll(patient ? round.catchingUp() : Set.of());
+    again.addAll(isStrict ? round.catchingUp() : Set.of());
     again.forEach(this::ask);
     round.slow().forEach(this::ask);
     round.ownIs(isCaughtUp());
@@ -175,7 +175,7 @@ final class ContextReader {
    * only a moment, and lacks earlier writes until then.
    */
   private boolean isWorthWaiting() {
-    return patient
+    return isStrict
         && round.lacksCaughtUp()
         && shared.health().mayCatchUpSoon(range, epoch, shared.clock().nanos());
   }

@@ -47,7 +47,7 @@ interface Coordinator {
    *
    * @return the coordinator that continues the request: this one, another, or {@link #ENDED}
    */
-  default Coordinator told(Event event) {
+  default Coordinator on(Event event) {
     if (event instanceof Replied replied) {
       return onReplied(replied);
     } else if (event instanceof VersionAssigned assigned) {

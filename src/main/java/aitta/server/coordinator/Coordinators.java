@@ -75,7 +75,7 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
 
   private record TurnEnded(Lead turn) implements Command {}
 
-  private record Told(RunningRequest running, Coordinator.Event event) implements Command {}
+  private record ForRequest(RunningRequest running, Coordinator.Event event) implements Command {}
 
   /** Shortest time between two sweeps, and so the accuracy of all alarms. */
   private static final long SWEEP_NANOS = Duration.ofMillis(10).toNanos();
@@ -176,8 +176,8 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   }
 
   private Behavior<Command> handle(Command one) {
-    return one instanceof Told told
-        ? onTold(told)
+    return one instanceof ForRequest event
+        ? onEvent(event)
         : one instanceof Submit submit
             ? onSubmit(submit)
             : one instanceof Lead lead ? onLead(lead) : onAccept((Accept) one);
@@ -195,11 +195,14 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
    * Starts a plain write: coordinates it as an owner, or has an owner coordinate it. Another owner
    * is asked as well if this node's replica cannot assign a version.
    *
-   * @param made versions of the same write that other owners may have made
+   * @param earlierAttempts versions of the same write that other owners may have made
    */
   static Coordinator write(
-      CoordinatorContext shared, Request.Write write, ClientContext made, RunningRequest running) {
-    RoutedWrite task = RoutedWrite.of(write, made, shared);
+      CoordinatorContext shared,
+      Request.Write write,
+      ClientContext earlierAttempts,
+      RunningRequest running) {
+    RoutedWrite task = RoutedWrite.of(write, earlierAttempts, shared);
     if (!task.route().isOwner(shared.self())) {
       return WriteForwarder.create(shared, task, running);
     }
@@ -209,7 +212,8 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
         running,
         refused ->
             Retry.isDue(refused.reason()) && Retry.isTime(shared, running.deadlineNanos())
-                ? Retry.create(shared, running, () -> write(shared, write, made, running))
+                ? Retry.create(
+                    shared, running, () -> write(shared, write, earlierAttempts, running))
                 : WriteForwarder.create(shared, task, running, refused));
   }
 
@@ -324,7 +328,10 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
       Function<RunningRequest, Coordinator> coordinator) {
     RunningRequest one =
         new RunningRequest(
-            caller, deadlineNanos, done, (running, event) -> events.tell(new Told(running, event)));
+            caller,
+            deadlineNanos,
+            done,
+            (running, event) -> events.tell(new ForRequest(running, event)));
     running.add(one);
     if (!timers.isTimerActive(Sweep.INSTANCE)) { // idle nodes are not woken
       sweepAfter(SWEEP_NANOS);
@@ -337,7 +344,7 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
     timers.startSingleTimer(Sweep.INSTANCE, Duration.ofNanos(nanos));
   }
 
-  private Behavior<Command> onTold(Told message) {
+  private Behavior<Command> onEvent(ForRequest message) {
     RunningRequest one = message.running();
     run(one, () -> one.on(message.event()));
     return this;

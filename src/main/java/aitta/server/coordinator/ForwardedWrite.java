@@ -49,8 +49,8 @@ final class ForwardedWrite extends WriteCoordinator {
     return ENDED;
   }
 
-  private void tell(long back, ClientContext made) {
-    from.reply().accept(new PeerMessage.Underway(from.forward().id(), back, made));
+  private void tell(long replyId, ClientContext made) {
+    from.reply().accept(new PeerMessage.Underway(from.forward().id(), replyId, made));
   }
 
   @Override

@@ -23,19 +23,19 @@ final class LeaderCoordinator implements Coordinator {
   /** Time until owners without a leader are asked again, at first. */
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  /** Share of the time without a leader for which to wait longer: many requests wait for one. */
-  private static final int PART = 8;
+  /** Later pauses are 1/8 of the time without a leader so far: many requests wait for one. */
+  private static final int BACKOFF_DIVISOR = 8;
 
   /** Time without an answer after which the others are told that the leader may be gone. */
-  private static final Duration DOUBT = Duration.ofMillis(500);
+  private static final Duration SUSPECT_AFTER = Duration.ofMillis(500);
 
   /** The same for one that only another owner can reach: it may have died, unnoticed there. */
-  private static final Duration BRIEF_DOUBT = Duration.ofMillis(100);
+  private static final Duration SUSPECT_UNREACHABLE_AFTER = Duration.ofMillis(100);
 
-  /** Time between two looks whether the leader can still be reached. */
-  private static final Duration LOOK = Duration.ofMillis(50);
+  /** Time between two checks whether the leader can still be reached. */
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
-  /** Owners whose word on the leader is followed at once: two may each believe in the other. */
+  /** Redirects that are followed without a pause: A may name B as the leader, and B name A. */
   private static final int MAX_REFERRALS = 2;
 
   private final CoordinatorContext shared;
@@ -43,7 +43,7 @@ final class LeaderCoordinator implements Coordinator {
   private Request.Place place; // of a change that may come again; null for others, and at the end
   private final RequestTrace trace;
   private final RunningRequest running;
-  private final UnaryOperator<Outcome> shown;
+  private final UnaryOperator<Outcome> translate;
   private long deadlineNanos;
   private long lostNanos; // when the first pause without a leader began; 0 for none
   private long id; // of the last question, or a repeated refusal would pass for one of the next
@@ -51,7 +51,7 @@ final class LeaderCoordinator implements Coordinator {
   private NodeId asked; // null during a pause
   private boolean wasReachable; // what was asked, as this node saw it then
   private boolean isRepeated; // as the first question, or its answer, may be lost
-  private long doubtAtNanos;
+  private long suspectAtNanos;
   private boolean mayBeDone; // by the owner that is asked
   private int referrals; // since the last pause
   private int turn; // counts the owners that were asked without knowing the leader
@@ -60,7 +60,7 @@ final class LeaderCoordinator implements Coordinator {
       CoordinatorContext shared,
       Request request,
       RunningRequest running,
-      UnaryOperator<Outcome> shown) {
+      UnaryOperator<Outcome> translate) {
     this.shared = shared;
     boolean isPlaced =
         request instanceof Request.RunCommands run && !run.isRead() && run.waiter() == null;
@@ -69,7 +69,7 @@ final class LeaderCoordinator implements Coordinator {
     this.deadlineNanos = running.deadlineNanos();
     this.trace = running.caller().trace();
     this.running = running;
-    this.shown = shown;
+    this.translate = translate;
     this.mayBeDone = !request.mayRepeat() && shared.buckets().isStrong(request.key().bucket());
   }
 
@@ -78,14 +78,14 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   /**
-   * @param shown makes the client's outcome of the leader's
+   * @param translate makes the client's outcome of the leader's
    */
   static Coordinator create(
       CoordinatorContext shared,
       Request request,
       RunningRequest running,
-      UnaryOperator<Outcome> shown) {
-    return new LeaderCoordinator(shared, request, running, shown).ask(null);
+      UnaryOperator<Outcome> translate) {
+    return new LeaderCoordinator(shared, request, running, translate).ask(null);
   }
 
   /**
@@ -103,13 +103,15 @@ final class LeaderCoordinator implements Coordinator {
     }
     wasReachable = route.reachable().contains(asked);
     shared.leaders().learn(route.range(), isGood ? known : null);
-    trace.tell("asked as leader", asked);
+    trace.add("asked as leader", asked);
     shared.peers().close(id);
     id = shared.peers().open((from, reply) -> running.tell(new Replied(from, reply)));
     int budget = shared.budgetMillis(deadlineNanos);
     shared.peers().ask(asked, new PeerMessage.AskLeader(id, route.range(), request), budget);
-    doubtAtNanos = shared.clock().nanos() + (wasReachable ? DOUBT : BRIEF_DOUBT).toNanos();
-    wakeAfter(LOOK.toNanos());
+    suspectAtNanos =
+        shared.clock().nanos()
+            + (wasReachable ? SUSPECT_AFTER : SUSPECT_UNREACHABLE_AFTER).toNanos();
+    wakeAfter(CHECK_INTERVAL.toNanos());
     return this;
   }
 
@@ -122,8 +124,9 @@ final class LeaderCoordinator implements Coordinator {
   private NodeId next() {
     List<NodeId> here =
         route.owners().stream().filter(owner -> route.reachable().contains(owner)).toList();
-    List<NodeId> heard = here.stream().filter(owner -> !shared.health().isSilent(owner)).toList();
-    List<NodeId> asked = heard.isEmpty() ? here : heard;
+    List<NodeId> responsive =
+        here.stream().filter(owner -> !shared.health().isSilent(owner)).toList();
+    List<NodeId> asked = responsive.isEmpty() ? here : responsive;
     return asked.isEmpty() ? null : asked.get(turn++ % asked.size());
   }
 
@@ -131,7 +134,7 @@ final class LeaderCoordinator implements Coordinator {
     asked = null;
     long now = shared.clock().nanos();
     lostNanos = lostNanos == 0 ? now : lostNanos;
-    wakeAfter(Math.max(PAUSE.toNanos(), (now - lostNanos) / PART));
+    wakeAfter(Math.max(PAUSE.toNanos(), (now - lostNanos) / BACKOFF_DIVISOR));
     return this;
   }
 
@@ -142,17 +145,17 @@ final class LeaderCoordinator implements Coordinator {
 
   @Override
   public Coordinator onReplied(Replied message) {
-    trace.tell("answer of", message.from());
+    trace.add("answer of", message.from());
     shared.health().answered(message.from());
     if (message.reply().id() != id) {
-      return givenUp(message); // it came while another owner was asked
+      return onEarlierLeader(message); // it came while another owner was asked
     }
     if (message.reply() instanceof PeerMessage.Forwarded answer) {
       shared.leaders().learn(route.range(), message.from());
       return end(answer.outcome());
     }
     if (message.reply() instanceof PeerMessage.Underway underway) {
-      return underway.back() == 0 ? endure() : askedBack(message.from(), underway);
+      return underway.back() == 0 ? extendDeadline() : confirmWanted(message.from(), underway);
     }
     if (!message.from().equals(asked)) {
       return this;
@@ -168,7 +171,7 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   /** Keeps an earlier leader from doing what the next one was asked for. */
-  private Coordinator givenUp(Replied message) {
+  private Coordinator onEarlierLeader(Replied message) {
     if (message.reply() instanceof PeerMessage.Underway underway) {
       shared.peers().tell(message.from(), underway.unwanted());
     }
@@ -176,13 +179,13 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   /** Waits for longer, as the leader says that the request takes it long. */
-  private Coordinator endure() {
+  private Coordinator extendDeadline() {
     deadlineNanos = shared.clock().nanos() + Judge.LONGEST.plus(request.timeout()).toNanos();
-    doubtAtNanos = deadlineNanos;
+    suspectAtNanos = deadlineNanos;
     return this;
   }
 
-  private Coordinator askedBack(NodeId by, PeerMessage.Underway underway) {
+  private Coordinator confirmWanted(NodeId by, PeerMessage.Underway underway) {
     if (running.isWanted()) {
       mayBeDone = true;
       shared.peers().tell(by, new PeerMessage.GoOn(underway.back()));
@@ -200,12 +203,12 @@ final class LeaderCoordinator implements Coordinator {
       return isLate ? end(notMet("have no leader" + whatWasDone(place != null))) : ask(null);
     }
     boolean isGone = wasReachable && !shared.routes().of(request.key()).reachable().contains(asked);
-    boolean isSilent = !isLate && now - doubtAtNanos >= 0;
+    boolean isSilent = !isLate && now - suspectAtNanos >= 0;
     if (isGone || isSilent) {
       shared.leaders().learn(route.range(), null); // for those that come now
       shared.health().silent(asked, now);
-      doubt();
-      doubtAtNanos = now + DOUBT.toNanos();
+      reportSuspect();
+      suspectAtNanos = now + SUSPECT_AFTER.toNanos();
     }
     boolean isLost = isSilent && (!wasReachable || !isRepeated && place == null);
     if ((isGone || isLost) && mayAskAnother() && !isLate) {
@@ -216,7 +219,7 @@ final class LeaderCoordinator implements Coordinator {
       String what = whatWasDone(mayBeDone);
       return end(notMet("were led by " + asked + ", which does not answer" + what));
     }
-    wakeAfter(LOOK.toNanos());
+    wakeAfter(CHECK_INTERVAL.toNanos());
     return this;
   }
 
@@ -224,8 +227,8 @@ final class LeaderCoordinator implements Coordinator {
     return isUnclear ? "; it may have been done" : "; nothing was done";
   }
 
-  /** Tells the other owners that nobody hears of the leader any more. */
-  private void doubt() {
+  /** Tells the other owners that the leader does not answer this node. */
+  private void reportSuspect() {
     for (NodeId owner : route.owners()) {
       if (!owner.equals(asked) && route.reachable().contains(owner)) {
         shared.peers().ask(owner, new PeerMessage.DoubtLeader(0, route.range(), asked), 0);
@@ -241,7 +244,7 @@ final class LeaderCoordinator implements Coordinator {
 
   private Coordinator end(Outcome outcome) {
     close();
-    running.answer(shown.apply(outcome));
+    running.answer(translate.apply(outcome));
     return ENDED;
   }
 

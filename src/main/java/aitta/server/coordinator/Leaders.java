@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Who led the log of each range when this node last heard of it, and the places of the changes that
- * it has under way there. Safe for use by many threads.
+ * Last known leader of each range's log, and the {@link Place}s by which leaders recognize this
+ * node's repeated requests. Safe for use by many threads.
  */
 public final class Leaders {
   private final AtomicReferenceArray<NodeId> leaders;
@@ -33,13 +33,13 @@ public final class Leaders {
     return last == null ? new Place(node, places.getAndIncrement(), 1) : last.next();
   }
 
-  /** Gives a place back; a late copy of its change is recognized by its turn. */
+  /** Gives a place back; a late duplicate of its request is recognized by its turn. */
   void givePlace(Place used) {
     free.push(used);
   }
 
   /**
-   * Notes a leader.
+   * Records a leader.
    *
    * @param leader null for none
    */

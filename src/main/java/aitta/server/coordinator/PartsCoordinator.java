@@ -57,7 +57,7 @@ final class PartsCoordinator implements Coordinator {
 
   @Override
   public Coordinator onReplied(Replied message) {
-    trace.tell("answer of", message.from());
+    trace.add("answer of", message.from());
     if (message.reply() instanceof PeerMessage.PartsReply parts) {
       hold(parts.page());
       round.replied(message.from(), parts.page(), parts.caughtUp());
@@ -101,7 +101,7 @@ final class PartsCoordinator implements Coordinator {
     PartsRound.Step step = round.step();
     if (step instanceof PartsRound.Asking asking) {
       for (PartsRound.Ask ask : asking.asks()) {
-        trace.tell("asked", ask.node());
+        trace.add("asked", ask.node());
         PeerMessage.FetchParts question =
             new PeerMessage.FetchParts(
                 id, request.key(), request.range(), ask.parts(), route.epoch());

@@ -84,7 +84,7 @@ final class ReadCoordinator implements Coordinator {
   @Override
   public Coordinator onReplied(Replied message) {
     NodeId from = message.from();
-    running.caller().trace().tell("answer of", from);
+    running.caller().trace().add("answer of", from);
     Long asked = askedNanos.remove(from);
     memory.replied(from, message.reply());
     if (from.equals(shared.self())) {
@@ -114,7 +114,7 @@ final class ReadCoordinator implements Coordinator {
   }
 
   private Coordinator restart() {
-    running.caller().trace().tell("restarted with the next replica set", null);
+    running.caller().trace().add("restarted with the next replica set", null);
     close();
     return Retry.create(shared, running, () -> create(shared, request, running));
   }
@@ -232,7 +232,7 @@ final class ReadCoordinator implements Coordinator {
       return;
     }
     int budget = shared.budgetMillis(running.deadlineNanos());
-    running.caller().trace().tell(ask.fallback() ? "asked fallback node" : "asked", ask.node());
+    running.caller().trace().add(ask.fallback() ? "asked fallback node" : "asked", ask.node());
     if (ask.fallback()) {
       shared.statistics().fallbackAsked();
     }

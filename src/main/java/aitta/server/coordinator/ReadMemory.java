@@ -36,8 +36,11 @@ public final class ReadMemory {
   private static final int STEP = 4;
   private static final int LARGEST_STEP = 16 << 20;
 
-  /** Siblings of owners that were apart may be so much more than one of them took. */
-  private static final int APART = 3;
+  /**
+   * Joined siblings may be three times the limit of a write: A, B and C each took one while
+   * partitioned.
+   */
+  private static final int MERGED_FACTOR = 3;
 
   /**
    * What an owner may send, and what is reserved for it.
@@ -61,7 +64,7 @@ public final class ReadMemory {
 
   private final Budgets budgets;
   private final Map<NodeId, Share> shares = new HashMap<>();
-  private int tooSmall; // bytes that some owner has more than
+  private int exceededBytes; // largest limit that an owner has exceeded
 
   ReadMemory(Budgets budgets) {
     this.budgets = budgets;
@@ -74,13 +77,13 @@ public final class ReadMemory {
    */
   int next(NodeId node) {
     Share share;
-    if (tooSmall == 0) {
+    if (exceededBytes == 0) {
       boolean hasRoom = budgets.first().reserve(FIRST);
       share = hasRoom ? new Share(FIRST, budgets.first(), FIRST) : new Share(SMALL, null, 0);
     } else {
-      boolean isLast = tooSmall >= LARGEST_STEP;
-      int most = isLast ? Integer.MAX_VALUE : Math.min(LARGEST_STEP, tooSmall * STEP);
-      long room = isLast ? (long) APART * LARGEST_STEP : most;
+      boolean isLast = exceededBytes >= LARGEST_STEP;
+      int most = isLast ? Integer.MAX_VALUE : Math.min(LARGEST_STEP, exceededBytes * STEP);
+      long room = isLast ? (long) MERGED_FACTOR * LARGEST_STEP : most;
       if (!budgets.more().reserve(room)) {
         return 0;
       }
@@ -100,7 +103,7 @@ public final class ReadMemory {
       long size = reply instanceof PeerMessage.DataReply data ? data.siblings().valueBytes() : 0;
       shares.put(from, share.shrunk(size));
       if (reply instanceof PeerMessage.DigestReply || isTooLarge(reply)) {
-        tooSmall = Math.max(tooSmall, share.maxBytes());
+        exceededBytes = Math.max(exceededBytes, share.maxBytes());
       }
     }
   }

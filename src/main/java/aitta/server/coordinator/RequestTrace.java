@@ -39,13 +39,13 @@ public final class RequestTrace {
    * @param what a constant, so that no text is built unless the trace is read
    * @param who the node concerned; null for none
    */
-  public void tell(String what, NodeId who) {
+  public void add(String what, NodeId who) {
     if (this != NONE) {
-      add(what, who, System.nanoTime());
+      append(what, who, System.nanoTime());
     }
   }
 
-  private synchronized void add(String text, NodeId node, long now) {
+  private synchronized void append(String text, NodeId node, long now) {
     if (steps == MAX_STEPS) {
       leftOut++;
       return;

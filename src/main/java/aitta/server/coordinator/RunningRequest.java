@@ -18,24 +18,24 @@ final class RunningRequest {
   private final Caller caller;
   private final long deadlineNanos;
   private final Consumer<Outcome> done;
-  private final BiConsumer<RunningRequest, Event> told;
+  private final BiConsumer<RunningRequest, Event> mailbox;
   private Coordinator coordinator = Coordinator.ENDED;
   private long wakeAtNanos = NEVER;
   private boolean answered;
 
   /**
    * @param done takes the outcome, once
-   * @param told passes an event to the actor that runs the request, from any thread
+   * @param mailbox passes an event to the actor that runs the request, from any thread
    */
   RunningRequest(
       Caller caller,
       long deadlineNanos,
       Consumer<Outcome> done,
-      BiConsumer<RunningRequest, Event> told) {
+      BiConsumer<RunningRequest, Event> mailbox) {
     this.caller = caller;
     this.deadlineNanos = deadlineNanos;
     this.done = done;
-    this.told = told;
+    this.mailbox = mailbox;
   }
 
   Caller caller() {
@@ -53,7 +53,7 @@ final class RunningRequest {
 
   /** Passes an event to the coordinator, asynchronously. Safe for use by many threads. */
   void tell(Event event) {
-    told.accept(this, event);
+    mailbox.accept(this, event);
   }
 
   /** Opens an id for questions whose replies go to the coordinator. */
@@ -100,7 +100,7 @@ final class RunningRequest {
   }
 
   void on(Event event) {
-    become(coordinator.told(event));
+    become(coordinator.on(event));
   }
 
   /** Ends the request, finished or not. */

@@ -46,7 +46,7 @@ final class SentVersion {
   }
 
   void send(WriteRound.Send send) {
-    running.caller().trace().tell("sent to", send.to());
+    running.caller().trace().add("sent to", send.to());
     if (send instanceof WriteRound.SendHint hint) {
       shared.statistics().fallbackAsked();
       PeerMessage.StoreHint question =
@@ -76,7 +76,7 @@ final class SentVersion {
   private WriteRound.Reply read(NodeId from, PeerMessage.Reply reply, boolean isHint) {
     if (reply instanceof PeerMessage.Stored stored) {
       shared.clock().observe(stored.newestTimestamp());
-      shared.assigner().heard(route.range(), from, stored.incarnation(), stored.seqNr());
+      shared.assigner().recordPosition(route.range(), from, stored.incarnation(), stored.seqNr());
       return new WriteRound.Stored(
           from, stored.caughtUp(), stored.concurrent(), stored.newestTimestamp());
     }

@@ -18,7 +18,7 @@ public interface VersionAssigner {
    *
    * @param incarnation of the replica; 0 if unknown
    */
-  void heard(int range, NodeId peer, long incarnation, long seqNr);
+  void recordPosition(int range, NodeId peer, long incarnation, long seqNr);
 
   /** Has a version assigned by this node's replica of {@code range}, as an owner. */
   void assign(int range, RangeReplica.AssignVersion request);

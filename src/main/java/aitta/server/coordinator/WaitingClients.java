@@ -26,9 +26,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Actor with the clients of this node that wait until there is something for them. They wait at the
- * leader of a range; here each has a place in memory and a timer. The leader is asked again when it
- * says so or can't be reached any more, and now and then, since an answer may be lost. When the
+ * Actor with the clients of this node that are in a blocking command, such as {@code BLPOP}. They
+ * wait at the leader of a range; here each has an entry and a timer. The leader is asked again when
+ * it says so or can't be reached any more, and now and then, since an answer may be lost. When the
  * time of a client is over it is asked a last time, so that nothing is taken for somebody who has
  * an answer already. There is one question at a time: one that overtakes the last would wait for
  * nobody, and take a job.
@@ -66,19 +66,19 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   /** Time for which owners that can't answer are asked again, since all is done once. */
-  private static final long ENDURED_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * Least time between two questions to leaders that have not said that there is something. So a
    * client for which an answer was lost waits for no longer than others for theirs, unless there
    * are hundreds.
    */
-  private static final Duration RENEWAL_PACE = Duration.ofMillis(5);
+  private static final Duration RENEWAL_SPACING = Duration.ofMillis(5);
 
   /** Longest time after which the leader is asked again: for so long it knows lost answers. */
-  private static final Duration LAST_RENEWAL = Duration.ofSeconds(60);
+  private static final Duration MAX_RENEWAL = Duration.ofSeconds(60);
 
-  /** Time between two looks at the nodes that can be reached, while somebody waits. */
+  /** Time between two checks of the nodes that can be reached, while somebody waits. */
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
 
   /** One client with its request. */
@@ -87,7 +87,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
     final Caller caller;
     final Consumer<Outcome> done;
     final long sinceNanos;
-    long back; // id for replies of the leader
+    long replyId; // id for replies of the leader
     boolean isAsking; // whether a question has no answer yet
     boolean isRecalled; // whether the leader has wished to be asked again meanwhile
     boolean hasWaited;
@@ -159,7 +159,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   private Behavior<Command> onSubmit(Submit message) {
     Waiting one = new Waiting(message, clock.nanos());
     ActorRef<Command> self = getContext().getSelf();
-    one.back = peers.open((from, reply) -> self.tell(new Replied(one, reply)));
+    one.replyId = peers.open((from, reply) -> self.tell(new Replied(one, reply)));
     waiting.put(one.request.waiter().id(), one);
     ask(one);
     return this;
@@ -178,26 +178,26 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
                 request.key(),
                 request.commands(),
                 request.isRead(),
-                patience(one),
-                state(one, one.isLast ? 0 : one.back)),
+                timeout(one),
+                state(one, one.isLast ? 0 : one.replyId)),
             one.caller,
             outcome -> self.tell(new Answered(one, outcome))));
   }
 
   /** Time for the next answer: that of a request, or what is left of it all if others failed. */
-  private Duration patience(Waiting one) {
+  private Duration timeout(Waiting one) {
     Duration usual = one.request.timeout();
     if (!one.hasFailed || one.hasWaited && !one.isLast) {
       return usual;
     }
-    long left = Math.max(PAUSE.toNanos(), ENDURED_NANOS - (clock.nanos() - one.failedNanos));
+    long left = Math.max(PAUSE.toNanos(), RETRY_NANOS - (clock.nanos() - one.failedNanos));
     return usual.toNanos() < left ? usual : Duration.ofNanos(left);
   }
 
-  private Request.Waiter state(Waiting one, long back) {
+  private Request.Waiter state(Waiting one, long replyId) {
     Request.Waiter client = one.request.waiter();
     return new Request.Waiter(
-        client.id(), client.number(), client.maxMillis(), waitedMillis(one), back);
+        client.id(), client.number(), client.maxMillis(), waitedMillis(one), replyId);
   }
 
   private long waitedMillis(Waiting one) {
@@ -223,7 +223,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
       one.hasFailed = false;
       one.request = one.request.with(nothing.commands());
       wakeAfter(one.isDue || one.isRecalled ? Duration.ZERO : renewal(one), one);
-    } else if (outcome instanceof Outcome.CommandsDone || !endures(one, outcome)) {
+    } else if (outcome instanceof Outcome.CommandsDone || !isRetried(one, outcome)) {
       end(one, outcome);
     } else {
       timers.startSingleTimer(one, new Wake(one), PAUSE);
@@ -231,22 +231,24 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
     return this;
   }
 
-  /** Whether to ask again though the owners can't answer: who has begun to wait goes on. */
-  private boolean endures(Waiting one, Outcome outcome) {
+  /**
+   * Whether to ask again though the owners can't answer: a client that is blocked already stays so.
+   */
+  private boolean isRetried(Waiting one, Outcome outcome) {
     if (!one.hasFailed) {
       one.hasFailed = true;
       one.failedNanos = clock.nanos();
     }
     return one.hasWaited && !one.isLast
         || (outcome instanceof Outcome.QuorumNotMet || outcome instanceof Outcome.Busy)
-            && clock.nanos() - one.failedNanos < ENDURED_NANOS;
+            && clock.nanos() - one.failedNanos < RETRY_NANOS;
   }
 
   /** Time after which the leader is asked again. */
   private Duration renewal(Waiting one) {
-    Duration inTurn = RENEWAL_PACE.multipliedBy(waiting.size());
+    Duration inTurn = RENEWAL_SPACING.multipliedBy(waiting.size());
     Duration wanted = one.request.timeout().compareTo(inTurn) > 0 ? one.request.timeout() : inTurn;
-    return wanted.compareTo(LAST_RENEWAL) < 0 ? wanted : LAST_RENEWAL;
+    return wanted.compareTo(MAX_RENEWAL) < 0 ? wanted : MAX_RENEWAL;
   }
 
   private void wakeAfter(Duration time, Waiting one) {
@@ -334,7 +336,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
 
   private void end(Waiting one, Outcome outcome) {
     waiting.remove(one.request.waiter().id());
-    peers.close(one.back);
+    peers.close(one.replyId);
     timers.cancel(one);
     if (waiting.isEmpty()) {
       timers.cancel(Look.INSTANCE);

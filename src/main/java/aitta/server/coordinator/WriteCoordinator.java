@@ -73,7 +73,7 @@ class WriteCoordinator implements Coordinator {
         new PlainWrite(
             shared.self(),
             request,
-            task.made(),
+            task.earlierAttempts(),
             new PlainWrite.Times(running.deadlineNanos(), assignUntil, fallbackAfter),
             task.route(),
             shared.assigner().isCaughtUp(task.route().range()),
@@ -321,7 +321,7 @@ class WriteCoordinator implements Coordinator {
   }
 
   private void trace(String what, NodeId who) {
-    running.caller().trace().tell(what, who);
+    running.caller().trace().add(what, who);
   }
 
   private Coordinator end() {

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Forwards a write to an owner that coordinates it: the first that can be reached, then the next if
  * that one refuses or does not answer. If no owner is left, this node coordinates as a fallback
- * node. Conditional writes have {@link ConditionalForwarder}.
+ * node. Conditional writes go to a leader, see {@link LeaderCoordinator}.
  */
 final class WriteForwarder implements Coordinator {
   /**
@@ -54,7 +54,8 @@ final class WriteForwarder implements Coordinator {
 
   private final CoordinatorContext shared;
   private final Request.Write write;
-  private ClientContext made; // versions of the write that owners asked before may have made
+  private ClientContext
+      earlierAttempts; // versions of the write that owners asked before may have made
   private final Route route;
   private final long deadlineNanos;
   private final RequestTrace trace;
@@ -70,7 +71,7 @@ final class WriteForwarder implements Coordinator {
   private WriteForwarder(CoordinatorContext shared, RoutedWrite task, RunningRequest running) {
     this.shared = shared;
     this.write = task.request();
-    this.made = task.made();
+    this.earlierAttempts = task.earlierAttempts();
     this.route = task.route();
     this.deadlineNanos = running.deadlineNanos();
     this.trace = running.caller().trace();
@@ -124,8 +125,8 @@ final class WriteForwarder implements Coordinator {
     int timeout = left - Math.min(MAX_RETURN_MILLIS, left / 8);
     PeerMessage.Forward forward =
         new PeerMessage.Forward(
-            id, write.within(Duration.ofMillis(timeout)), patience - silence, made);
-    trace.tell("forwarded to", next);
+            id, write.within(Duration.ofMillis(timeout)), patience - silence, earlierAttempts);
+    trace.add("forwarded to", next);
     shared.statistics().forwarded();
     shared.peers().ask(next, forward, silence);
     wakeBy(until);
@@ -158,7 +159,7 @@ final class WriteForwarder implements Coordinator {
     }
     return WriteCoordinator.create(
         shared,
-        new RoutedWrite(write, made, route),
+        new RoutedWrite(write, earlierAttempts, route),
         running,
         refused ->
             Retry.isDue(refused.reason()) && Retry.isTime(shared, deadlineNanos)
@@ -170,7 +171,7 @@ final class WriteForwarder implements Coordinator {
     boolean allRefused = waiting == 0 && refusals.keySet().containsAll(route.owners());
     return allRefused
         ? WriteOutcomes.refused(route, write, refusals)
-        : WriteOutcomes.unheard(route, write, null);
+        : WriteOutcomes.unanswered(route, write, null);
   }
 
   /** Whether a refusal may be returned: only if no silent owner may still be writing. */
@@ -186,7 +187,7 @@ final class WriteForwarder implements Coordinator {
 
   @Override
   public Coordinator onReplied(Replied message) {
-    trace.tell("answer of", message.from());
+    trace.add("answer of", message.from());
     if (message.reply() instanceof PeerMessage.Underway underway) {
       return message.from().equals(asked.owner()) && settled == null ? letWork(underway) : this;
     }
@@ -231,7 +232,8 @@ final class WriteForwarder implements Coordinator {
 
   private Coordinator restart() {
     close();
-    return Retry.create(shared, running, () -> Coordinators.write(shared, write, made, running));
+    return Retry.create(
+        shared, running, () -> Coordinators.write(shared, write, earlierAttempts, running));
   }
 
   /**
@@ -247,7 +249,7 @@ final class WriteForwarder implements Coordinator {
       if (write.adds()) {
         asked = asked.until(deadlineNanos); // another owner would add a second time
       }
-      made = made.join(underway.made());
+      earlierAttempts = earlierAttempts.join(underway.made());
       shared.peers().tell(asked.owner(), new PeerMessage.GoOn(underway.back()));
     }
     wakeBy(asked.untilNanos());
@@ -263,7 +265,7 @@ final class WriteForwarder implements Coordinator {
     boolean late = now - deadlineNanos >= 0;
     shared.health().silent(asked.owner(), now);
     if (late) {
-      return end(WriteOutcomes.unheard(route, write, asked.owner()));
+      return end(WriteOutcomes.unanswered(route, write, asked.owner()));
     }
     return next();
   }

@@ -83,7 +83,7 @@ final class WriteOutcomes {
    *
    * @param last owner that was asked last; null if each one refused or was skipped
    */
-  static Outcome unheard(Route route, Request.Write write, NodeId last) {
+  static Outcome unanswered(Route route, Request.Write write, NodeId last) {
     return new Outcome.QuorumNotMet(
         write.w().of(route.owners().size()),
         0,

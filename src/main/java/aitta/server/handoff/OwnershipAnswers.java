@@ -54,11 +54,11 @@ public record OwnershipAnswers(
     }
     return new OwnerMessage.Stands(
         ask.id(),
-        replica.list(),
+        replica.replicaSet(),
         replica.sealed(),
         replica.recovery() == RecoveryState.CAUGHT_UP,
         replica.statistics().keys(),
         replica.statistics().bytes(),
-        epochs.with(ask.range(), replica.list().epoch()));
+        epochs.with(ask.range(), replica.replicaSet().epoch()));
   }
 }

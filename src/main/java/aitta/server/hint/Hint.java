@@ -11,13 +11,13 @@ import aitta.core.version.SiblingsFormat;
  * <p>Format 1: version byte, time, siblings.
  *
  * @param sinceMillis wall clock when the first version was stored, ms since 1970
- * @param siblings empty where the hint has been delivered and is to be deleted
+ * @param siblings empty in {@link #DELETED}, which stands for a deletion that is not on disk yet
  */
 record Hint(long sinceMillis, Siblings siblings) {
-  static final Hint DELIVERED = new Hint(0, Siblings.EMPTY);
+  static final Hint DELETED = new Hint(0, Siblings.EMPTY);
   private static final int FORMAT = 1;
 
-  boolean isDelivered() {
+  boolean isDeleted() {
     return siblings.isEmpty();
   }
 

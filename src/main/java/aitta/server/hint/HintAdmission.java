@@ -27,13 +27,13 @@ final class HintAdmission {
    *
    * @param isComplete whether all hints that it needs can be read
    */
-  Reason toAnswer(boolean isComplete, long deadlineNanos) {
+  Reason refusalOfRead(boolean isComplete, long deadlineNanos) {
     boolean isLate = deadlineNanos - setup.clock().nanos() < 0;
     return isLate ? Reason.LATE : isComplete ? null : Reason.STARTING;
   }
 
   /** Returns why a new hint is refused, or null. */
-  Reason toStore() {
+  Reason refusalOfWrite() {
     if (setup.over().getAsBoolean()) {
       return Reason.LEAVING; // the check for hints that are left here is over
     }
@@ -68,7 +68,7 @@ final class HintAdmission {
    *
    * @param bytes not on disk now
    */
-  void settle(long bytes) {
+  void chargeBudget(long bytes) {
     setup.budget().use(bytes - budgeted);
     budgeted = bytes;
   }

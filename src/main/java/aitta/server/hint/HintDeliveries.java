@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 
-/** A {@link HintDelivery} for each target that has hints. Used by the hint store's thread. */
+/**
+ * A {@link HintDelivery} for each target that has hints. A <em>walk</em> is one pass over all hints
+ * of a target, batch by batch. Used by the hint store's thread.
+ */
 final class HintDeliveries {
   private final HintSetup setup;
   private final HintRows rows;
@@ -50,7 +53,7 @@ final class HintDeliveries {
           }
         });
     deliveries.values().forEach(HintDelivery::tryAgain);
-    look(counts.keySet());
+    startWalks(counts.keySet());
     deliveries
         .entrySet()
         .removeIf(
@@ -67,12 +70,12 @@ final class HintDeliveries {
    * Begins walks for targets that are back or took hints in their last walk, and continues where a
    * batch had no reply. To be called more often than {@link #tick}.
    */
-  void look(Set<NodeId> targets) {
+  void startWalks(Set<NodeId> targets) {
     for (NodeId target : targets) {
       HintDelivery delivery = deliveries.computeIfAbsent(target, this::delivery);
       if (!isDue(target)) {
         delivery.tryAgain();
-      } else if (delivery.isPromising()) {
+      } else if (delivery.mayDeliver()) {
         advance(delivery);
       }
     }
@@ -121,8 +124,8 @@ final class HintDeliveries {
   }
 
   /**
-   * Continues the walk of a target. A new walk waits for {@link #look}, as delivered hints are
-   * still being deleted.
+   * Continues the walk of a target. A new walk waits for {@link #startWalks}, as delivered hints
+   * are still being deleted.
    */
   void resume(NodeId target) {
     HintDelivery delivery = deliveries.get(target);

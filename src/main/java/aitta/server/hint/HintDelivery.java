@@ -45,7 +45,7 @@ public final class HintDelivery {
   private long sentBytes; // in the last batch
   private long giveUpNanos;
   private boolean refused; // a hint of this walk was refused by a node that was to store it
-  private boolean isPromising = true; // a new walk may deliver something
+  private boolean mayDeliver = true; // a new walk may deliver something
   private int turn; // chooses among recipients
 
   /**
@@ -74,13 +74,13 @@ public final class HintDelivery {
   }
 
   /** Whether to go on before the next interval: false after the target refused a whole walk. */
-  boolean isPromising() {
-    return !isIdle() || isUnderWay() || isPromising;
+  boolean mayDeliver() {
+    return !isIdle() || isUnderWay() || mayDeliver;
   }
 
   /** Allows a new walk after one that was refused. */
   void tryAgain() {
-    isPromising = true;
+    mayDeliver = true;
   }
 
   /**
@@ -120,7 +120,7 @@ public final class HintDelivery {
     byte[] end = Arrays.copyOf(prefix, prefix.length + 1);
     end[prefix.length] = (byte) 0xff; // greater than any first byte of a bucket
     sentBytes = 0;
-    isPromising &= isUnderWay();
+    mayDeliver &= isUnderWay();
     byte[] last =
         rows.walk(
             after == START ? prefix : HintRows.successor(after),
@@ -181,7 +181,7 @@ public final class HintDelivery {
    */
   Sent replied(long question, boolean taken) {
     refused |= !taken && setup.leaving().getAsBoolean();
-    isPromising |= taken;
+    mayDeliver |= taken;
     setup.peers().close(question);
     return open.remove(question);
   }

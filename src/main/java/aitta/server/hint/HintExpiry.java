@@ -21,7 +21,7 @@ final class HintExpiry {
    * @param missing owners that must still say that they have it
    */
   record Expired(HintId id, Siblings siblings, int missing) {
-    private Expired held() {
+    private Expired confirmed() {
       return new Expired(id, siblings, missing - 1);
     }
   }
@@ -91,7 +91,7 @@ final class HintExpiry {
       return null;
     }
     if (expired.missing() > 1 && !from.equals(setup.peers().self())) {
-      open.put(reply.id(), expired.held());
+      open.put(reply.id(), expired.confirmed());
       return null;
     }
     setup.peers().close(reply.id());

@@ -43,7 +43,7 @@ record HintLookup(RowStore store, TableId table, HintState state) {
       Hint hint = hints.apply(new HintId(owner, key));
       known = hint == null ? known : known.join(hint.siblings());
     }
-    return key.isPart() ? known.alsoIn(joined(key.object(), owners, hints)) : known;
+    return key.isPart() ? known.joinObject(joined(key.object(), owners, hints)) : known;
   }
 
   /** Returns the context of all fields of an object in the hints for these owners. */
@@ -100,8 +100,8 @@ record HintLookup(RowStore store, TableId table, HintState state) {
     for (NodeId target : targets) {
       HintId id = new HintId(target, key);
       Hint hint = newest(id);
-      // A delivered hint counts until its deletion is on disk.
-      if (hint != null && !hint.isDelivered()
+      // A deleted hint counts until its deletion is on disk.
+      if (hint != null && !hint.isDeleted()
           || stored(id) != null
           || !key.isPart() && !fieldsOf(target, key).isEmpty()) { // the object has ended them
         return true;

@@ -30,17 +30,17 @@ final class HintRows {
 
   private final RowStore store;
   private final Supplier<TableId> table;
-  private final Consumer<String> operator;
+  private final Consumer<String> onUnreadable;
   private final Set<String> reported = new HashSet<>();
 
   /**
    * @param table the table in use
-   * @param operator called once for each place that cannot be read
+   * @param onUnreadable called once for each place that cannot be read
    */
-  HintRows(RowStore store, Supplier<TableId> table, Consumer<String> operator) {
+  HintRows(RowStore store, Supplier<TableId> table, Consumer<String> onUnreadable) {
     this.store = store;
     this.table = table;
-    this.operator = operator;
+    this.onUnreadable = onUnreadable;
   }
 
   /** Returns the number of places that could not be read so far. */
@@ -156,7 +156,7 @@ final class HintRows {
 
   private void report(String place, RuntimeException e) {
     if (reported.size() < MAX_REPORTED && reported.add(place)) {
-      operator.accept(place + ": " + e.getMessage());
+      onUnreadable.accept(place + ": " + e.getMessage());
     }
   }
 }

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  */
 final class HintState {
   /** Changes that are written as one event. */
-  record Batch(List<HintId> ids, List<RowChange> changes, byte[] note) {}
+  record Batch(List<HintId> ids, List<RowChange> changes, byte[] metadata) {}
 
   /** Writer id that assigns a key's versions here, with its last counter. */
   private record Writer(long id, long last) {}
@@ -37,16 +37,16 @@ final class HintState {
   private long bytes;
 
   /**
-   * @param note statistics from the last event; empty for none
+   * @param metadata statistics from the last event; empty for none
    * @param stored number of hints in the table for each target
    * @param maxBytes limit for all hints
    */
-  HintState(byte[] note, Map<NodeId, Long> stored, long maxBytes) {
+  HintState(byte[] metadata, Map<NodeId, Long> stored, long maxBytes) {
     this.maxBytes = maxBytes;
     this.counts.putAll(stored);
     this.targets.addAll(stored.keySet());
-    if (note.length > 0) {
-      Input in = new Input(note).expectFormat(FORMAT, "the statistics of hints");
+    if (metadata.length > 0) {
+      Input in = new Input(metadata).expectFormat(FORMAT, "the statistics of hints");
       this.bytes = in.optional().getVarint();
     }
   }
@@ -71,7 +71,7 @@ final class HintState {
    * @param current newest hint, pending or on disk; null for none
    */
   void store(HintId id, Hint current, Siblings incoming, long nowMillis) {
-    boolean fresh = current == null || current.isDelivered();
+    boolean fresh = current == null || current.isDeleted();
     if (!fresh && current.siblings().includes(incoming)) {
       return;
     }
@@ -86,19 +86,19 @@ final class HintState {
   }
 
   /**
-   * Deletes a hint whose target has acknowledged {@code delivered}, unless the hint has grown
+   * Deletes a hint whose target has acknowledged {@code acknowledged}, unless the hint has grown
    * since.
    *
    * @return false if the hint stays, or was deleted before
    */
-  boolean delivered(HintId id, Hint current, Siblings delivered) {
-    if (current == null || current.isDelivered() || !delivered.includes(current.siblings())) {
+  boolean delete(HintId id, Hint current, Siblings acknowledged) {
+    if (current == null || current.isDeleted() || !acknowledged.includes(current.siblings())) {
       return false;
     }
     bytes -= current.sizeBound();
     counts.computeIfPresent(id.target(), (target, count) -> count > 1 ? count - 1 : null);
     writers.remove(id.key());
-    staging.stage(id, Hint.DELIVERED, 64);
+    staging.stage(id, Hint.DELETED, 64);
     return true;
   }
 
@@ -131,10 +131,10 @@ final class HintState {
         .forEach(
             (id, hint) -> {
               ids.add(id);
-              changes.add(new RowChange(id.row(), hint.isDelivered() ? null : hint.encode()));
+              changes.add(new RowChange(id.row(), hint.isDeleted() ? null : hint.encode()));
             });
-    byte[] note = new Output(16).putByte(FORMAT).putVarint(Math.max(0, bytes)).toBytes();
-    return new Batch(ids, changes, note);
+    byte[] metadata = new Output(16).putByte(FORMAT).putVarint(Math.max(0, bytes)).toBytes();
+    return new Batch(ids, changes, metadata);
   }
 
   boolean isWaiting(HintId id) {

@@ -8,15 +8,15 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counters of a node's hints. Written by its hint store, read by any thread. */
 public final class HintStatistics {
-  private final LongAdder kept = new LongAdder();
+  private final LongAdder stored = new LongAdder();
   private final LongAdder refused = new LongAdder();
   private final Map<NodeId, LongAdder> delivered = new ConcurrentHashMap<>();
-  private final LongAdder leftToRepair = new LongAdder();
+  private final LongAdder expired = new LongAdder();
   private volatile long bytes;
   private volatile int damagedPlaces;
 
-  void kept() {
-    kept.increment();
+  void stored() {
+    stored.increment();
   }
 
   void refused() {
@@ -27,8 +27,8 @@ public final class HintStatistics {
     delivered.computeIfAbsent(target, node -> new LongAdder()).increment();
   }
 
-  void leftToRepair() {
-    leftToRepair.increment();
+  void expired() {
+    expired.increment();
   }
 
   void damaged(int places) {
@@ -40,8 +40,8 @@ public final class HintStatistics {
   }
 
   /** Returns the number of writes stored for unreachable owners. */
-  public long keptCount() {
-    return kept.sum();
+  public long storedCount() {
+    return stored.sum();
   }
 
   /** Returns the number of refused hints, as when the store or the disk is full. */
@@ -60,9 +60,9 @@ public final class HintStatistics {
     return bytes;
   }
 
-  /** Returns the number of hints dropped past their age, as an owner had the version. */
-  public long leftToRepairCount() {
-    return leftToRepair.sum();
+  /** Returns the number of hints dropped past their age, as enough owners had the version. */
+  public long expiredCount() {
+    return expired.sum();
   }
 
   /** Returns the number of places in the table that could not be read. */

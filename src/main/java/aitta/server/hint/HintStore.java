@@ -46,11 +46,15 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
   /**
    * Request to assign a version while no owner is reachable, and to store a hint for each owner.
    *
-   * @param learned context that the write supersedes beside what the hints here know
+   * @param readContext context that the write supersedes beside what the hints here know
    * @param above the version's timestamp is higher than this
    */
   public record AssignVersion(
-      List<NodeId> owners, Request.Write write, Context learned, long above, WaitingWrite waiting)
+      List<NodeId> owners,
+      Request.Write write,
+      Context readContext,
+      long above,
+      WaitingWrite waiting)
       implements Command {
     public AssignVersion {
       owners = List.copyOf(owners);
@@ -109,10 +113,10 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
     this.timers = timers;
     this.log = log;
     ActorRef<Command> self = context.getSelf();
-    Consumer<String> operator =
+    Consumer<String> onUnreadable =
         place -> context.getLog().error("a hint cannot be read and is skipped: {}", place);
-    this.tables = new HintTables(setup.store(), tables, operator, discard);
-    this.rows = new HintRows(setup.store(), this.tables::inUse, operator);
+    this.tables = new HintTables(setup.store(), tables, onUnreadable, discard);
+    this.rows = new HintRows(setup.store(), this.tables::inUse, onUnreadable);
     this.deliveries =
         new HintDeliveries(
             setup,
@@ -273,7 +277,7 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
 
   private Behavior<Command> onLook() {
     if (hints != null) {
-      deliveries.look(hints.counts().keySet());
+      deliveries.startWalks(hints.counts().keySet());
     }
     return this;
   }
@@ -297,7 +301,7 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
     HintExpiry.Expired asked = expiry.replied(message.from(), message.reply());
     // The owners may be asked again before the deletion is on disk.
     if (hints != null && asked != null && hints.delete(asked.id(), asked.siblings())) {
-      setup.statistics().leftToRepair();
+      setup.statistics().expired();
     }
     return this;
   }

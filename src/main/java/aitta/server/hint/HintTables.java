@@ -16,7 +16,7 @@ final class HintTables {
   private static final int MAX_BYTES = 1 << 20;
 
   private final RowStore store;
-  private final Consumer<String> operator;
+  private final Consumer<String> onUnreadable;
   private final Consumer<TableId> discard;
   private final List<TableId> damaged;
   private TableId inUse;
@@ -27,13 +27,16 @@ final class HintTables {
 
   /**
    * @param tables all tables, in order; the last one is in use
-   * @param operator called once for each place that cannot be read
+   * @param onUnreadable called once for each place that cannot be read
    * @param discard deletes a table that is no longer needed
    */
   HintTables(
-      RowStore store, List<TableId> tables, Consumer<String> operator, Consumer<TableId> discard) {
+      RowStore store,
+      List<TableId> tables,
+      Consumer<String> onUnreadable,
+      Consumer<TableId> discard) {
     this.store = store;
-    this.operator = operator;
+    this.onUnreadable = onUnreadable;
     this.discard = discard;
     this.inUse = tables.get(tables.size() - 1);
     this.damaged = new ArrayList<>(tables.subList(0, tables.size() - 1));
@@ -80,7 +83,7 @@ final class HintTables {
     count = 0;
     bytes = 0;
     byte[] last =
-        new HintRows(store, () -> table, operator)
+        new HintRows(store, () -> table, onUnreadable)
             .walk(
                 after.length == 0 ? after : HintRows.successor(after),
                 null,

@@ -66,7 +66,7 @@ final class OpenHints {
 
   void answer(PeerMessage.OfHints question, long deadlineNanos, Consumer<PeerMessage.Reply> reply) {
     boolean isComplete = !(question instanceof PeerMessage.FetchHint) || !tables.isSalvaging();
-    Reason reason = admission.toAnswer(isComplete, deadlineNanos);
+    Reason reason = admission.refusalOfRead(isComplete, deadlineNanos);
     if (reason != null) {
       reply.accept(new PeerMessage.Refused(question.id(), reason, "hints"));
       return;
@@ -89,7 +89,7 @@ final class OpenHints {
   }
 
   PeerMessage.Reply about(RangeMessage.HintsAbout question, long deadlineNanos) {
-    Reason reason = admission.toAnswer(!tables.isSalvaging(), deadlineNanos);
+    Reason reason = admission.refusalOfRead(!tables.isSalvaging(), deadlineNanos);
     if (reason != null) {
       return new PeerMessage.Refused(question.id(), reason, "hints");
     }
@@ -101,7 +101,7 @@ final class OpenHints {
   }
 
   private void storeHint(PeerMessage.StoreHint question, Consumer<PeerMessage.Reply> reply) {
-    Reason refusal = admission.toStore();
+    Reason refusal = admission.refusalOfWrite();
     if (refusal != null) {
       reply.accept(admission.refused(question.id(), refusal));
       return;
@@ -112,7 +112,7 @@ final class OpenHints {
   }
 
   void assign(HintStore.AssignVersion message) {
-    Reason reason = tables.isSalvaging() ? Reason.STARTING : admission.toStore();
+    Reason reason = tables.isSalvaging() ? Reason.STARTING : admission.refusalOfWrite();
     if (reason != null) {
       String detail = admission.refused(0, reason).detail();
       message.waiting().assigned(new WaitingWrite.Refused(reason, detail));
@@ -137,17 +137,17 @@ final class OpenHints {
       waiting.assigned(new WaitingWrite.Refused(Reason.LATE, "hints"));
       return;
     }
-    Context learned = message.learned();
+    Context readContext = message.readContext();
     if (!key.isPart() && message.write().replacesAll()) {
-      learned = learned.join(lookup.fieldsOf(key, message.owners()));
+      readContext = readContext.join(lookup.fieldsOf(key, message.owners()));
     }
     if (key.isPart() || message.write().adds()) {
-      current = live(message, current, above, now);
+      current = updateExpiry(message, current, above, now);
     }
     long writer = state.writerOf(key, current, Dot.drawWriter(setup.random()));
     NextVersion outcome =
         VersionAssignment.onFallback(
-            writer, current, message.write(), learned, above, now, setup.limits());
+            writer, current, message.write(), readContext, above, now, setup.limits());
     waiting.assigned(new WaitingWrite.Assigned(outcome));
     if (outcome instanceof AssignedVersion assigned) {
       state.assigned(key, assigned.dot());
@@ -158,12 +158,13 @@ final class OpenHints {
   }
 
   /**
-   * Writes down that an object has expired, or its new time to live, before a write to one of its
+   * Records that an object has expired, or its new time to live, before a write to one of its
    * fields or to its number.
    *
    * @return the siblings on which the write builds
    */
-  private Siblings live(HintStore.AssignVersion message, Siblings current, long above, long now) {
+  private Siblings updateExpiry(
+      HintStore.AssignVersion message, Siblings current, long above, long now) {
     Key key = message.write().key();
     Key object = key.object();
     Siblings before =
@@ -171,13 +172,13 @@ final class OpenHints {
     long writer = state.writerOf(object, before, Dot.drawWriter(setup.random()));
     long[] last = {before.context().highestOf(writer)};
     long until = key.isPart() ? message.write().untilMillis() : 0;
-    Siblings row = ObjectLife.at(before, () -> new Dot(writer, ++last[0]), until, above, now);
+    Siblings row = ObjectLife.updated(before, () -> new Dot(writer, ++last[0]), until, above, now);
     if (row != before) {
       state.assigned(object, new Dot(writer, last[0]));
       PeerMessage.HintStored stored = new PeerMessage.HintStored(0, Set.copyOf(message.owners()));
       store(object, row, stored, reply -> {}); // it is also sent with the field
     }
-    return key.isPart() ? current.alsoIn(row).left(now) : row;
+    return key.isPart() ? current.joinObject(row).withoutEnded(now) : row;
   }
 
   // Storing and deleting
@@ -187,7 +188,7 @@ final class OpenHints {
       Siblings siblings,
       PeerMessage.HintStored stored,
       Consumer<PeerMessage.Reply> reply) {
-    setup.statistics().kept();
+    setup.statistics().stored();
     long now = setup.clock().millis();
     HintAcknowledgements.Acknowledgement acknowledgement =
         new HintAcknowledgements.Acknowledgement(
@@ -220,7 +221,7 @@ final class OpenHints {
   boolean delete(HintId id, Siblings acknowledged) {
     boolean isDeleted = false;
     try {
-      isDeleted = state.delivered(id, lookup.newest(id), acknowledged);
+      isDeleted = state.delete(id, lookup.newest(id), acknowledged);
     } catch (StorageException | MalformedException e) {
       logger.error("hint {}: {}", id, e.getMessage());
     }
@@ -239,11 +240,11 @@ final class OpenHints {
   }
 
   private void writeNext() {
-    admission.settle(state.unwrittenBytes());
+    admission.chargeBudget(state.unwrittenBytes());
     HintState.Batch batch = state.nextBatch(MAX_BATCH_BYTES);
     if (batch != null) {
       acknowledgements.writing(batch.ids());
-      log.accept(new RowsChanged(batch.changes(), batch.note()));
+      log.accept(new RowsChanged(batch.changes(), batch.metadata()));
       publish();
     }
   }
@@ -251,7 +252,7 @@ final class OpenHints {
   /** The last event is on disk. */
   void written() {
     state.written();
-    admission.settle(state.unwrittenBytes());
+    admission.chargeBudget(state.unwrittenBytes());
     acknowledgements.written();
     writeNext();
   }
@@ -269,7 +270,7 @@ final class OpenHints {
 
   /** Fails what waits for the disk. */
   void close() {
-    admission.settle(0);
+    admission.chargeBudget(0);
     acknowledgements.fail();
   }
 }

@@ -15,9 +15,9 @@ record OutdatedHints(HintSetup setup, Logger log) {
           new byte[0],
           null,
           (id, hint, bytes) -> {
-            if (!hint.isDelivered() && isOutdated(hint)) {
+            if (!hint.isDeleted() && isOutdated(hint)) {
               dropped[0]++;
-              state.delivered(id, hint, hint.siblings());
+              state.delete(id, hint, hint.siblings());
             }
             return true;
           });

@@ -36,7 +36,7 @@ public final class SavedHints {
     try (TableScan scan = state.scan(table, new byte[0], null)) {
       while (scan.next()) {
         Hint hint = Hint.decode(scan.value());
-        if (!hint.isDelivered()) {
+        if (!hint.isDeleted()) {
           visitor.visit(HintId.ofRow(scan.row()).key(), hint.siblings());
         }
       }

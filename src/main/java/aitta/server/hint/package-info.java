@@ -13,12 +13,13 @@
  *       refuses.
  *   <li>A hint is deleted only after its target, or an owner that takes its place, has acknowledged
  *       siblings that include it. A node that leaves the ring may pass it on to another node.
- *   <li>Past its age a hint is dropped once a caught-up owner has its version, and kept otherwise.
+ *   <li>Past its age a hint is dropped once a majority of the owners, or this node as an owner, has
+ *       its version and is caught up, and kept otherwise.
  *   <li>Copied directories and damaged tables may have hints that tombstone garbage collection did
  *       not see. Those older than the retention of tombstones are dropped, or deleted keys would
  *       return.
  *   <li>A fallback node assigns versions under a writer id that is drawn for one key and used only
- *       while the hints here include all its dots: a context entry claims all earlier dots of its
+ *       while the hints here include all its dots: a context entry covers all earlier dots of its
  *       writer.
  * </ul>
  */

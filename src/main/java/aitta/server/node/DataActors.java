@@ -126,7 +126,13 @@ final class DataActors {
     throttling = new ThrottlingSources(system, clock, node.runtimeSettings());
     local =
         new LocalData(
-            guardian, node, shared, storage, routes::keepersOf, throttling.hints(), this::mayVote);
+            guardian,
+            node,
+            shared,
+            storage,
+            routes::hintHoldersOf,
+            throttling.hints(),
+            this::mayVote);
     LogTables logTables = new LogTables(storage.store(), storage::logTable);
     channels = ChannelPlane.start(system, node, peers);
     lostLogs = storage.lostLogs(owners);

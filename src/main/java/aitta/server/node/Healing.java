@@ -115,10 +115,10 @@ final class Healing {
     shared
         .owners()
         .tell(
-            list -> {
-              replicaSupervisor.tell(new ReplicaSupervisor.Learn(list));
-              logs.learn(shared.self(), list);
-              node.keeper().tell(new RingKeeper.Decided(list));
+            replicaSet -> {
+              replicaSupervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
+              logs.learn(shared.self(), replicaSet);
+              node.keeper().tell(new RingKeeper.Decided(replicaSet));
             });
     guardian.spawn(
         restarting(Rebalancer.create(shared, router.statistics())), "rebalancer", STORAGE);

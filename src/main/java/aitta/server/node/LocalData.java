@@ -61,7 +61,7 @@ final class LocalData {
 
   /**
    * @param keepers nodes that can store hints for the owners of a key, see {@link
-   *     RouteTable#keepersOf}
+   *     RouteTable#hintHoldersOf}
    * @param rate limit for the delivery of hints
    * @param mayVote see {@link ReplicaSetup}
    */

@@ -169,12 +169,12 @@ final class NodeReadings extends Readings {
         "Hints delivered to their target",
         "target",
         hints.deliveredCounts());
-    counter("aitta_hint_kept", "Hints stored for unreachable owners", hints.keptCount());
+    counter("aitta_hint_kept", "Hints stored for unreachable owners", hints.storedCount());
     counter("aitta_hint_refused", "Hints refused because there is no room", hints.refusedCount());
     counter(
         "aitta_hint_left_to_repair",
         "Hints dropped because they were too old; anti-entropy repairs their keys",
-        hints.leftToRepairCount());
+        hints.expiredCount());
     gauge("aitta_hint_damaged_places", "Damaged places in the stored hints", hints.damagedPlaces());
     gauge("aitta_hint_bytes", "Size of all hints, bytes", hints.bytes());
   }

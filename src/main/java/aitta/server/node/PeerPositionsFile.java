@@ -25,7 +25,7 @@ final class PeerPositionsFile {
     this.directory = directory;
     this.positions = positions;
     try {
-      directory.peerPositions().ifPresent(positions::recall);
+      directory.peerPositions().ifPresent(positions::restore);
     } catch (IOException | MalformedException e) {
       LOG.error("Cannot read the positions of other owners' replicas: {}", e.getMessage());
     }

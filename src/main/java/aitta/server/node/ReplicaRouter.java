@@ -126,11 +126,11 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   @Override
-  public void heard(int range, NodeId peer, long incarnation, long seqNr) {
+  public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {
     if (!peer.equals(owners.self())
         && replicas.containsKey(range)
-        && peerPositions.heard(range, peer, incarnation, seqNr)) {
-      tell(range, RangeReplica.NoteIncarnations.INSTANCE);
+        && peerPositions.record(range, peer, incarnation, seqNr)) {
+      tell(range, RangeReplica.SaveIncarnations.INSTANCE);
     }
   }
 

@@ -179,15 +179,15 @@ final class Reports {
     List<RingReport.Range> ranges = new ArrayList<>(ring.ranges());
     for (int i = 0; i < ring.ranges(); i++) {
       KeyRange range = new KeyRange(i, ring.ranges());
-      ReplicaSet list = ring.replicaSetOf(i);
+      ReplicaSet replicaSet = ring.replicaSetOf(i);
       ranges.add(
           new RingReport.Range(
               i,
               range.from().toString(),
               range.to().toString(),
-              names(list.owners()),
-              names(target.get(i).stream().filter(node -> !list.isOwner(node)).toList()),
-              list.epoch()));
+              names(replicaSet.owners()),
+              names(target.get(i).stream().filter(node -> !replicaSet.isOwner(node)).toList()),
+              replicaSet.epoch()));
     }
     return new RingReport(ring.id(), ring.version(), ring.replicas(), ranges);
   }

@@ -41,8 +41,8 @@ public final class RouteTable implements Route.Routes {
   }
 
   @Override
-  public void learn(ReplicaSet list) {
-    owners.learn(list);
+  public void learn(ReplicaSet replicaSet) {
+    owners.learn(replicaSet);
   }
 
   @Override
@@ -76,7 +76,7 @@ public final class RouteTable implements Route.Routes {
    * Fallback nodes that can store hints for owners of the key, best first. Leaving nodes are not
    * among them.
    */
-  public List<NodeId> keepersOf(Key key) {
+  public List<NodeId> hintHoldersOf(Key key) {
     return of(key).fallbacks().stream().filter(node -> !owners.ring().isLeaving(node)).toList();
   }
 
@@ -106,12 +106,13 @@ public final class RouteTable implements Route.Routes {
 
   private Route routeOf(Table table, int range) {
     Route route = table.routes().get(range);
-    ReplicaSet list = owners.replicaSet(range);
-    if (route == null || route.epoch() < list.epoch()) {
+    ReplicaSet replicaSet = owners.replicaSet(range);
+    if (route == null || route.epoch() < replicaSet.epoch()) {
       Set<NodeId> down = new HashSet<>(table.ring().members().keySet());
       down.removeAll(table.reachable());
-      List<NodeId> fallbacks = table.ring().fallbacks(list, down);
-      route = new Route(range, list.owners(), list.epoch(), table.reachable(), fallbacks);
+      List<NodeId> fallbacks = table.ring().fallbacks(replicaSet, down);
+      route =
+          new Route(range, replicaSet.owners(), replicaSet.epoch(), table.reachable(), fallbacks);
       table.routes().set(range, route);
     }
     return route;

@@ -215,7 +215,7 @@ public final class PeerFormat {
       case 66:
         Digest digest = Digest.readFrom(in);
         int ofDigest = in.optional().getByte();
-        Digest whole = in.getByte() == 1 ? digest.in(Digest.readFrom(in)) : digest;
+        Digest whole = in.getByte() == 1 ? digest.withObject(Digest.readFrom(in)) : digest;
         return new PeerMessage.DigestReply(id, whole, (ofDigest & 1) != 0, (ofDigest & 2) != 0);
       case 67:
         long newest = in.getLong();

@@ -140,7 +140,7 @@ final class ServerCommands {
       out.array(6);
       out.bulk(nameOf(command));
       out.integer(command.arity());
-      out.set(command.keys().areToldWhole() ? 1 : 2);
+      out.set(command.keys().haveFixedPositions() ? 1 : 2);
       out.simple(
           command.family() == CommandFamily.CHANNEL
               ? "pubsub"
@@ -149,7 +149,7 @@ final class ServerCommands {
                 case SCRIPT -> "noscript";
                 default -> "readonly";
               });
-      if (!command.keys().areToldWhole()) {
+      if (!command.keys().haveFixedPositions()) {
         out.simple("movablekeys");
       }
       out.integer(command.keys().first());

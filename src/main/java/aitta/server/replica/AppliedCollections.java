@@ -12,18 +12,20 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Tombstone collections of a replica: which it has applied, in order, and its vote for the next
- * one. Used by one thread.
+ * Rounds of tombstone garbage collection that a replica has applied, and its vote for the next one.
+ * The owners of a range number these collections and apply them in order. If A and B have applied
+ * number 7, and C only 5, then C may still have values whose tombstones are gone everywhere else: C
+ * is outdated, and is rebuilt. Used by one thread.
  */
 final class AppliedCollections {
   /** Outcome of an {@link RangeMessage.ApplyCollection}. */
   enum Outcome {
     /** Was applied before. */
-    KNOWN,
+    ALREADY_APPLIED,
     /** Is applied with the next event. */
     APPLIED,
     /** Was refused, as this replica has missed an earlier collection or writes. */
-    AWAY
+    MISSED_EARLIER
   }
 
   private final int range;
@@ -69,7 +71,10 @@ final class AppliedCollections {
     return outdatedBy;
   }
 
-  /** Compares with the number of collections that another replica has applied. */
+  /**
+   * Marks this replica as outdated if another one is more than one collection ahead. The last
+   * collection alone can still be fetched.
+   */
   void compared(long theirs) {
     outdatedBy = theirs > number + 1 ? theirs : 0;
   }
@@ -80,7 +85,8 @@ final class AppliedCollections {
         question, collection.number(), collection.proposal(), collection.keys());
   }
 
-  PeerMessage.Refused olderMark(long question) {
+  /** Refuses a request of a replica that has applied more or fewer collections. */
+  PeerMessage.Refused otherCollections(long question) {
     return new PeerMessage.Refused(
         question,
         Reason.OTHER_COLLECTIONS,
@@ -94,25 +100,25 @@ final class AppliedCollections {
   PeerMessage.Reply approve(RangeMessage.ApproveCollection approve) {
     return approve.number() == number + 1
         ? answers.approve(approve, deadBefore(), key -> state.pending(key) != null)
-        : olderMark(approve.id());
+        : otherCollections(approve.id());
   }
 
   Outcome apply(NodeId from, RangeMessage.ApplyCollection apply) {
     if (apply.number() <= number) {
-      return Outcome.KNOWN;
+      return Outcome.ALREADY_APPLIED;
     }
-    List<DeadKey> gone = answers.toForget(apply);
+    List<DeadKey> gone = answers.toCollect(apply);
     if (apply.number() > number + 1 || gone == null) {
       outdatedBy =
           from.equals(shared.self()) ? 0 : apply.number(); // the sender replaces its own replica
-      return Outcome.AWAY;
+      return Outcome.MISSED_EARLIER;
     }
     for (DeadKey dead : gone) {
       Siblings held = newest.apply(dead.key());
       if (held.isEmpty()) {
         changes.missedDeletes();
       } else {
-        state.forget(dead.key(), held);
+        state.collect(dead.key(), held);
       }
     }
     number = apply.number();
@@ -128,14 +134,14 @@ final class AppliedCollections {
    *
    * @return false if the replica has older data
    */
-  boolean adopt(long theirs, RecoveryTracker trust) {
+  boolean adopt(long theirs, RecoveryTracker tracker) {
     outdatedBy = 0;
-    if (trust.isUntouched()) {
+    if (tracker.hasOnlyNewWrites()) {
       number = Math.max(number, theirs);
       changes.missedDeletes();
-      trust.staysUntouched();
+      tracker.recordOnlyNewWrites();
     }
-    return trust.isUntouched();
+    return tracker.hasOnlyNewWrites();
   }
 
   /** Lists keys that have been dead for the grace period. */

@@ -33,7 +33,7 @@ final class BucketIndex {
   List<RowChange> rows(ReplicaState.Batch batch) {
     List<RowChange> rows = new ArrayList<>();
     batch
-        .sets()
+        .after()
         .forEach(
             (key, after) -> {
               boolean had = hasSiblings(batch.before().get(key));

@@ -20,18 +20,22 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Number and size of the objects in each bucket; an object with fields is one. What expires is
- * counted in a row for about that time, so that it does not count any more afterwards, however long
- * it is kept. Used by one thread.
+ * Number and size of the objects in each bucket; an object with fields is one. Objects with a time
+ * to live are counted in one row for each rounded time of expiry. Readers skip rows whose time has
+ * passed, so an expired object stops counting before it is collected. Used by one thread.
  */
 final class BucketSizes {
   /** Rows in memory for all replicas of a node; some 5 MB. */
   private static final int MAX_CACHED = 1 << 15;
 
-  /** Times to live are rounded to such a part of them, or a smaller one. */
+  /** An expiry is rounded by at most 1/32 of its time to live. */
   private static final int PRECISION = 32;
 
-  /** What is counted of an object: bytes at a time when they end, 0 for never. */
+  /**
+   * Share of one object in the size of its bucket.
+   *
+   * @param end its rounded expiry, ms since 1970; 0 for never
+   */
   private record Counted(boolean isThere, long bytes, long end) {
     static final Counted NONE = new Counted(false, 0, 0);
   }
@@ -92,7 +96,7 @@ final class BucketSizes {
     Map<String, RangeStatistics> growth = new HashMap<>();
     Map<Key, List<Key>> parts = new LinkedHashMap<>(); // by their objects
     batch
-        .sets()
+        .after()
         .forEach(
             (key, after) -> {
               if (key.isPart()) {
@@ -128,7 +132,7 @@ final class BucketSizes {
   }
 
   /**
-   * Rounds the end of an object, so that few rows are enough for all ends.
+   * Rounds the expiry of an object, so that few rows are enough for all objects.
    *
    * @param end 0 for never
    * @param timestamp of the write that has set it
@@ -187,32 +191,32 @@ final class BucketSizes {
     long parts = before.parts();
     for (Key part : changed) {
       boolean had = !batch.before().get(part).isEmpty();
-      if (had == batch.sets().get(part).isEmpty()) {
+      if (had == batch.after().get(part).isEmpty()) {
         parts += had ? -1 : 1;
       }
     }
-    Tally tally = new Tally(of(object, batch.sets()));
+    FieldCount count = new FieldCount(of(object, batch.after()));
     Siblings rowBefore = batch.before().get(object); // null if it has not changed
-    if (rowBefore == null || tally.end.endsSame(ObjectEnd.of(rowBefore))) {
-      tally.live = before.live();
-      tally.bytes = before.bytes();
+    if (rowBefore == null || count.end.endsSame(ObjectEnd.of(rowBefore))) {
+      count.live = before.live();
+      count.bytes = before.bytes();
       for (Key part : changed) {
-        Siblings after = batch.sets().get(part);
+        Siblings after = batch.after().get(part);
         long bytes = after.valueBytes() - batch.growth().get(part).bytes();
-        tally.add(batch.before().get(part), bytes, -1);
-        tally.add(after, after.valueBytes(), 1);
+        count.add(batch.before().get(part), bytes, -1);
+        count.add(after, after.valueBytes(), 1);
       }
     } else {
-      tally.addAll(object, batch.sets(), changed);
+      count.addAll(object, batch.after(), changed);
     }
     boolean keepsEnd = rowBefore == null && before.live() > 0;
-    long end = rounded(tally.end.expiresAtMillis(), tally.object.highestTimestamp());
+    long end = rounded(count.end.expiresAtMillis(), count.object.highestTimestamp());
     Fields after =
         new Fields(
             parts,
-            Math.max(0, tally.live),
-            Math.max(0, tally.bytes),
-            tally.live <= 0 || tally.hasEndless ? 0 : keepsEnd ? before.end() : end);
+            Math.max(0, count.live),
+            Math.max(0, count.bytes),
+            count.live <= 0 || count.hasEndless ? 0 : keepsEnd ? before.end() : end);
     add(object.bucket(), before.counted(), -1, growth);
     add(object.bucket(), after.counted(), 1, growth);
     if (!after.equals(before)) {
@@ -221,14 +225,14 @@ final class BucketSizes {
   }
 
   /** Counts live fields of an object with this row. */
-  private final class Tally {
+  private final class FieldCount {
     private final Siblings object;
     private final ObjectEnd end;
     private long live;
     private long bytes;
     private boolean hasEndless; // whether a field was added after the object had expired
 
-    Tally(Siblings object) {
+    FieldCount(Siblings object) {
       this.object = object;
       this.end = ObjectEnd.of(object);
     }
@@ -237,7 +241,7 @@ final class BucketSizes {
      * @param all bytes of the field's values, which may have been left out
      */
     void add(Siblings field, long all, int sign) {
-      Siblings shown = field.in(object).shown(0);
+      Siblings shown = field.withObject(object).shown(0);
       if (shown.versions().stream().anyMatch(version -> !version.deleted())) {
         live += sign;
         bytes += sign * all;

@@ -76,8 +76,8 @@ record ChangeAnswers(
   }
 
   /**
-   * Shows a key as listings do. A value and fields that were written at once are told as the object
-   * that they make, whichever of them has changed.
+   * Shows a key as listings do. A value and fields that were written at once are reported as the
+   * object that they make, whichever of them has changed.
    *
    * @return null for a field that has ended with its object
    */
@@ -94,7 +94,7 @@ record ChangeAnswers(
     if (object.hasLive(now)) {
       return changed(key.object(), object, fetch);
     }
-    Siblings field = held.in(object);
+    Siblings field = held.withObject(object);
     return field.shown(now).versions().isEmpty()
         ? null
         : new Changed(key, entry(key, field, fetch, now));

@@ -43,9 +43,9 @@ final class ChangeIndex {
   }
 
   /**
-   * Reports that an event is to be written. Places move on only with changed keys, so that readers
-   * and matches stay where they are while nothing happens; but also past what is forgotten, or
-   * nobody could go on from the end.
+   * Reports that an event is to be written. The end of the index moves only with changed keys, so
+   * that cursors and matches stay valid while nothing happens. It also moves past collected
+   * tombstones, or even a cursor at the end would count as expired.
    */
   void writing(long event, boolean hasChanges) {
     if (hasChanges || places.highestFloor() > next) {
@@ -57,21 +57,21 @@ final class ChangeIndex {
    * Returns the changes of the index that belong to an event. To be called once the event before it
    * is in the store.
    *
-   * @param sets changed keys in their order
+   * @param after changed keys in their order
    * @param before earlier siblings of the same keys
    */
-  List<RowChange> rows(Map<Key, StoredSiblings> sets, Map<Key, Siblings> before) {
-    List<RowChange> rows = new ArrayList<>(2 * sets.size() + 1);
-    sets.forEach(
-        (key, set) -> {
-          boolean isForgotten = set.siblings().isEmpty();
+  List<RowChange> rows(Map<Key, StoredSiblings> after, Map<Key, Siblings> before) {
+    List<RowChange> rows = new ArrayList<>(2 * after.size() + 1);
+    after.forEach(
+        (key, stored) -> {
+          boolean isForgotten = stored.siblings().isEmpty();
           if (!before.get(key).isEmpty()) {
             long last = siblings.lastChange(key);
             rows.add(RowChange.delete(RowNames.change(key.bucket(), last)));
             places = isForgotten ? places.forgotten(key.bucket(), last) : places;
           }
           if (!isForgotten) {
-            byte[] row = RowNames.change(key.bucket(), set.change());
+            byte[] row = RowNames.change(key.bucket(), stored.change());
             rows.add(RowChange.put(row, RowNames.of(key)));
           }
         });
@@ -100,7 +100,8 @@ final class ChangeIndex {
   }
 
   /**
-   * Notes what a comparison with another owner has shown.
+   * Records a match: after an exchange, this replica has at {@code own} all that the other one had
+   * at {@code peer}. A reader of the other one can go on here from it.
    *
    * @param peer place of the other owner
    * @param own place of this one; of an earlier start if it was started again meanwhile
@@ -116,12 +117,15 @@ final class ChangeIndex {
     return places != written;
   }
 
-  /** Notes that the replica was made together with its range, so that it has missed nothing. */
+  /** Records that the replica was made together with its range, so that it has missed nothing. */
   void beganWithRange() {
     isCompared = true;
   }
 
-  /** Notes that keys may have been deleted and forgotten elsewhere that were never here. */
+  /**
+   * Records that other owners may have collected tombstones that were never here. Readers from
+   * before cannot go on: they would miss these deletes.
+   */
   void missedDeletes() {
     places = places.forgotten(next);
   }

@@ -16,7 +16,7 @@ final class EventWriter {
   private static final long MAX_BATCH_BYTES = 4L << 20;
 
   private final ReplicaState state;
-  private final ReplicaBookkeeping books;
+  private final KeyIndex keyIndex;
   private final BucketIndex buckets;
   private final ChangeIndex changes;
   private final PendingAcknowledgements pending;
@@ -25,7 +25,7 @@ final class EventWriter {
   private final ByteBudget budget;
   private final Consumer<Supplier<RowsChanged>> log;
   private ReplicaState.Batch writing; // null for none
-  private Map<Key, StoredSiblings> sets = Map.of(); // of that one
+  private Map<Key, StoredSiblings> writingSiblings = Map.of(); // of that one
   private long budgeted;
   private boolean holds;
 
@@ -34,7 +34,7 @@ final class EventWriter {
    */
   EventWriter(
       ReplicaState state,
-      ReplicaBookkeeping books,
+      KeyIndex keyIndex,
       BucketIndex buckets,
       ChangeIndex changes,
       PendingAcknowledgements pending,
@@ -43,7 +43,7 @@ final class EventWriter {
       ByteBudget budget,
       Consumer<Supplier<RowsChanged>> log) {
     this.state = state;
-    this.books = books;
+    this.keyIndex = keyIndex;
     this.buckets = buckets;
     this.changes = changes;
     this.pending = pending;
@@ -65,40 +65,40 @@ final class EventWriter {
 
   /** Writes the next event, unless there is nothing to write, or one is being written. */
   void next() {
-    settleBudget();
+    chargeBudget();
     ReplicaState.Batch batch = holds ? null : state.nextBatch(MAX_BATCH_BYTES);
     if (batch == null) {
       return;
     }
     writing = batch;
     long event = pending.seqNr() + 1;
-    sets = StoredSiblings.of(batch.sets(), event);
-    changes.writing(event, !sets.isEmpty());
-    Map<Key, StoredSiblings> stored = sets;
-    List<RowChange> rows = books.rows(batch, stored);
+    writingSiblings = StoredSiblings.of(batch.after(), event);
+    changes.writing(event, !writingSiblings.isEmpty());
+    Map<Key, StoredSiblings> stored = writingSiblings;
+    List<RowChange> rows = keyIndex.rows(batch, stored);
     pending.writing(batch);
-    ReplicaMetadata note = metadata.next(batch.statistics(), collections.number());
+    ReplicaMetadata saved = metadata.next(batch.statistics(), collections.number());
     log.accept(
         () -> {
           rows.addAll(buckets.rows(batch));
           rows.addAll(changes.rows(stored, batch.before()));
-          return new RowsChanged(rows, note.encode());
+          return new RowsChanged(rows, saved.encode());
         });
   }
 
-  /** Takes note that the event is in the store, and returns the siblings that were in it. */
+  /** Reports that the event is in the store, and returns the siblings that were in it. */
   Map<Key, StoredSiblings> written() {
     state.written();
     metadata.written(writing);
     changes.written();
-    Map<Key, StoredSiblings> written = sets;
+    Map<Key, StoredSiblings> written = writingSiblings;
     writing = null;
-    sets = Map.of();
-    settleBudget();
+    writingSiblings = Map.of();
+    chargeBudget();
     return written;
   }
 
-  private void settleBudget() {
+  private void chargeBudget() {
     long now = state.unwrittenBytes();
     budget.use(now - budgeted);
     budgeted = now;

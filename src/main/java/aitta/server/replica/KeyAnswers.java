@@ -35,9 +35,10 @@ record KeyAnswers(
           fetch.id(), PeerMessage.Reason.TOO_LARGE, "the siblings of " + fetch.key());
     }
     StoredSiblings row = siblings.row(fetch.key());
-    Siblings shown = siblings.shownOf(fetch.key(), row.siblings());
+    Siblings shown = siblings.withObject(fetch.key(), row.siblings());
     large.read(fetch.key(), shown);
-    boolean hasFields = !fetch.key().isPart() && parts.areShown(fetch.key(), shown, clock.millis());
+    boolean hasFields =
+        !fetch.key().isPart() && parts.showsFields(fetch.key(), shown, clock.millis());
     if (hasFields) {
       siblings.forget(fetch.key()); // reads from memory know nothing of fields
     } else if (!fetch.key().isPart()) {
@@ -53,11 +54,11 @@ record KeyAnswers(
       return fetch.key().isPart()
           ? new PeerMessage.DataReply(
               fetch.id(),
-              siblings.shownOf(fetch.key(), stored),
+              siblings.withObject(fetch.key(), stored),
               caughtUp,
               parts.conflict(fetch.key(), now) != null)
           : new PeerMessage.DataReply(
-              fetch.id(), stored.with(parts.summary(fetch.key(), now)), caughtUp);
+              fetch.id(), stored.with(parts.fieldsOf(fetch.key(), now)), caughtUp);
     }
     if (stored.isNumber()) { // its totals are needed, not only their dots
       return new PeerMessage.DataReply(fetch.id(), stored, caughtUp);

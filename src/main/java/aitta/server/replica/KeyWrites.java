@@ -67,12 +67,12 @@ final class KeyWrites {
     if (key.isPart()) {
       joinObject(key.object(), incoming.related().ends());
       if (isCaughtUp.getAsBoolean()) { // its coordinator may have missed that the object expired
-        live(key.object(), 0, 0);
+        updateExpiry(key.object(), 0, 0);
       }
       current = parts.keepReplacedTotals(key, current, incoming);
     }
     Siblings joined = state.join(key, current, incoming);
-    boolean hasFields = parts.follow(key, shared.clock().millis()) && !key.isPart();
+    boolean hasFields = parts.dropReplacedFields(key, shared.clock().millis()) && !key.isPart();
     if (hasFields) {
       besideFields.add(key);
     }
@@ -81,20 +81,24 @@ final class KeyWrites {
     pending.waitFor(
         isObjectLast ? key.object() : key, // where the field was there before
         new PendingAcknowledgements.Waiter(
-            id, joined.toExceed(incoming), isCaughtUp.getAsBoolean(), isConcurrent, reply));
+            id,
+            joined.timestampToExceed(incoming),
+            isCaughtUp.getAsBoolean(),
+            isConcurrent,
+            reply));
   }
 
   /** Joins siblings of an object that have come with one of its fields. */
   private void joinObject(Key object, Siblings ends) {
     Siblings before = siblings.newest(object);
     if (!before.includes(ends)) {
-      follow(object, before, state.join(object, before, ends));
+      dropFieldsIfEnded(object, before, state.join(object, before, ends));
     }
   }
 
-  private void follow(Key object, Siblings before, Siblings after) {
+  private void dropFieldsIfEnded(Key object, Siblings before, Siblings after) {
     if (!ObjectEnd.of(before).endsSame(ObjectEnd.of(after))) {
-      parts.follow(object, shared.clock().millis());
+      parts.dropReplacedFields(object, shared.clock().millis());
     }
   }
 
@@ -113,9 +117,9 @@ final class KeyWrites {
       message.waiting().assigned(new WaitingWrite.Assigned(new NextVersion.WrongKind(conflict)));
       return;
     }
-    Context learned = message.learned();
+    Context readContext = message.readContext();
     if (!key.isPart() && message.write().replacesAll()) {
-      learned = learned.join(parts.contextOf(key));
+      readContext = readContext.join(parts.contextOf(key));
     }
     Siblings sendable = sendable(message.write(), current, above, now);
     current = siblings.newest(key);
@@ -123,10 +127,10 @@ final class KeyWrites {
     if (message.prepared() != null) {
       outcome = state.assign(current, sendable, message.write(), message.prepared());
     } else if (message.isStored()) {
-      outcome = state.assign(current, sendable, message.write(), learned, above, now);
+      outcome = state.assign(current, sendable, message.write(), readContext, above, now);
     }
     if (outcome == null) {
-      outcome = state.prepare(current, sendable, message.write(), learned, above, now);
+      outcome = state.prepare(current, sendable, message.write(), readContext, above, now);
       if (outcome instanceof AssignedVersion prepared) {
         shared.clock().observe(prepared.timestamp());
       }
@@ -150,7 +154,8 @@ final class KeyWrites {
 
   /**
    * Returns the siblings on which a new version builds. Before a write to a field, or an addition,
-   * the object's end is written down, see {@link ReplicaState#live}; it is sent with the field.
+   * the object's expiry is brought up to date, see {@link ReplicaState#updateExpiry}; it is sent
+   * with the field.
    */
   private Siblings sendable(Request.Write write, Siblings current, long above, long now) {
     Key key = write.key();
@@ -160,18 +165,22 @@ final class KeyWrites {
       return own;
     }
     long until = key.isPart() ? write.untilMillis() : 0;
-    Siblings row = live(key.object(), until, Math.max(above, current.highestTimestamp()));
-    return key.isPart() ? own.in(row).left(now) : row;
+    Siblings row = updateExpiry(key.object(), until, Math.max(above, current.highestTimestamp()));
+    return key.isPart() ? own.withObject(row).withoutEnded(now) : row;
   }
 
-  /** Returns the row of an object as a write has to find it, see {@link ReplicaState#live}. */
-  private Siblings live(Key object, long until, long above) {
+  /**
+   * Brings the expiry in the row of an object up to date, and returns that row; see {@link
+   * ReplicaState#updateExpiry}.
+   */
+  private Siblings updateExpiry(Key object, long until, long above) {
     Siblings newest = siblings.newest(object);
     Siblings sendable = isCaughtUp.getAsBoolean() ? newest : sent.of(object);
-    Siblings row = state.live(object, newest, sendable, until, above, shared.clock().millis());
+    Siblings row =
+        state.updateExpiry(object, newest, sendable, until, above, shared.clock().millis());
     if (row != sendable) {
       keepSent(object, row);
-      follow(object, newest, siblings.newest(object));
+      dropFieldsIfEnded(object, newest, siblings.newest(object));
     }
     return row;
   }

@@ -33,7 +33,7 @@ final class LargeRows {
         && sizes.getOrDefault(fetch.key(), 0L) > fetch.maxBytes();
   }
 
-  /** Notes what was read. */
+  /** Records the size of what was read. */
   void read(Key key, Siblings found) {
     long size = found.valueBytes();
     if (size > LARGE) {

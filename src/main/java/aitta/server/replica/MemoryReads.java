@@ -8,11 +8,11 @@ import aitta.server.peer.PeerMessage;
  * Answers reads from memory, on the caller's thread. A message to the replica's actor and back
  * costs more than the read itself, and its thread may be waiting for the disk.
  *
- * <p>Replies equal those of the actor: {@link RowCache} shows only caught-up replicas, under their
+ * <p>Replies equal those of the actor: {@link RowCache} serves only caught-up replicas, under their
  * current epoch, and has each write before it is acknowledged. All other reads go to the actor.
  * Safe for use by many threads.
  */
-public record MemoryReads(RowCache sets, NodeClock clock) {
+public record MemoryReads(RowCache cache, NodeClock clock) {
   /** Returns the reply; null if the replica's actor has to be asked. */
   public PeerMessage.Reply to(int range, RangeReplica.Answer message) {
     if (!(message.question() instanceof PeerMessage.OfReplica question)
@@ -21,12 +21,13 @@ public record MemoryReads(RowCache sets, NodeClock clock) {
       return null;
     }
     if (question instanceof PeerMessage.Fetch fetch) {
-      Siblings stored = sets.shown(range, fetch.epoch(), fetch.key());
-      boolean isKnown = stored != null && (stored.hasLive(clock.millis()) || !sets.hasParts(range));
+      Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
+      boolean isKnown =
+          stored != null && (stored.hasLive(clock.millis()) || !cache.hasParts(range));
       return isKnown ? fetch.answer(stored, true) : null;
     }
-    if (question instanceof PeerMessage.FetchContext fetch && !sets.hasParts(range)) {
-      Siblings stored = sets.shown(range, fetch.epoch(), fetch.key());
+    if (question instanceof PeerMessage.FetchContext fetch && !cache.hasParts(range)) {
+      Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
       return stored == null || stored.isNumber() || fetch.whole()
           ? null
           : new PeerMessage.DigestReply(fetch.id(), stored.digest(), true);

@@ -11,9 +11,9 @@ final class MetadataWriter {
   private final int range;
   private final ReplicaSetup shared;
   private final ReplicaState state;
-  private final RecoveryTracker trust;
-  private Map<NodeId, PeerPosition> heard; // in the last event, written or not
-  private long claimed; // in the event that is being written
+  private final RecoveryTracker tracker;
+  private Map<NodeId, PeerPosition> peerPositions; // in the last event, written or not
+  private long unverifiedSeqNr; // in the event that is being written
 
   /**
    * @param last metadata of the last event; its peer positions become known to the node
@@ -22,21 +22,21 @@ final class MetadataWriter {
       int range,
       ReplicaSetup shared,
       ReplicaState state,
-      RecoveryTracker trust,
+      RecoveryTracker tracker,
       ReplicaMetadata last) {
     this.range = range;
     this.shared = shared;
     this.state = state;
-    this.trust = trust;
-    this.heard = last.heard();
-    heard.forEach((peer, mark) -> shared.marks().recall(range, peer, mark));
+    this.tracker = tracker;
+    this.peerPositions = last.peerPositions();
+    peerPositions.forEach((peer, position) -> shared.marks().restore(range, peer, position));
   }
 
-  /** Takes the position that a peer reports of its replica. */
-  void heard(NodeId peer, long incarnation, long seqNr) {
+  /** Records the position that a peer reports of its replica. */
+  void record(NodeId peer, long incarnation, long seqNr) {
     if (!peer.equals(shared.self())) {
-      shared.marks().heard(range, peer, incarnation, seqNr);
-      noteIncarnation(peer, incarnation);
+      shared.marks().record(range, peer, incarnation, seqNr);
+      saveIncarnation(peer, incarnation);
     }
   }
 
@@ -44,12 +44,15 @@ final class MetadataWriter {
    * Requests an event if the node knows new incarnations of other replicas. With outdated ones on
    * disk, replicas that crash together could not confirm each other.
    */
-  void noteIncarnations() {
-    shared.marks().of(range).forEach((peer, mark) -> noteIncarnation(peer, mark.incarnation()));
+  void saveIncarnations() {
+    shared
+        .marks()
+        .of(range)
+        .forEach((peer, position) -> saveIncarnation(peer, position.incarnation()));
   }
 
-  private void noteIncarnation(NodeId peer, long incarnation) {
-    PeerPosition known = heard.get(peer);
+  private void saveIncarnation(NodeId peer, long incarnation) {
+    PeerPosition known = peerPositions.get(peer);
     if (incarnation != 0 && (known == null || known.incarnation() != incarnation)) {
       state.alsoWriteEvent();
     }
@@ -57,13 +60,14 @@ final class MetadataWriter {
 
   /** Returns the metadata for the next event. */
   ReplicaMetadata next(RangeStatistics statistics, long collections) {
-    claimed = trust.claimToNote();
-    heard = shared.marks().of(range);
-    return new ReplicaMetadata(statistics, trust.incarnation(), claimed, collections, heard);
+    unverifiedSeqNr = tracker.unverifiedSeqNrToWrite();
+    peerPositions = shared.marks().of(range);
+    return new ReplicaMetadata(
+        statistics, tracker.incarnation(), unverifiedSeqNr, collections, peerPositions);
   }
 
   /** Reports that the event with the last {@link #next} metadata is on disk. */
   void written(ReplicaState.Batch batch) {
-    trust.written(claimed, batch);
+    tracker.written(unverifiedSeqNr, batch);
   }
 }

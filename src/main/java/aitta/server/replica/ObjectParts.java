@@ -65,14 +65,14 @@ final class ObjectParts {
   }
 
   /** Sums up the fields of an object, to judge a condition on all of it. */
-  Related summary(Key object, long nowMillis) {
+  Related fieldsOf(Key object, long nowMillis) {
     Version newest = null;
     if (has(object)) {
       byte[] from = RowNames.parts(object, null);
       try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
         while (scan.next()) {
           Siblings field =
-              siblings.shownOf(RowNames.keyOf(scan.row()), SiblingsFormat.decode(scan.value()));
+              siblings.withObject(RowNames.keyOf(scan.row()), SiblingsFormat.decode(scan.value()));
           for (Version version : field.shown(nowMillis).versions()) {
             boolean isNewest = newest == null || version.isNewerThan(newest);
             newest = version.isLive(nowMillis) && isNewest ? version : newest;
@@ -90,7 +90,7 @@ final class ObjectParts {
    * @param changed the object, or one of its parts
    * @return whether the object has live fields beside its newest versions
    */
-  boolean follow(Key changed, long nowMillis) {
+  boolean dropReplacedFields(Key changed, long nowMillis) {
     if (changed.isPart()) {
       return dropReplaced(changed, siblings.newest(changed), nowMillis);
     }
@@ -118,22 +118,22 @@ final class ObjectParts {
   }
 
   /**
-   * Keeps what {@link ObjectEnd#endedTotals} notes of a field.
+   * Stores the markers that {@link ObjectEnd#endedTotals} makes for a field.
    *
    * @param before siblings of the field before others come, or came, beside them
    * @return its newest siblings
    */
   Siblings keepReplacedTotals(Key field, Siblings before, Siblings others) {
     ObjectEnd end = ObjectEnd.of(siblings.newest(field.object()));
-    Siblings notes = end.endedTotals(before, others);
-    return state.join(field, siblings.newest(field), notes);
+    Siblings markers = end.endedTotals(before, others);
+    return state.join(field, siblings.newest(field), markers);
   }
 
   /** Drops replaced versions of a field unless none is left; returns whether a live one is. */
   private boolean dropReplaced(Key part, Siblings held, long nowMillis) {
     Siblings object = siblings.newest(part.object());
-    Siblings left = held.in(object).shown(0);
-    if (left.hasMoreThanNotes() && left.versions().size() < held.versions().size()) {
+    Siblings left = held.withObject(object).shown(0);
+    if (left.hasMoreThanMarkers() && left.versions().size() < held.versions().size()) {
       state.join(part, held, left.join(ObjectEnd.of(object).endedTotals(held, left)));
     }
     return left.hasLive(nowMillis);
@@ -143,11 +143,13 @@ final class ObjectParts {
    * Whether an object is shown with its fields: it has live ones, and no live value that is newer.
    * Both can be there if they were written at once.
    */
-  boolean areShown(Key object, Siblings value, long nowMillis) {
+  boolean showsFields(Key object, Siblings value, long nowMillis) {
     return kindShown(object, value, nowMillis) != null;
   }
 
-  /** Returns the kind of an object that is {@linkplain #areShown shown} with fields; else null. */
+  /**
+   * Returns the kind of an object that is {@linkplain #showsFields shown} with fields; else null.
+   */
   PartKind kindShown(Key object, Siblings value, long nowMillis) {
     if (!has(object)) {
       return null;
@@ -157,7 +159,7 @@ final class ObjectParts {
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
       while (scan.next()) {
         Key part = RowNames.keyOf(scan.row());
-        Siblings field = siblings.shownOf(part, SiblingsFormat.decode(scan.value()));
+        Siblings field = siblings.withObject(part, SiblingsFormat.decode(scan.value()));
         if (field.hasLive(nowMillis) && field.highestTimestamp() > newest) {
           return part.kind();
         }
@@ -181,7 +183,7 @@ final class ObjectParts {
     Key object = key.object();
     if (key.isPart()) {
       Siblings value = siblings.newest(object);
-      if (value.hasLive(nowMillis) && !areShown(object, value, nowMillis)) {
+      if (value.hasLive(nowMillis) && !showsFields(object, value, nowMillis)) {
         return object;
       }
     }
@@ -190,18 +192,18 @@ final class ObjectParts {
 
   /** Finds a live field of another kind; null if there is none, or one of this kind, too. */
   private Key fieldOfOther(Key object, PartKind kind, long nowMillis) {
-    if (kind != null && live(object, kind, nowMillis) != null) {
+    if (kind != null && liveField(object, kind, nowMillis) != null) {
       return null; // nearly always
     }
     Key found = null;
     for (PartKind other : PartKind.values()) {
-      found = found == null && other.isField() ? live(object, other, nowMillis) : found;
+      found = found == null && other.isField() ? liveField(object, other, nowMillis) : found;
     }
     return found;
   }
 
   /** Finds a live field of a kind, written or not; null for none. */
-  private Key live(Key object, PartKind kind, long nowMillis) {
+  private Key liveField(Key object, PartKind kind, long nowMillis) {
     Siblings newest = siblings.newest(object);
     byte[] from = RowNames.parts(object, kind);
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
@@ -209,13 +211,13 @@ final class ObjectParts {
         Key part = RowNames.keyOf(scan.row());
         Siblings pending = state.pending(part);
         Siblings field = pending == null ? SiblingsFormat.decode(scan.value()) : pending;
-        if (field.in(newest).hasLive(nowMillis)) {
+        if (field.withObject(newest).hasLive(nowMillis)) {
           return part;
         }
       }
     }
     for (Key part : state.pendingParts(object)) {
-      if (part.kind() == kind && siblings.newestShown(part).hasLive(nowMillis)) {
+      if (part.kind() == kind && siblings.newestWithObject(part).hasLive(nowMillis)) {
         return part;
       }
     }

@@ -40,7 +40,7 @@ final class OpenReplica {
 
   /**
    * @param ready mark of the table after replay
-   * @param made origin of the table, if it has no event yet
+   * @param origin origin of the table, if it has no event yet
    * @param replicaSet newest replica set that this node knows
    * @param log writes the next event, once the last one is written
    */
@@ -48,38 +48,38 @@ final class OpenReplica {
       TableId table,
       ReplicaSetup shared,
       TableMark ready,
-      ReplicaTables.Made made,
+      ReplicaTables.Origin origin,
       ReplicaSet replicaSet,
       Consumer<Supplier<RowsChanged>> log) {
     this.range = table.range();
     this.table = table;
     this.shared = shared;
-    ReplicaMetadata note = ReplicaMetadata.decode(ready.note());
-    boolean isNew = note.incarnation() == 0;
+    ReplicaMetadata saved = ReplicaMetadata.decode(ready.note());
+    boolean isNew = saved.incarnation() == 0;
     this.epoch =
-        new ReplicaEpoch(shared.self(), shared.store().get(table, RowNames.OWNERS), replicaSet);
+        new ReplicaEpoch(shared.self(), shared.store().get(table, RowNames.ACCEPTOR), replicaSet);
     this.state =
-        new ReplicaState(Dot.drawWriter(shared.random()), note.statistics(), shared.limits());
+        new ReplicaState(Dot.drawWriter(shared.random()), saved.statistics(), shared.limits());
     this.tracker =
-        new RecoveryTracker(table, shared, state, note, ready.seqNr(), made, epoch.list());
+        new RecoveryTracker(table, shared, state, saved, ready.seqNr(), origin, epoch.replicaSet());
     this.siblings =
         new ReplicaSiblings(table, shared.store(), state, shared.cache().ofReplica(range));
     this.parts = new ObjectParts(table, shared.store(), state, siblings);
     this.reads =
         new KeyAnswers(table, shared.store(), shared.clock(), siblings, parts, new LargeRows());
-    ReplicaBookkeeping books = new ReplicaBookkeeping(shared.ranges());
+    KeyIndex keyIndex = new KeyIndex(shared.ranges());
     this.pending =
-        new PendingAcknowledgements(range, state, tracker::spokenIncarnation, ready.seqNr());
+        new PendingAcknowledgements(range, state, tracker::incarnationForPeers, ready.seqNr());
     this.writes = new KeyWrites(range, shared, state, siblings, parts, pending, this::isCaughtUp);
     byte[] places = shared.store().get(table, RowNames.PLACES);
     long start = shared.starts().next(range);
     ChangeIndex changes = new ChangeIndex(siblings, start, places, ready.seqNr());
-    if (isNew && made.fresh()) {
+    if (isNew && origin.fresh()) {
       changes.beganWithRange();
-    } else if (isNew && made.collections() > 0) {
+    } else if (isNew && origin.collections() > 0) {
       changes.missedDeletes();
     }
-    RangeAnswers answers = new RangeAnswers(table, shared.store(), books, siblings::newest);
+    RangeAnswers answers = new RangeAnswers(table, shared.store(), keyIndex, siblings::newest);
     this.collections =
         new AppliedCollections(
             range,
@@ -88,13 +88,13 @@ final class OpenReplica {
             answers,
             siblings::newest,
             changes,
-            isNew ? made.collections() : note.collections(),
+            isNew ? origin.collections() : saved.collections(),
             shared.store().get(table, RowNames.COLLECTION));
-    this.metadata = new MetadataWriter(range, shared, state, tracker, note);
+    this.metadata = new MetadataWriter(range, shared, state, tracker, saved);
     this.events =
         new EventWriter(
             state,
-            books,
+            keyIndex,
             new BucketIndex(table, shared.store(), parts::exist, shared.ranges()),
             changes,
             pending,
@@ -117,12 +117,12 @@ final class OpenReplica {
             changes,
             new ChangeAnswers(table, shared.store(), shared.clock(), siblings, parts, changes),
             events,
-            () -> status(tracker.spokenIncarnation()));
+            () -> status(tracker.incarnationForPeers()));
     if (!isNew) { // a new replica is published with its first event
-      books.read(table, shared.store());
+      keyIndex.read(table, shared.store());
       publish();
     }
-    noteIncarnations();
+    saveIncarnations();
   }
 
   long incarnation() {
@@ -139,7 +139,7 @@ final class OpenReplica {
         pending.seqNr(),
         collections.number(),
         isCaughtUp(),
-        epoch.list().epoch(),
+        epoch.replicaSet().epoch(),
         epoch.state());
   }
 
@@ -177,9 +177,9 @@ final class OpenReplica {
 
   /** Takes a replica set that was decided or forced. */
   void learn(ReplicaSet replicaSet) {
-    ReplicaSet before = epoch.list();
+    ReplicaSet before = epoch.replicaSet();
     if (epoch.learn(replicaSet)) {
-      ReplicaSet next = epoch.list();
+      ReplicaSet next = epoch.replicaSet();
       tracker.learn(next, next.mayBeForcedAfter(before) || shared.forced().test(next));
       publish();
       events.next();
@@ -219,7 +219,7 @@ final class OpenReplica {
     } else if (question instanceof PeerMessage.FetchParts fetch) {
       reply.accept(reads.to(fetch, isCaughtUp()));
     } else if (question instanceof PeerMessage.Store store) {
-      metadata.heard(from, store.incarnation(), store.seqNr());
+      metadata.record(from, store.incarnation(), store.seqNr());
       writes.join(store.key(), store.siblings(), store.id(), reply);
       events.next();
     }
@@ -274,17 +274,17 @@ final class OpenReplica {
 
   /** Joins siblings that were readable in a damaged table. */
   void salvage(List<RangeMessage.KeySiblings> read) {
-    for (RangeMessage.KeySiblings set : read) {
-      state.join(set.key(), siblings.newest(set.key()), set.siblings());
+    for (RangeMessage.KeySiblings one : read) {
+      state.join(one.key(), siblings.newest(one.key()), one.siblings());
     }
     events.next();
   }
 
   // Writing
 
-  /** See {@link MetadataWriter#noteIncarnations}. */
-  void noteIncarnations() {
-    metadata.noteIncarnations();
+  /** See {@link MetadataWriter#saveIncarnations}. */
+  void saveIncarnations() {
+    metadata.saveIncarnations();
     events.next();
   }
 
@@ -313,9 +313,9 @@ final class OpenReplica {
   }
 
   private void publish() {
-    ReplicaSet replicaSet = epoch.list();
+    ReplicaSet replicaSet = epoch.replicaSet();
     boolean answers = isCaughtUp() && !epoch.isSealed() && replicaSet.isOwner(shared.self());
-    siblings.show(answers ? replicaSet.epoch() : 0, parts.exist());
+    siblings.publish(answers ? replicaSet.epoch() : 0, parts.exist());
     shared
         .statistics()
         .put(
@@ -325,16 +325,16 @@ final class OpenReplica {
                 state.statistics(),
                 status(),
                 tracker.recovery(),
-                tracker.startedAt(),
+                tracker.seqNrToVerify(),
                 replicaSet,
                 epoch.isSealed(),
-                tracker.vouches(),
+                tracker.canVerifyPeer(),
                 tracker.predecessor()));
   }
 
   /** Fails all waiting requests, as the log has failed or the table is replaced. */
   void close(String why) {
-    siblings.show(0, false);
+    siblings.publish(0, false);
     events.close();
     shared.statistics().restarting(range);
     pending.fail(why);

@@ -5,6 +5,7 @@ package aitta.server.replica;
  *
  * @param incarnation of that replica
  * @param seqNr number of the last event that it reported to be on disk
- * @param nth how many incarnations of it this node had heard of by then
+ * @param incarnationCount how many incarnations of it this node had seen by then; orders positions
+ *     of different incarnations, which are random numbers
  */
-public record PeerPosition(long incarnation, long seqNr, long nth) {}
+public record PeerPosition(long incarnation, long seqNr, long incarnationCount) {}

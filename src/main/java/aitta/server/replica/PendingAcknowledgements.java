@@ -93,7 +93,7 @@ final class PendingAcknowledgements {
   }
 
   /** Acknowledges once the current batch and a requested event are on disk. */
-  void waitForNote(Waiter waiter) {
+  void waitForMetadata(Waiter waiter) {
     if (state.isEventWaiting()) {
       waitForNextBatch(waiter);
     } else {
@@ -103,7 +103,7 @@ final class PendingAcknowledgements {
 
   /** Selects the acknowledgements that depend on this batch. */
   void writing(ReplicaState.Batch batch) {
-    for (Key key : batch.sets().keySet()) {
+    for (Key key : batch.after().keySet()) {
       List<Waiter> pending = waiting.remove(key);
       if (pending != null) {
         writing.addAll(pending);

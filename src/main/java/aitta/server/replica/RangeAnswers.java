@@ -30,43 +30,43 @@ import java.util.stream.IntStream;
  * @param newest newest siblings of a key, written or not
  */
 record RangeAnswers(
-    TableId table, RowStore store, ReplicaBookkeeping books, Function<Key, Siblings> newest) {
+    TableId table, RowStore store, KeyIndex keyIndex, Function<Key, Siblings> newest) {
   private static final byte[] NONE = new byte[0];
 
   /**
    * Maximum bytes of siblings in one tombstone collection: every owner reads them at once, and
    * requests wait meanwhile.
    */
-  private static final long MAX_DEAD_READ = 32L << 20;
+  private static final long MAX_DEAD_READ_BYTES = 32L << 20;
 
   /** Maximum bytes of keys in one tombstone collection, so that it fits into a message. */
-  private static final long MAX_DEAD_TOLD = Chunk.BYTES / 2;
+  private static final long MAX_DEAD_KEY_BYTES = Chunk.BYTES / 2;
 
   /**
    * @param at place behind all that is in the tree
    */
   RangeMessage.Compared compare(
       RangeMessage.Compare compare, ReplicaStatus status, long keys, Place at) {
-    long[] branches = books.tree().branches();
+    long[] branches = keyIndex.tree().branches();
     boolean same = MerkleTree.rootOf(branches) == compare.root();
     return new RangeMessage.Compared(compare.id(), status, keys, same ? new long[0] : branches, at);
   }
 
   /** Answers a request that needs only the tree and the rows. */
-  PeerMessage.Reply look(RangeMessage.OfRange question) {
+  PeerMessage.Reply answer(RangeMessage.OfRange question) {
     if (question instanceof RangeMessage.FetchLeaves fetch) {
       return leaves(fetch);
-    } else if (question instanceof RangeMessage.ListKeys list) {
-      return list(list);
+    } else if (question instanceof RangeMessage.ListKeys keys) {
+      return listKeys(keys);
     } else if (question instanceof RangeMessage.FetchSiblings fetch) {
-      return sets(fetch);
+      return siblings(fetch);
     }
     return new PeerMessage.Refused(
         question.id(), PeerMessage.Reason.NOT_OWNER, "this is no question to a replica");
   }
 
   private PeerMessage.Reply leaves(RangeMessage.FetchLeaves fetch) {
-    MerkleTree tree = books.tree();
+    MerkleTree tree = keyIndex.tree();
     int branches = tree.leafCount() / MerkleTree.FAN_OUT;
     if (IntStream.of(fetch.branches()).anyMatch(branch -> branch >= branches)) {
       return new PeerMessage.Refused(
@@ -80,15 +80,15 @@ record RangeAnswers(
             .toArray());
   }
 
-  private PeerMessage.Reply list(RangeMessage.ListKeys list) {
-    int leaves = books.tree().leafCount();
-    if (IntStream.of(list.leaves()).anyMatch(leaf -> leaf >= leaves)) {
+  private PeerMessage.Reply listKeys(RangeMessage.ListKeys question) {
+    int leaves = keyIndex.tree().leafCount();
+    if (IntStream.of(question.leaves()).anyMatch(leaf -> leaf >= leaves)) {
       return new PeerMessage.Refused(
-          list.id(), PeerMessage.Reason.NOT_OWNER, "a tree here has " + leaves + " leaves");
+          question.id(), PeerMessage.Reason.NOT_OWNER, "a tree here has " + leaves + " leaves");
     }
-    Page page = new Page(list.id());
-    int[] wanted = list.leaves();
-    byte[] after = list.after();
+    Page page = new Page(question.id());
+    int[] wanted = question.leaves();
+    byte[] after = question.after();
     for (int i = 0; i < wanted.length && !page.more; ) {
       int first = i;
       do {
@@ -131,25 +131,23 @@ record RangeAnswers(
         page.read += value == null ? 0 : value.length;
         page.keys.add(
             new RangeMessage.KeyHash(
-                RowNames.leafOf(listed),
-                RowNames.keyOf(row),
-                ReplicaBookkeeping.hash(row, decode(value))));
+                RowNames.leafOf(listed), RowNames.keyOf(row), KeyIndex.hash(row, decode(value))));
       }
     }
   }
 
-  private RangeMessage.SiblingsPage sets(RangeMessage.FetchSiblings fetch) {
-    List<RangeMessage.KeySiblings> sets = new ArrayList<>();
+  private RangeMessage.SiblingsPage siblings(RangeMessage.FetchSiblings fetch) {
+    List<RangeMessage.KeySiblings> page = new ArrayList<>();
     int bytes = 0;
     for (Key key : fetch.keys()) {
       Siblings siblings = stored(RowNames.of(key));
       bytes += SiblingsFormat.sizeBound(siblings);
-      if (!sets.isEmpty() && bytes > RangeMessage.MAX_PAGE_BYTES) {
+      if (!page.isEmpty() && bytes > RangeMessage.MAX_PAGE_BYTES) {
         break;
       }
-      sets.add(new RangeMessage.KeySiblings(key, siblings));
+      page.add(new RangeMessage.KeySiblings(key, siblings));
     }
-    return new RangeMessage.SiblingsPage(fetch.id(), sets);
+    return new RangeMessage.SiblingsPage(fetch.id(), page);
   }
 
   private Siblings stored(byte[] keyRow) {
@@ -184,7 +182,7 @@ record RangeAnswers(
   }
 
   private static boolean hasEnded(long from, long before) {
-    return from != ReplicaBookkeeping.NEVER && from <= before;
+    return from != KeyIndex.NEVER && from <= before;
   }
 
   /**
@@ -194,12 +192,12 @@ record RangeAnswers(
    */
   private long deadFrom(Key key, Siblings held, long before) {
     if (!key.isPart()) {
-      return ReplicaBookkeeping.deadFrom(held);
+      return KeyIndex.deadFrom(held);
     }
     Siblings object = stored(RowNames.of(key.object()));
-    Siblings left = held.in(object).shown(before);
-    long from = ReplicaBookkeeping.deadFrom(left);
-    return from == ReplicaBookkeeping.NEVER || left.versions().size() == held.versions().size()
+    Siblings left = held.withObject(object).shown(before);
+    long from = KeyIndex.deadFrom(left);
+    return from == KeyIndex.NEVER || left.versions().size() == held.versions().size()
         ? from
         : Math.max(from, HybridTime.millis(ObjectEnd.of(object).replacedAt()));
   }
@@ -237,7 +235,7 @@ record RangeAnswers(
       while (ended.size() < max && scan.next()) {
         Siblings held = decode(scan.value());
         Key part = RowNames.keyOf(scan.row());
-        if (ReplicaBookkeeping.deadFrom(held) == ReplicaBookkeeping.NEVER
+        if (KeyIndex.deadFrom(held) == KeyIndex.NEVER
             && hasEnded(deadFrom(part, held, before), before)) {
           ended.add(new DeadKey(part, held.digest()));
         }
@@ -252,7 +250,7 @@ record RangeAnswers(
    *
    * @return null if a key is older here than the collection says: then this replica missed writes
    */
-  List<DeadKey> toForget(RangeMessage.ApplyCollection apply) {
+  List<DeadKey> toCollect(RangeMessage.ApplyCollection apply) {
     List<DeadKey> gone = new ArrayList<>();
     for (DeadKey dead : apply.keys()) {
       Siblings held = newest.apply(dead.key());
@@ -275,20 +273,23 @@ record RangeAnswers(
     if (before < 0) {
       return dead;
     }
-    long read = 0;
-    long told = 0;
+    long readBytes = 0;
+    long keyBytes = 0;
     try (RowScan scan = store.scan(table, RowNames.deadKeys(), RowNames.dead(before, NONE))) {
-      while (dead.size() < max && read < MAX_DEAD_READ && told < MAX_DEAD_TOLD && scan.next()) {
+      while (dead.size() < max
+          && readBytes < MAX_DEAD_READ_BYTES
+          && keyBytes < MAX_DEAD_KEY_BYTES
+          && scan.next()) {
         byte[] row = RowNames.keyRowOfDead(scan.row());
         byte[] value = store.get(table, row);
         Siblings held = decode(value);
         Key key = RowNames.keyOf(row);
         List<DeadKey> ended = endedWith(key, before, max - dead.size());
         dead.addAll(ended.isEmpty() ? List.of(new DeadKey(key, held.digest())) : ended);
-        told += ended.size() * 100L;
+        keyBytes += ended.size() * 100L;
         int bytes = value == null ? 0 : value.length;
-        read += bytes;
-        told += row.length + bytes - held.valueBytes(); // a digest is shorter than its siblings
+        readBytes += bytes;
+        keyBytes += row.length + bytes - held.valueBytes(); // a digest is shorter than its siblings
       }
     }
     return dead;

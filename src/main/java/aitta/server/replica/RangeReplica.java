@@ -53,7 +53,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   /**
    * Request to assign the next version of a key, as the owner that coordinates the write.
    *
-   * @param learned context of other owners; a plain overwrite supersedes it
+   * @param readContext context that was read from other owners; a plain overwrite supersedes it
    * @param above the version's timestamp is higher than this
    * @param prepared version to be stored now, of a write with a context; null for none. If it
    *     cannot be stored any more, another one is prepared
@@ -63,7 +63,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   public record AssignVersion(
       int epoch,
       Request.Write write,
-      Context learned,
+      Context readContext,
       long above,
       AssignedVersion prepared,
       boolean isStored,
@@ -108,13 +108,13 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
    */
   public record FindDead(int max, Consumer<List<DeadKey>> reply) implements Command {}
 
-  /** Request to write down new incarnations of other replicas without waiting for a write. */
-  public enum NoteIncarnations implements Command {
+  /** Request to save new incarnations of other replicas without waiting for a write. */
+  public enum SaveIncarnations implements Command {
     INSTANCE
   }
 
   /** Reports that a replica set was decided or forced. */
-  public record Learn(ReplicaSet list) implements Command {}
+  public record Learn(ReplicaSet replicaSet) implements Command {}
 
   /** Request to stop, and to delete the replica's tables. */
   public enum End implements Command {
@@ -174,7 +174,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
         .onMessage(Arrived.class, this::onArrived)
         .onMessage(Judge.class, this::onJudge)
         .onMessage(Learn.class, this::onLearn)
-        .onMessageEquals(NoteIncarnations.INSTANCE, this::onNoteIncarnations)
+        .onMessageEquals(SaveIncarnations.INSTANCE, this::onSaveIncarnations)
         .onMessage(End.class, message -> onEnd())
         .onMessage(Rebuild.class, this::onRebuild)
         .onMessage(FindDead.class, this::onFindDead)
@@ -268,14 +268,14 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
 
   private Behavior<Command> onLearn(Learn message) {
     if (replica != null) {
-      replica.learn(message.list()); // else read when the log has started
+      replica.learn(message.replicaSet()); // else read when the log has started
     }
     return this;
   }
 
-  private Behavior<Command> onNoteIncarnations() {
+  private Behavior<Command> onSaveIncarnations() {
     if (replica != null) {
-      replica.noteIncarnations(); // else done when the log has started
+      replica.saveIncarnations(); // else done when the log has started
     }
     return this;
   }
@@ -301,8 +301,9 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
 
   @Override
   public void onReady(TableMark mark) {
-    ReplicaSet list = shared.lists().apply(range);
-    replica = new OpenReplica(tables.inUse(), shared, mark, tables.made(), list, log::append);
+    ReplicaSet replicaSet = shared.lists().apply(range);
+    replica =
+        new OpenReplica(tables.inUse(), shared, mark, tables.origin(), replicaSet, log::append);
     tables.begun();
     dropReplaced();
     if (tables.salvage() != null) {
@@ -368,8 +369,8 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
     }
   }
 
-  private void replaceTable(String why, long collections, boolean useful) {
-    tables.replace(why, collections, useful);
+  private void replaceTable(String why, long collections, boolean isSalvaged) {
+    tables.replace(why, collections, isSalvaged);
     startLog();
   }
 

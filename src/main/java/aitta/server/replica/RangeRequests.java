@@ -50,12 +50,12 @@ record RangeRequests(
     } else if (question instanceof RangeMessage.FetchChanges fetch) {
       reply.accept(changes(fetch));
     } else {
-      reply.accept(answers.look(question));
+      reply.accept(answers.answer(question));
     }
   }
 
   private void learn(NodeId from, ReplicaStatus other) {
-    metadata.heard(from, other.incarnation(), other.seqNr());
+    metadata.record(from, other.incarnation(), other.seqNr());
     RowChange accepted =
         tracker.isCaughtUp() ? null : epoch.adopt(other.epoch(), other.acceptorState());
     if (accepted != null) {
@@ -73,7 +73,7 @@ record RangeRequests(
     }
     // The reported data must be on disk, as others may drop hints because of this reply. So must
     // the other replica's incarnation, before that replica counts.
-    pending.waitForNote(
+    pending.waitForMetadata(
         new PendingAcknowledgements.Waiter(
             compare.id(),
             stored -> reply.accept(stored instanceof PeerMessage.Stored ? compared : stored)));
@@ -89,17 +89,17 @@ record RangeRequests(
   private void storeSiblings(
       NodeId from, RangeMessage.StoreSiblings store, Consumer<PeerMessage.Reply> reply) {
     if (!from.equals(shared.self()) && store.mine().collections() != collections.number()) {
-      reply.accept(collections.olderMark(store.id())); // may bring back collected keys
+      reply.accept(collections.otherCollections(store.id())); // may bring back collected keys
       return;
     }
     if (store.siblings().isEmpty()) {
       pending.waitForThisBatch(new PendingAcknowledgements.Waiter(store.id(), reply));
       return;
     }
-    tracker.takesOlder();
+    tracker.beforeRepair();
     Consumer<PeerMessage.Reply> all = PendingAcknowledgements.last(store.siblings().size(), reply);
-    for (RangeMessage.KeySiblings set : store.siblings()) {
-      writes.join(set.key(), set.siblings(), store.id(), all);
+    for (RangeMessage.KeySiblings one : store.siblings()) {
+      writes.join(one.key(), one.siblings(), store.id(), all);
     }
     events.next();
   }
@@ -114,15 +114,16 @@ record RangeRequests(
       return notCaughtUp(approve.id(), "caught up");
     }
     // A pending replica may have its data already, and is not asked.
-    PeerMessage.Reply refusal = epoch.refusal(approve.id(), epoch.list().epoch());
+    PeerMessage.Reply refusal = epoch.refusal(approve.id(), epoch.replicaSet().epoch());
     return refusal != null ? refusal : collections.approve(approve);
   }
 
   private void applyCollection(
       NodeId from, RangeMessage.ApplyCollection apply, Consumer<PeerMessage.Reply> reply) {
     switch (collections.apply(from, apply)) {
-      case KNOWN -> pending.waitForThisBatch(new PendingAcknowledgements.Waiter(apply.id(), reply));
-      case AWAY -> reply.accept(collections.olderMark(apply.id()));
+      case ALREADY_APPLIED ->
+          pending.waitForThisBatch(new PendingAcknowledgements.Waiter(apply.id(), reply));
+      case MISSED_EARLIER -> reply.accept(collections.otherCollections(apply.id()));
       case APPLIED -> {
         pending.waitForNextBatch(new PendingAcknowledgements.Waiter(apply.id(), reply));
         events.next();
@@ -135,12 +136,12 @@ record RangeRequests(
     if (refusal != null) {
       return refusal;
     }
-    boolean isAlone = epoch.list().owners().equals(List.of(shared.self()));
+    boolean isAlone = epoch.replicaSet().owners().equals(List.of(shared.self()));
     if (tracker.isCaughtUp() && changes.isReady(isAlone)) {
       return readers.to(fetch);
     }
     if (isAlone) {
-      state.alsoWriteEvent(); // which notes that the log has started
+      state.alsoWriteEvent(); // which records that the log has started
       events.next();
     } else if (changes.isToBeCompared(shared.clock().nanos())) {
       shared.compare().accept(range);

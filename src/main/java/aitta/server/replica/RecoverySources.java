@@ -12,82 +12,92 @@ import aitta.server.storage.RowChange;
  * Without them two owners could wait for each other after a crash: one to be confirmed, the other
  * to catch up.
  *
- * <p><em>A replica added beside a single owner</em> can confirm that owner. Since it was added, a
- * quorum has been both of them. So it has acknowledged each such write itself, and knows how far
- * the other was.
+ * <p><em>[A] becomes [A, B]:</em> B can verify A after a restart, although B is catching up. Since
+ * B was added, a quorum has been both. So B has acknowledged each such write itself, and knows how
+ * far A was.
  *
- * <p><em>A replica that replaces one of two owners</em> can catch up from the replaced one. That
- * one has all writes acknowledged before the change, when a quorum was both old owners. Later
- * writes were acknowledged by this replica itself.
+ * <p><em>[A, B] becomes [A, C]:</em> C can catch up from B. B has all writes that were acknowledged
+ * before the change, when a quorum was A and B. C has acknowledged the later ones itself.
  *
- * @param of former owner that stays; null for none
+ * @param staying former owner that stays; null for none
  * @param replaced former owner that was replaced; null for none
- * @param upTo newest epoch for which this holds
+ * @param upToEpoch newest epoch for which this holds
  */
-record RecoverySources(NodeId of, NodeId replaced, int upTo) {
+record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
   static final RecoverySources NONE = new RecoverySources(null, null, 0);
   private static final int FORMAT = 1;
 
   /** Returns the sources under a new replica set, for a replica that is still catching up. */
-  RecoverySources under(ReplicaSet list, NodeId self) {
-    if (list.n() <= 2 && !list.isOwner(self)) { // a pending replica has acknowledged nothing
+  RecoverySources under(ReplicaSet replicaSet, NodeId self) {
+    if (replicaSet.n() <= 2
+        && !replicaSet.isOwner(self)) { // a pending replica has acknowledged nothing
       return new RecoverySources(
-          list.primary(), list.n() == 1 ? null : list.owners().get(1), list.epoch());
+          replicaSet.primary(),
+          replicaSet.n() == 1 ? null : replicaSet.owners().get(1),
+          replicaSet.epoch());
     }
     boolean none =
-        of == null || self.equals(of) || list.epoch() > upTo + 1; // owners in between are unknown
-    if (none || list.n() != 2 || !list.isOwner(self)) {
+        staying == null
+            || self.equals(staying)
+            || replicaSet.epoch() > upToEpoch + 1; // owners in between are unknown
+    if (none || replicaSet.n() != 2 || !replicaSet.isOwner(self)) {
       return NONE;
     }
-    boolean stays = list.isOwner(of);
+    boolean stays = replicaSet.isOwner(staying);
     if (replaced == null) {
-      return stays ? new RecoverySources(of, null, list.epoch()) : NONE;
+      return stays ? new RecoverySources(staying, null, replicaSet.epoch()) : NONE;
     }
-    return new RecoverySources(stays ? of : replaced, stays ? replaced : of, list.epoch());
+    return new RecoverySources(
+        stays ? staying : replaced, stays ? replaced : staying, replicaSet.epoch());
   }
 
   /** Whether this replica may confirm or deny the other owner. */
-  boolean vouches(ReplicaSet list) {
-    return of != null && replaced == null && list.n() == 2 && list.epoch() == upTo;
+  boolean canVerifyPeer(ReplicaSet replicaSet) {
+    return staying != null
+        && replaced == null
+        && replicaSet.n() == 2
+        && replicaSet.epoch() == upToEpoch;
   }
 
   /** Returns the former owner that has all this replica may lack; null for none. */
-  NodeId predecessor(ReplicaSet list, NodeId self) {
-    return list.n() == 2 && list.isOwner(self) && list.epoch() == upTo ? replaced : null;
+  NodeId predecessor(ReplicaSet replicaSet, NodeId self) {
+    return replicaSet.n() == 2 && replicaSet.isOwner(self) && replicaSet.epoch() == upToEpoch
+        ? replaced
+        : null;
   }
 
   /**
    * Format 1: version byte, directory id, the owner that stays, the replaced one, epoch. No row if
    * there are no sources.
    */
-  RowChange row(String trust) {
+  RowChange row(String directoryId) {
     byte[] row =
         new Output(64)
             .putByte(FORMAT)
-            .putString(trust)
-            .putString(of == null ? "" : of.value())
+            .putString(directoryId)
+            .putString(staying == null ? "" : staying.value())
             .putString(replaced == null ? "" : replaced.value())
-            .putVarint(upTo)
+            .putVarint(upToEpoch)
             .toBytes();
-    return new RowChange(RowNames.RECOVERY_SOURCES, of == null ? null : row);
+    return new RowChange(RowNames.RECOVERY_SOURCES, staying == null ? null : row);
   }
 
   /**
    * @param row null for none
-   * @param trust id of the data directory
+   * @param directoryId id of the data directory
    */
-  static RecoverySources decode(byte[] row, String trust) {
+  static RecoverySources decode(byte[] row, String directoryId) {
     if (row == null) {
       return NONE;
     }
     Input in = new Input(row).expectFormat(FORMAT, "recovery sources");
-    boolean here = in.getString().equals(trust);
-    String of = in.getString();
+    boolean here = in.getString().equals(directoryId);
+    String staying = in.getString();
     String replaced = in.getString();
-    int upTo = (int) in.optional().getVarint();
+    int upToEpoch = (int) in.optional().getVarint();
     try {
       NodeId other = replaced.isEmpty() ? null : new NodeId(replaced);
-      return here ? new RecoverySources(new NodeId(of), other, upTo) : NONE;
+      return here ? new RecoverySources(new NodeId(staying), other, upToEpoch) : NONE;
     } catch (IllegalArgumentException e) {
       throw new MalformedException(e.getMessage());
     }

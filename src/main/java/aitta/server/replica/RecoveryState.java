@@ -1,8 +1,8 @@
 package aitta.server.replica;
 
 /**
- * Trust in a replica after its start. A replica that is not caught up takes writes, but does not
- * count in strict reads, context rounds or votes.
+ * How far a replica can be relied on after its start. A replica that is not caught up takes writes,
+ * but does not count in strict reads, context rounds or votes.
  */
 public enum RecoveryState {
   /** Has every write that a quorum acknowledged, as far as quorums rely on it. */

@@ -11,53 +11,56 @@ import aitta.server.storage.TableId;
 /**
  * Tracks a replica's {@link RecoveryState}, incarnation and {@link RecoverySources}. Changes are
  * written with the replica's next event. Used by one thread.
+ *
+ * <p>The <em>caught-up row</em> says in which data directory, and under which epoch, the replica
+ * was caught up. A restarted replica with that row is unverified; one without it is catching up.
  */
 final class RecoveryTracker {
-  /** Trust row of an untouched replica: an empty id, which no directory has. */
-  private static final byte[] UNTOUCHED = new byte[0];
+  /** Caught-up row while {@link #hasOnlyNewWrites}: an empty id, which no directory has. */
+  private static final byte[] ONLY_NEW_WRITES = new byte[0];
 
-  private static final String LIST = "@";
+  private static final String BEFORE_EPOCH = "@";
 
   private final ReplicaSetup shared;
   private final ReplicaState state;
   private RecoveryState recovery;
   private long incarnation;
   private RecoverySources sources;
-  private boolean isTrustWaiting; // caught up as soon as the trust row is on disk
-  private long trustedAfter; // number of a batch
-  private boolean untouched; // made empty, and has taken only new writes since
+  private boolean isCaughtUpOnceWritten; // once the caught-up row is on disk
+  private long caughtUpAfterBatch; // number of a batch
+  private boolean hasOnlyNewWrites; // made empty, and has taken only new writes since
   private final UnverifiedPosition unverified;
-  private ReplicaSet list; // the newest that is known
+  private ReplicaSet replicaSet; // the newest that is known
 
   /**
-   * @param note metadata from the replica's last event
+   * @param saved metadata from the replica's last event
    * @param last number of that event; 0 for none
-   * @param made origin of the table, if it has no event yet
-   * @param list newest known replica set of the range
+   * @param origin origin of the table, if it has no event yet
+   * @param replicaSet newest known replica set of the range
    */
   RecoveryTracker(
       TableId table,
       ReplicaSetup shared,
       ReplicaState state,
-      ReplicaMetadata note,
+      ReplicaMetadata saved,
       long last,
-      ReplicaTables.Made made,
-      ReplicaSet list) {
+      ReplicaTables.Origin origin,
+      ReplicaSet replicaSet) {
     this.shared = shared;
     this.state = state;
-    this.list = list;
-    unverified = new UnverifiedPosition(note.claim(), last);
-    boolean isNew = note.incarnation() == 0;
-    incarnation = isNew ? Dot.drawWriter(shared.random()) : note.incarnation();
+    this.replicaSet = replicaSet;
+    unverified = new UnverifiedPosition(saved.unverifiedSeqNr(), last);
+    boolean isNew = saved.incarnation() == 0;
+    incarnation = isNew ? Dot.drawWriter(shared.random()) : saved.incarnation();
     if (isNew) {
-      recovery = made.fresh() ? RecoveryState.CAUGHT_UP : RecoveryState.CATCHING_UP;
-      untouched = !made.fresh() && !made.salvaged();
-      write(made.fresh() ? here() : untouched ? UNTOUCHED : null);
+      recovery = origin.fresh() ? RecoveryState.CAUGHT_UP : RecoveryState.CATCHING_UP;
+      hasOnlyNewWrites = !origin.fresh() && !origin.salvaged();
+      writeCaughtUpRow(origin.fresh() ? caughtUpRow() : hasOnlyNewWrites ? ONLY_NEW_WRITES : null);
     } else {
       recovery = RecoveryState.UNVERIFIED;
-      byte[] trusted = shared.store().get(table, RowNames.TRUST);
-      untouched = trusted != null && trusted.length == 0;
-      if (!isOfHere(trusted)) {
+      byte[] row = shared.store().get(table, RowNames.CAUGHT_UP_IN);
+      hasOnlyNewWrites = row != null && row.length == 0;
+      if (!wasCaughtUpHere(row)) {
         startCatchingUp();
       }
     }
@@ -70,25 +73,26 @@ final class RecoveryTracker {
     updateSources();
   }
 
-  /** Encodes the trusted directory id and the current epoch. */
-  private byte[] here() {
-    return (shared.trust() + LIST + list.epoch()).getBytes(UTF_8);
+  /** Encodes the directory id and the current epoch. */
+  private byte[] caughtUpRow() {
+    return (shared.trust() + BEFORE_EPOCH + replicaSet.epoch()).getBytes(UTF_8);
   }
 
   /**
-   * Whether the replica was trusted when it was last used, in this directory or in the one that
-   * this is a copy of. A forced reconfiguration ends earlier trust.
+   * Whether the replica was caught up when it was last used, in this directory or in the one that
+   * this is a copy of. What was before a forced reconfiguration does not count.
    */
-  private boolean isOfHere(byte[] trusted) {
-    String[] said = new String(trusted == null ? UNTOUCHED : trusted, UTF_8).split(LIST);
-    int since = said.length == 1 ? 0 : Integer.parseInt(said[1]);
-    boolean isCopy = shared.copied().getAsBoolean() && !said[0].isEmpty();
-    return (said[0].equals(shared.trust()) || isCopy)
-        && (since >= list.epoch() || !shared.forced().test(list));
+  private boolean wasCaughtUpHere(byte[] row) {
+    String[] idAndEpoch =
+        new String(row == null ? ONLY_NEW_WRITES : row, UTF_8).split(BEFORE_EPOCH);
+    int since = idAndEpoch.length == 1 ? 0 : Integer.parseInt(idAndEpoch[1]);
+    boolean isCopy = shared.copied().getAsBoolean() && !idAndEpoch[0].isEmpty();
+    return (idAndEpoch[0].equals(shared.trust()) || isCopy)
+        && (since >= replicaSet.epoch() || !shared.forced().test(replicaSet));
   }
 
-  private void write(byte[] trusted) {
-    state.alsoWrite(new RowChange(RowNames.TRUST, trusted));
+  private void writeCaughtUpRow(byte[] row) {
+    state.alsoWrite(new RowChange(RowNames.CAUGHT_UP_IN, row));
   }
 
   /**
@@ -97,10 +101,10 @@ final class RecoveryTracker {
    */
   private void startCatchingUp() {
     recovery = RecoveryState.CATCHING_UP;
-    isTrustWaiting = false;
+    isCaughtUpOnceWritten = false;
     unverified.close();
     incarnation = Dot.drawWriter(shared.random());
-    write(untouched ? UNTOUCHED : null);
+    writeCaughtUpRow(hasOnlyNewWrites ? ONLY_NEW_WRITES : null);
   }
 
   long incarnation() {
@@ -108,10 +112,11 @@ final class RecoveryTracker {
   }
 
   /**
-   * Returns the incarnation to tell others; 0 while unverified, or they would take new events for
-   * lost ones with the same numbers.
+   * Returns the incarnation for messages to peers; 0 while unverified, so that they record no
+   * position. Say A has lost events 81 to 90 and writes new ones up to 95: B must remember 90 to
+   * find that out, not 95.
    */
-  long spokenIncarnation() {
+  long incarnationForPeers() {
     return recovery == RecoveryState.UNVERIFIED ? 0 : incarnation;
   }
 
@@ -128,21 +133,21 @@ final class RecoveryTracker {
     switch (verdict) {
       case CONFIRMED:
         if (recovery == RecoveryState.UNVERIFIED) {
-          endClaim();
+          confirm();
         }
         break;
       case DENIED:
-        if (recovery == RecoveryState.UNVERIFIED && !isTrustWaiting) {
+        if (recovery == RecoveryState.UNVERIFIED && !isCaughtUpOnceWritten) {
           startCatchingUp();
         }
         break;
       default: // caught up, or a loss was accepted
-        if (recovery != RecoveryState.CAUGHT_UP && !isTrustWaiting) {
-          isTrustWaiting = true;
-          trustedAfter = state.lastBatch();
+        if (recovery != RecoveryState.CAUGHT_UP && !isCaughtUpOnceWritten) {
+          isCaughtUpOnceWritten = true;
+          caughtUpAfterBatch = state.lastBatch();
           unverified.close();
-          untouched = false;
-          state.alsoWrite(new RowChange(RowNames.TRUST, here()));
+          hasOnlyNewWrites = false;
+          state.alsoWrite(new RowChange(RowNames.CAUGHT_UP_IN, caughtUpRow()));
           sources = RecoverySources.NONE;
           state.alsoWrite(sources.row(shared.trust()));
         }
@@ -157,39 +162,42 @@ final class RecoveryTracker {
   }
 
   /**
-   * Ends the claim after a confirmation. The replica is caught up only once a restart would claim
-   * its newest events, or others would deny it though nothing is lost.
+   * Takes the confirmation of the other owners. The replica is caught up only once an event without
+   * the {@link UnverifiedPosition} is on disk. Else a restart would present the old position again,
+   * and be denied though nothing is lost.
    */
-  private void endClaim() {
-    if (unverified.isOpen() && unverified.isKept()) {
-      write(here()); // unchanged; causes an event that ends the claim
+  private void confirm() {
+    if (unverified.awaitsVerdict() && unverified.isInLastEvent()) {
+      writeCaughtUpRow(caughtUpRow()); // unchanged; causes an event without the position
     }
     unverified.close();
     finishConfirmation();
   }
 
   private void finishConfirmation() {
-    if (recovery == RecoveryState.UNVERIFIED && !unverified.isOpen() && !unverified.isKept()) {
+    if (recovery == RecoveryState.UNVERIFIED
+        && !unverified.awaitsVerdict()
+        && !unverified.isInLastEvent()) {
       recovery = RecoveryState.CAUGHT_UP;
     }
   }
 
   /** Returns the event number that others are to confirm. */
-  long startedAt() {
+  long seqNrToVerify() {
     return unverified.seqNr();
   }
 
-  /** Returns what the next event notes for {@link UnverifiedPosition}. */
-  long claimToNote() {
-    return unverified.toNote();
+  /** Returns what the next event stores of the {@link UnverifiedPosition}. */
+  long unverifiedSeqNrToWrite() {
+    return unverified.toWrite();
   }
 
-  /** Reports that the event with this note and batch is on disk. */
-  void written(long claimed, ReplicaState.Batch batch) {
-    unverified.written(claimed);
+  /** Reports that the event with this position and batch is on disk. */
+  void written(long unverifiedSeqNr, ReplicaState.Batch batch) {
+    unverified.written(unverifiedSeqNr);
     finishConfirmation();
-    if (isTrustWaiting && batch.number() > trustedAfter && batch.isTrust()) {
-      isTrustWaiting = false;
+    if (isCaughtUpOnceWritten && batch.number() > caughtUpAfterBatch && batch.recordsCaughtUp()) {
+      isCaughtUpOnceWritten = false;
       recovery = RecoveryState.CAUGHT_UP;
     }
   }
@@ -200,8 +208,8 @@ final class RecoveryTracker {
    * accepts the loss.
    */
   void learn(ReplicaSet next, boolean isForced) {
-    list = next;
-    if (isForced && (recovery != RecoveryState.CATCHING_UP || isTrustWaiting)) {
+    replicaSet = next;
+    if (isForced && (recovery != RecoveryState.CATCHING_UP || isCaughtUpOnceWritten)) {
       startCatchingUp();
       state.renewWriter(Dot.drawWriter(shared.random())); // SentSiblings are forgotten
     }
@@ -209,38 +217,41 @@ final class RecoveryTracker {
   }
 
   private void updateSources() {
-    boolean isCatchingUp = recovery == RecoveryState.CATCHING_UP && !isTrustWaiting;
-    setSources(isCatchingUp ? sources.under(list, shared.self()) : RecoverySources.NONE);
+    boolean isCatchingUp = recovery == RecoveryState.CATCHING_UP && !isCaughtUpOnceWritten;
+    setSources(isCatchingUp ? sources.under(replicaSet, shared.self()) : RecoverySources.NONE);
   }
 
   /** Whether this replica can confirm the other owner although it is catching up. */
-  boolean vouches() {
-    return sources.vouches(list);
+  boolean canVerifyPeer() {
+    return sources.canVerifyPeer(replicaSet);
   }
 
   /** See {@link RecoverySources#predecessor}. */
   NodeId predecessor() {
-    return sources.predecessor(list, shared.self());
+    return sources.predecessor(replicaSet, shared.self());
   }
 
   /**
-   * To be called before the replica takes data from another one: that may be older than this
-   * replica.
+   * To be called before siblings from an exchange or a handoff are stored. They may be older than
+   * this replica, so {@link #hasOnlyNewWrites} ends.
    */
-  void takesOlder() {
-    if (untouched) {
-      untouched = false;
-      write(null); // in the event that has the first of these data
+  void beforeRepair() {
+    if (hasOnlyNewWrites) {
+      hasOnlyNewWrites = false;
+      writeCaughtUpRow(null); // in the event that has the first of these data
     }
   }
 
-  /** Whether the replica has only writes from after its creation. */
-  boolean isUntouched() {
-    return untouched;
+  /**
+   * Whether the replica has only writes from after its creation. Then it has nothing that an
+   * earlier tombstone collection deleted.
+   */
+  boolean hasOnlyNewWrites() {
+    return hasOnlyNewWrites;
   }
 
-  /** Notes with the next event that the replica is still untouched. */
-  void staysUntouched() {
-    write(UNTOUCHED);
+  /** Stores with the next event that the replica still has only new writes. */
+  void recordOnlyNewWrites() {
+    writeCaughtUpRow(ONLY_NEW_WRITES);
   }
 }

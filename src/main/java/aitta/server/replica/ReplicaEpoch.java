@@ -20,17 +20,17 @@ final class ReplicaEpoch {
 
   /**
    * @param row stored acceptor state; null for none
-   * @param list newest replica set that this node knows
+   * @param replicaSet newest replica set that this node knows
    */
-  ReplicaEpoch(NodeId self, byte[] row, ReplicaSet list) {
+  ReplicaEpoch(NodeId self, byte[] row, ReplicaSet replicaSet) {
     this.self = self;
     this.acceptor =
         row == null
-            ? Acceptor.of(list)
-            : ColdFormat.RECORDS.decode(row, Acceptor.class).learn(list);
+            ? Acceptor.of(replicaSet)
+            : ColdFormat.RECORDS.decode(row, Acceptor.class).learn(replicaSet);
   }
 
-  ReplicaSet list() {
+  ReplicaSet replicaSet() {
     return acceptor.replicaSet();
   }
 
@@ -39,9 +39,9 @@ final class ReplicaEpoch {
   }
 
   /** Takes a decided replica set; returns whether it was new. */
-  boolean learn(ReplicaSet list) {
+  boolean learn(ReplicaSet replicaSet) {
     Acceptor before = acceptor;
-    acceptor = acceptor.learn(list);
+    acceptor = acceptor.learn(replicaSet);
     return acceptor != before;
   }
 
@@ -50,26 +50,28 @@ final class ReplicaEpoch {
    *
    * @param id of the request
    */
-  PeerMessage.Reply refusal(long id, int version) {
-    ReplicaSet list = acceptor.replicaSet();
-    if (version == PeerMessage.OfReplica.ANY_EPOCH) {
+  PeerMessage.Reply refusal(long id, int epoch) {
+    ReplicaSet replicaSet = acceptor.replicaSet();
+    if (epoch == PeerMessage.OfReplica.ANY_EPOCH) {
       return null;
     }
-    if (version < list.epoch()) {
-      return new OwnerMessage.ReplicaSetIs(id, list);
+    if (epoch < replicaSet.epoch()) {
+      return new OwnerMessage.ReplicaSetIs(id, replicaSet);
     }
-    if (version > list.epoch()) {
-      return refused(id, Reason.UNAWARE, "has not heard of list " + version);
+    if (epoch > replicaSet.epoch()) {
+      return refused(id, Reason.UNAWARE, "has not heard of epoch " + epoch);
     }
-    if (!list.isOwner(self)) {
-      return refused(id, Reason.NOT_OWNER, "is none of the owners " + list.owners());
+    if (!replicaSet.isOwner(self)) {
+      return refused(id, Reason.NOT_OWNER, "is none of the owners " + replicaSet.owners());
     }
-    return acceptor.isSealed() ? refused(id, Reason.SEALED, "awaits the list after " + list) : null;
+    return acceptor.isSealed()
+        ? refused(id, Reason.SEALED, "awaits the replica set after " + replicaSet)
+        : null;
   }
 
   private PeerMessage.Refused refused(long id, Reason reason, String detail) {
     return new PeerMessage.Refused(
-        id, reason, "range " + list().range() + ": " + self + " " + detail);
+        id, reason, "range " + replicaSet().range() + ": " + self + " " + detail);
   }
 
   /**
@@ -86,17 +88,17 @@ final class ReplicaEpoch {
   /**
    * Takes over another owner's acceptor state.
    *
-   * @param version epoch of that state
+   * @param epoch epoch of that state
    * @return row to write; null if nothing is new
    */
-  RowChange adopt(int version, AcceptorState state) {
+  RowChange adopt(int epoch, AcceptorState state) {
     Acceptor before = acceptor;
-    acceptor = acceptor.adopt(version, state);
+    acceptor = acceptor.adopt(epoch, state);
     return acceptor.equals(before) ? null : row();
   }
 
   private RowChange row() {
-    return new RowChange(RowNames.OWNERS, ColdFormat.RECORDS.encode(acceptor, Acceptor.class));
+    return new RowChange(RowNames.ACCEPTOR, ColdFormat.RECORDS.encode(acceptor, Acceptor.class));
   }
 
   /**

@@ -68,15 +68,15 @@ final class ReplicaSiblings {
     cache.put(object, row);
   }
 
-  /** Returns the siblings of a key on disk, for who reads many keys once. */
+  /** Returns the siblings of a key on disk, without caching them: for scans. */
   Siblings storedOnce(Key key) {
     StoredSiblings known = cache.get(key);
     return (known == null ? decoded(key) : known).siblings();
   }
 
   /**
-   * Returns the number of the last change of a key on disk. Who writes a key has read it, so the
-   * disk is hardly ever asked again.
+   * Returns the number of the last change of a key on disk. A write has read its key, so the disk
+   * is hardly ever asked again.
    */
   long lastChange(Key key) {
     StoredSiblings known = cache.get(key);
@@ -89,15 +89,15 @@ final class ReplicaSiblings {
     read.clear();
   }
 
-  /** Returns stored siblings as others may take them: those of a field with their object's. */
-  Siblings shownOf(Key key, Siblings stored) {
-    return key.isPart() ? stored.in(stored(key.object())) : stored;
+  /** Adds to stored siblings of a field those of its object, as they are sent to other nodes. */
+  Siblings withObject(Key key, Siblings stored) {
+    return key.isPart() ? stored.withObject(stored(key.object())) : stored;
   }
 
-  /** Returns the newest siblings of a key, written or not, as others may take them. */
-  Siblings newestShown(Key key) {
+  /** Returns the newest siblings of a key, written or not; of a field with those of its object. */
+  Siblings newestWithObject(Key key) {
     Siblings newest = newest(key);
-    return key.isPart() ? newest.in(newest(key.object())) : newest;
+    return key.isPart() ? newest.withObject(newest(key.object())) : newest;
   }
 
   /** Removes a key from the cache. */
@@ -106,19 +106,19 @@ final class ReplicaSiblings {
   }
 
   /** Caches written siblings. To be called before their writes are acknowledged. */
-  void written(Map<Key, StoredSiblings> sets) {
-    sets.forEach(cache::put);
+  void written(Map<Key, StoredSiblings> rows) {
+    rows.forEach(cache::put);
   }
 
   /**
    * Allows or ends reads of the cache by other threads.
    *
-   * @param list epoch under which the replica answers; 0 ends reads
+   * @param epoch epoch under which the replica answers; 0 ends reads
    * @param hasParts whether the replica has parts of objects
    */
-  void show(int list, boolean hasParts) {
-    mayHaveFields = hasParts || list == 0;
-    cache.show(list, hasParts);
+  void publish(int epoch, boolean hasParts) {
+    mayHaveFields = hasParts || epoch == 0;
+    cache.publish(epoch, hasParts);
   }
 
   private StoredSiblings decoded(Key key) {

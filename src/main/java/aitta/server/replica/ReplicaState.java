@@ -42,24 +42,24 @@ public final class ReplicaState {
    * Changes that are written as one event.
    *
    * @param number number of the batch since the start, from 1
-   * @param sets newest siblings of the changed keys; empty for collected keys
+   * @param after newest siblings of the changed keys; empty for collected keys
    * @param before earlier siblings of the same keys
    * @param growth by how much the statistics grow with each changed key
    * @param statistics statistics of the range after this batch
-   * @param also changes of other rows
+   * @param otherRows changes of other rows
    */
   public record Batch(
       long number,
-      Map<Key, Siblings> sets,
+      Map<Key, Siblings> after,
       Map<Key, Siblings> before,
       Map<Key, RangeStatistics> growth,
       RangeStatistics statistics,
-      List<RowChange> also) {
+      List<RowChange> otherRows) {
 
-    /** Whether the replica is trusted after this batch, see {@link RecoveryTracker}. */
-    boolean isTrust() {
-      return also.stream()
-          .filter(change -> Arrays.equals(change.row(), RowNames.TRUST))
+    /** Whether the batch writes the caught-up row, see {@link RecoveryTracker}. */
+    boolean recordsCaughtUp() {
+      return otherRows.stream()
+          .filter(change -> Arrays.equals(change.row(), RowNames.CAUGHT_UP_IN))
           .reduce((before, last) -> last)
           .filter(last -> last.value() != null && last.value().length > 0)
           .isPresent();
@@ -67,7 +67,7 @@ public final class ReplicaState {
 
     /** Whether the batch has a vote about the next replica set. */
     public boolean hasVote() {
-      return also.stream().anyMatch(change -> Arrays.equals(change.row(), RowNames.OWNERS));
+      return otherRows.stream().anyMatch(change -> Arrays.equals(change.row(), RowNames.ACCEPTOR));
     }
   }
 
@@ -75,9 +75,9 @@ public final class ReplicaState {
    * Siblings that are not on disk yet.
    *
    * @param before siblings on disk, or being written
-   * @param spared bytes of values that are on disk, but left out of {@code before}
+   * @param omittedBytes bytes of values that are on disk, but left out of {@code before}
    */
-  private record Staged(Siblings siblings, Siblings before, long spared) {}
+  private record Staged(Siblings siblings, Siblings before, long omittedBytes) {}
 
   private final Limits limits;
   private final ReplicaWriter writer;
@@ -88,7 +88,7 @@ public final class ReplicaState {
   private boolean hasParts;
   private Set<Key> objects = new HashSet<>(); // whose parts wait for a batch
   private Set<Key> writingObjects = Set.of();
-  private List<RowChange> also = new ArrayList<>();
+  private List<RowChange> otherRows = new ArrayList<>();
   private final List<RowChange> onceDrained = new ArrayList<>();
 
   /**
@@ -145,8 +145,8 @@ public final class ReplicaState {
 
   /** Assigns the next version of a key whose siblings may all be sent. */
   public NextVersion assign(
-      Siblings current, Request.Write write, Context learned, long above, long nowMillis) {
-    return assign(current, current, write, learned, above, nowMillis);
+      Siblings current, Request.Write write, Context readContext, long above, long nowMillis) {
+    return assign(current, current, write, readContext, above, nowMillis);
   }
 
   /**
@@ -156,7 +156,7 @@ public final class ReplicaState {
    * @param sent the part of them that may be sent: at least what was sent with this writer's last
    *     version
    * @param write write of the client
-   * @param learned context of other owners; a plain overwrite supersedes it
+   * @param readContext context that was read from other owners; a plain overwrite supersedes it
    * @param above the version's timestamp is higher than this
    * @param nowMillis wall clock
    */
@@ -164,10 +164,10 @@ public final class ReplicaState {
       Siblings current,
       Siblings sent,
       Request.Write write,
-      Context learned,
+      Context readContext,
       long above,
       long nowMillis) {
-    NextVersion outcome = prepare(current, sent, write, learned, above, nowMillis);
+    NextVersion outcome = prepare(current, sent, write, readContext, above, nowMillis);
     if (outcome instanceof AssignedVersion assigned) {
       stage(write.key(), current, current.join(assigned.siblings()));
     }
@@ -175,11 +175,11 @@ public final class ReplicaState {
   }
 
   /**
-   * Assigns a version that was prepared, under its name. Not for plain overwrites, nor for
+   * Assigns a version that was prepared, under its dot. Not for plain overwrites, nor for
    * additions: the total may have grown since.
    *
-   * @return null if the key has got a later version since, which claims to know this name or would
-   *     lose to it: then another version has to be prepared
+   * @return null if the key has got a later version since, whose context covers this dot or which
+   *     would lose to it: then another version has to be prepared
    */
   public NextVersion assign(
       Siblings current, Siblings sent, Request.Write write, AssignedVersion prepared) {
@@ -203,23 +203,23 @@ public final class ReplicaState {
       Siblings current,
       Siblings sent,
       Request.Write write,
-      Context learned,
+      Context readContext,
       long above,
       long nowMillis) {
-    return writer.next(current, sent, write, learned, above, nowMillis);
+    return writer.next(current, sent, write, readContext, above, nowMillis);
   }
 
   /**
-   * Writes down that an object has expired, and its new time to live, before a write to one of its
+   * Records that an object has expired, and its new time to live, before a write to one of its
    * fields or to its number.
    *
    * @param sent the part of its siblings that may be sent, as in {@link #assign}
-   * @param untilMillis see {@link ObjectLife#at}
+   * @param untilMillis see {@link ObjectLife#updated}
    * @return siblings of the object, to be sent with the write
    */
-  Siblings live(
+  Siblings updateExpiry(
       Key object, Siblings current, Siblings sent, long untilMillis, long above, long nowMillis) {
-    Siblings row = ObjectLife.at(sent, writer::ofObject, untilMillis, above, nowMillis);
+    Siblings row = ObjectLife.updated(sent, writer::ofObject, untilMillis, above, nowMillis);
     if (row != sent) {
       stage(object, current, current.join(row));
     }
@@ -245,17 +245,17 @@ public final class ReplicaState {
     stage(key, before, 0, after);
   }
 
-  private void stage(Key key, Siblings before, long spared, Siblings joined) {
+  private void stage(Key key, Siblings before, long omittedBytes, Siblings joined) {
     if (key.isPart()) {
       hasParts = true;
       objects.add(key.object());
     }
-    Siblings after = key.isPart() ? joined.alone() : joined.with(Related.NOTHING);
+    Siblings after = key.isPart() ? joined.withoutObject() : joined.with(Related.NOTHING);
     Staged replaced = staging.waiting(key);
     Staged staged =
         replaced == null
-            ? new Staged(after, before, spared)
-            : new Staged(after, replaced.before(), replaced.spared());
+            ? new Staged(after, before, omittedBytes)
+            : new Staged(after, replaced.before(), replaced.omittedBytes());
     staging.stage(key, staged, SiblingsFormat.sizeBound(after));
   }
 
@@ -265,7 +265,7 @@ public final class ReplicaState {
    *
    * @param current newest siblings of the key, which are stored
    */
-  public void forget(Key key, Siblings current) {
+  public void collect(Key key, Siblings current) {
     List<Version> bare = current.versions().stream().map(Version::withoutValue).toList();
     stage(
         key,
@@ -281,7 +281,7 @@ public final class ReplicaState {
 
   /** Adds a change of another row to the next batch. */
   public void alsoWrite(RowChange change) {
-    also.add(change);
+    otherRows.add(change);
   }
 
   /** Requests an event even if no row changes, for the metadata in it. */
@@ -308,17 +308,17 @@ public final class ReplicaState {
     if (staging.isBusy() || !staging.hasWaiting() && hasNoRows()) {
       return null;
     }
-    Map<Key, Siblings> sets = new LinkedHashMap<>();
+    Map<Key, Siblings> after = new LinkedHashMap<>();
     Map<Key, Siblings> before = new HashMap<>();
     Map<Key, RangeStatistics> growth = new HashMap<>();
     staging
         .nextBatch(maxBytes)
         .forEach(
             (key, staged) -> {
-              sets.put(key, staged.siblings());
+              after.put(key, staged.siblings());
               before.put(key, staged.before());
               RangeStatistics change =
-                  new RangeStatistics(0, -staged.spared())
+                  new RangeStatistics(0, -staged.omittedBytes())
                       .changed(staged.before(), staged.siblings());
               growth.put(key, change);
               statistics = statistics.plus(change);
@@ -326,18 +326,18 @@ public final class ReplicaState {
     batches++;
     writingObjects = objects;
     objects = staging.hasWaiting() ? new HashSet<>(objects) : new HashSet<>();
-    List<RowChange> others = also;
-    also = new ArrayList<>();
+    List<RowChange> others = otherRows;
+    otherRows = new ArrayList<>();
     eventWaits = false;
     if (!staging.hasWaiting()) {
       others.addAll(onceDrained);
       onceDrained.clear();
     }
-    return new Batch(batches, sets, before, growth, statistics, others);
+    return new Batch(batches, after, before, growth, statistics, others);
   }
 
   private boolean hasNoRows() {
-    return also.isEmpty() && onceDrained.isEmpty() && !eventWaits;
+    return otherRows.isEmpty() && onceDrained.isEmpty() && !eventWaits;
   }
 
   /** Whether a requested event is not being written yet. */

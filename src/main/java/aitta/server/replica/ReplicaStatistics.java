@@ -14,10 +14,10 @@ public final class ReplicaStatistics {
    * State of one replica after its last write or verdict.
    *
    * @param table table of its rows
-   * @param startedAt event number to confirm, see {@link UnverifiedPosition}
-   * @param list newest replica set that it knows
+   * @param seqNrToVerify event number to confirm, see {@link UnverifiedPosition}
+   * @param replicaSet newest replica set that it knows
    * @param sealed whether it has accepted a successor of that replica set
-   * @param vouches whether it can confirm the other owner although it is catching up
+   * @param canVerifyPeer whether it can confirm the other owner although it is catching up
    * @param predecessor former owner that has all it may lack; null for none
    */
   public record ReplicaSummary(
@@ -25,10 +25,10 @@ public final class ReplicaStatistics {
       RangeStatistics statistics,
       ReplicaStatus status,
       RecoveryState recovery,
-      long startedAt,
-      ReplicaSet list,
+      long seqNrToVerify,
+      ReplicaSet replicaSet,
       boolean sealed,
-      boolean vouches,
+      boolean canVerifyPeer,
       NodeId predecessor) {
     /** Returns the replica incarnation, a random number drawn when the replica was made. */
     public long incarnation() {
@@ -38,8 +38,8 @@ public final class ReplicaStatistics {
 
   private final Map<Integer, ReplicaSummary> ready = new ConcurrentHashMap<>();
 
-  void put(int range, ReplicaSummary copy) {
-    ready.put(range, copy);
+  void put(int range, ReplicaSummary replica) {
+    ready.put(range, replica);
   }
 
   void restarting(int range) {
@@ -61,16 +61,20 @@ public final class ReplicaStatistics {
    * catching up may lack keys, and one that is no longer an owner's gets no writes.
    */
   public TableId tableOf(int range, NodeId owner) {
-    ReplicaSummary copy = ready.get(range);
+    ReplicaSummary replica = ready.get(range);
     boolean shown =
-        copy != null && copy.recovery() != RecoveryState.CATCHING_UP && copy.list().isOwner(owner);
-    return shown ? copy.table() : null;
+        replica != null
+            && replica.recovery() != RecoveryState.CATCHING_UP
+            && replica.replicaSet().isOwner(owner);
+    return shown ? replica.table() : null;
   }
 
   /** Returns the number of caught-up replicas. */
   public int caughtUpRanges() {
     return (int)
-        ready.values().stream().filter(copy -> copy.recovery() == RecoveryState.CAUGHT_UP).count();
+        ready.values().stream()
+            .filter(replica -> replica.recovery() == RecoveryState.CAUGHT_UP)
+            .count();
   }
 
   /**
@@ -81,7 +85,9 @@ public final class ReplicaStatistics {
     return (int)
         ready.values().stream()
             .filter(
-                copy -> copy.recovery() == RecoveryState.CAUGHT_UP && copy.list().isOwner(owner))
+                replica ->
+                    replica.recovery() == RecoveryState.CAUGHT_UP
+                        && replica.replicaSet().isOwner(owner))
             .count();
   }
 

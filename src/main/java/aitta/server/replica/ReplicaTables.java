@@ -21,14 +21,14 @@ final class ReplicaTables {
    * @param salvaged whether it gets the readable data of a damaged table
    * @param collections number of tombstone collections that count as applied
    */
-  record Made(boolean fresh, boolean salvaged, long collections) {}
+  record Origin(boolean fresh, boolean salvaged, long collections) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(RangeReplica.class);
 
   private final ReplicaSetup shared;
   private final List<TableId> replaced;
   private TableId inUse;
-  private Made made;
+  private Origin origin;
   private TableSalvage salvage; // null for none
 
   /**
@@ -39,7 +39,7 @@ final class ReplicaTables {
     this.shared = shared;
     this.replaced = new ArrayList<>(tables.subList(0, tables.size() - 1));
     this.inUse = tables.get(tables.size() - 1);
-    this.made = new Made(fresh, false, 0);
+    this.origin = new Origin(fresh, false, 0);
   }
 
   TableId inUse() {
@@ -47,21 +47,21 @@ final class ReplicaTables {
   }
 
   /** Returns the origin of the table in use, if it has no event yet. */
-  Made made() {
-    return made;
+  Origin origin() {
+    return origin;
   }
 
   /** Reports that the table in use has, or may have, its first event. */
   void begun() {
-    made = new Made(false, false, 0);
+    origin = new Origin(false, false, 0);
   }
 
   /**
    * Replaces the table in use with an empty one.
    *
-   * @param useful whether to take over readable data
+   * @param isSalvaged whether to take over readable data
    */
-  void replace(String why, long collections, boolean useful) {
+  void replace(String why, long collections, boolean isSalvaged) {
     TableId old = inUse;
     LOG.error(
         "range {}: this node's replica, table {}, is dropped and rebuilt from the other owners: {}",
@@ -70,8 +70,8 @@ final class ReplicaTables {
         why);
     replaced.add(old);
     inUse = old.next();
-    made = new Made(false, useful, collections);
-    salvage = useful ? new TableSalvage(old, shared.store(), shared.ranges()) : null;
+    origin = new Origin(false, isSalvaged, collections);
+    salvage = isSalvaged ? new TableSalvage(old, shared.store(), shared.ranges()) : null;
   }
 
   /**

@@ -8,10 +8,10 @@ import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 
 /**
- * Names the versions that a replica assigns. Plain overwrites have a writer id of their own, since
- * each supersedes all earlier ones of the key, stored or only prepared. So have writes of whole
- * objects: they claim to know all that their writer has assigned, and replace the fields that they
- * know. One counter serves all. Used by one thread.
+ * Gives dots to the versions that a replica assigns. Plain overwrites have a writer id of their
+ * own, since each supersedes all earlier ones of the key, stored or only prepared. So have writes
+ * of whole objects: their context covers all earlier dots of their writer, and replace the fields
+ * that they know. One counter serves all. Used by one thread.
  */
 final class ReplicaWriter {
   private final ReplicaState.Limits limits;
@@ -44,7 +44,7 @@ final class ReplicaWriter {
     return write.key().isPart() ? others : ofObjects;
   }
 
-  /** Names a version that the store itself writes to the row of an object. */
+  /** Returns the dot for a version that the store itself writes to the row of an object. */
   Dot ofObject() {
     return new Dot(ofObjects, ++counter);
   }
@@ -54,16 +54,16 @@ final class ReplicaWriter {
       Siblings current,
       Siblings sent,
       Request.Write write,
-      Context learned,
+      Context readContext,
       long above,
       long nowMillis) {
     long floor = Math.max(above, current.highestTimestamp());
     NextVersion next;
     if (write.adds()) {
       Dot dot = new Dot(others, counter + 1);
-      next = VersionAssignment.add(dot, sent, write, learned, floor, nowMillis);
+      next = VersionAssignment.add(dot, sent, write, readContext, floor, nowMillis);
     } else {
-      Context superseded = VersionAssignment.superseded(current, write, learned);
+      Context superseded = VersionAssignment.superseded(current, write, readContext);
       long named = Math.max(superseded.highestOf(others), superseded.highestOf(ofOverwrites));
       named = Math.max(named, superseded.highestOf(ofObjects));
       if (named > counter) {

@@ -21,26 +21,26 @@ public final class RowCache {
   /** Heap for one entry beside its data. */
   private static final int OVERHEAD_BYTES = 400;
 
-  private record Place(long copy, Key key) {
+  private record EntryKey(long start, Key key) {
     // Faster than a record's own equals, as in NodeId.
     @Override
     public boolean equals(Object other) {
-      return other instanceof Place place && copy == place.copy && key.equals(place.key);
+      return other instanceof EntryKey id && start == id.start && key.equals(id.key);
     }
 
     @Override
     public int hashCode() {
-      return 31 * key.hashCode() + Long.hashCode(copy);
+      return 31 * key.hashCode() + Long.hashCode(start);
     }
   }
 
   /**
    * Replica whose entries all threads may read.
    *
-   * @param list epoch of the replica set under which the replica answers
+   * @param epoch epoch of the replica set under which the replica answers
    * @param hasParts whether the replica has parts of objects
    */
-  private record Shown(OfReplica copy, int list, boolean hasParts) {}
+  private record Published(OfReplica replica, int epoch, boolean hasParts) {}
 
   /**
    * Statistics since the start.
@@ -50,9 +50,9 @@ public final class RowCache {
   public record Statistics(long hits, long misses, long bytes) {}
 
   private final long maxBytes;
-  private final Cache<Place, StoredSiblings> sets;
+  private final Cache<EntryKey, StoredSiblings> entries;
   private final AtomicLong replicas = new AtomicLong();
-  private final Map<Integer, Shown> shown = new ConcurrentHashMap<>();
+  private final Map<Integer, Published> published = new ConcurrentHashMap<>();
 
   /**
    * @param maxBytes approximate limit of heap; 0 disables the cache. Entries above a sixteenth of
@@ -60,7 +60,7 @@ public final class RowCache {
    */
   public RowCache(long maxBytes) {
     this.maxBytes = maxBytes;
-    this.sets =
+    this.entries =
         Caffeine.newBuilder()
             .maximumWeight(maxBytes)
             .weigher(RowCache::bytes)
@@ -69,50 +69,50 @@ public final class RowCache {
             .build();
   }
 
-  private static int bytes(Place place, StoredSiblings set) {
-    return OVERHEAD_BYTES + place.key().name().length + SiblingsFormat.sizeBound(set.siblings());
+  private static int bytes(EntryKey id, StoredSiblings stored) {
+    return OVERHEAD_BYTES + id.key().name().length + SiblingsFormat.sizeBound(stored.siblings());
   }
 
   /**
    * View of one replica since the last start of its log. Changed by that replica's thread alone.
    */
   final class OfReplica {
-    private final long copy = replicas.incrementAndGet();
+    private final long start = replicas.incrementAndGet();
     private final int range;
 
     private OfReplica(int range) {
       this.range = range;
-      shown.remove(range); // an earlier start may have left one
+      published.remove(range); // an earlier start may have left one
     }
 
     /** Returns the stored siblings of a key; null if they are not cached. */
     StoredSiblings get(Key key) {
-      return sets.getIfPresent(new Place(copy, key));
+      return entries.getIfPresent(new EntryKey(start, key));
     }
 
     /** Caches siblings. To be called for each write that is stored, and for reads. */
-    void put(Key key, StoredSiblings set) {
-      Place place = new Place(copy, key);
-      if (!set.siblings().isEmpty() && bytes(place, set) <= maxBytes / 16) {
-        sets.put(place, set);
+    void put(Key key, StoredSiblings stored) {
+      EntryKey id = new EntryKey(start, key);
+      if (!stored.siblings().isEmpty() && bytes(id, stored) <= maxBytes / 16) {
+        entries.put(id, stored);
       } else {
-        sets.invalidate(place);
+        entries.invalidate(id);
       }
     }
 
     /**
      * Allows or ends reads by other threads.
      *
-     * @param list epoch of the replica set under which the replica answers; 0 ends reads
+     * @param epoch epoch of the replica set under which the replica answers; 0 ends reads
      * @param hasParts whether the replica has parts of objects
      */
-    void show(int list, boolean hasParts) {
-      Shown now = shown.get(range);
-      boolean isShown = now != null && now.copy() == this;
-      if (list != 0 && !(isShown && now.list() == list && now.hasParts() == hasParts)) {
-        shown.put(range, new Shown(this, list, hasParts));
-      } else if (list == 0 && isShown) {
-        shown.remove(range);
+    void publish(int epoch, boolean hasParts) {
+      Published now = published.get(range);
+      boolean isPublished = now != null && now.replica() == this;
+      if (epoch != 0 && !(isPublished && now.epoch() == epoch && now.hasParts() == hasParts)) {
+        published.put(range, new Published(this, epoch, hasParts));
+      } else if (epoch == 0 && isPublished) {
+        published.remove(range);
       }
     }
   }
@@ -125,22 +125,22 @@ public final class RowCache {
    * Returns the stored siblings of a key, from the replica that answers under this epoch; null if
    * there is none or they are not cached. Safe for use by many threads.
    */
-  Siblings shown(int range, int list, Key key) {
-    Shown now = shown.get(range);
-    StoredSiblings set = now == null || now.list() != list ? null : now.copy().get(key);
-    return set == null ? null : set.siblings();
+  Siblings published(int range, int epoch, Key key) {
+    Published now = published.get(range);
+    StoredSiblings stored = now == null || now.epoch() != epoch ? null : now.replica().get(key);
+    return stored == null ? null : stored.siblings();
   }
 
   /** Whether the replica that answers for a range has parts of objects. */
   boolean hasParts(int range) {
-    Shown now = shown.get(range);
+    Published now = published.get(range);
     return now == null || now.hasParts();
   }
 
   public Statistics statistics() {
     return new Statistics(
-        sets.stats().hitCount(),
-        sets.stats().missCount(),
-        sets.policy().eviction().orElseThrow().weightedSize().orElse(0));
+        entries.stats().hitCount(),
+        entries.stats().missCount(),
+        entries.policy().eviction().orElseThrow().weightedSize().orElse(0));
   }
 }

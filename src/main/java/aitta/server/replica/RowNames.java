@@ -20,7 +20,7 @@ import java.util.Arrays;
  *       those that end about then
  *   <li>0, c, object's row: number of its parts; then number, size and end of its live fields
  *   <li>0, d, time (8), key's row: a key without live versions from that time on
- *   <li>0, f: the directory id for which the replica is trusted
+ *   <li>0, f: the directory id and the epoch in which the replica was caught up
  *   <li>0, k, leaf (2), key's row: a key of a leaf of the Merkle tree
  *   <li>0, l and 0, h: members of rankings, lowest or highest number first
  *   <li>0, m, leaf (2): the hash of a leaf, unless it is 0
@@ -34,8 +34,8 @@ import java.util.Arrays;
  * </ul>
  */
 public final class RowNames {
-  static final byte[] TRUST = {0, 'f'};
-  static final byte[] OWNERS = {0, 'o'};
+  static final byte[] CAUGHT_UP_IN = {0, 'f'};
+  static final byte[] ACCEPTOR = {0, 'o'};
   static final byte[] COLLECTION = {0, 'r'};
   static final byte[] PLACES = {0, 'p'};
   static final byte[] RECOVERY_SOURCES = {0, 'w'};

@@ -21,10 +21,10 @@ public final class SavedReplicas {
   /**
    * Returns the number of tombstone collections that a replica has applied.
    *
-   * @param note of its table's mark
+   * @param metadata of its table's mark
    */
-  public static long collectionsOf(byte[] note) {
-    return ReplicaMetadata.decode(note).collections();
+  public static long collectionsOf(byte[] metadata) {
+    return ReplicaMetadata.decode(metadata).collections();
   }
 
   /** Returns the name of the row for {@link #collection}. */

@@ -21,12 +21,12 @@ final class SentSiblings {
 
   private static final int OVERHEAD_BYTES = 400;
 
-  private final Map<Key, Siblings> sets = new HashMap<>();
+  private final Map<Key, Siblings> byKey = new HashMap<>();
   private long bytes;
 
   /** Returns the siblings sent last for a key; empty for none. */
   Siblings of(Key key) {
-    return sets.getOrDefault(key, Siblings.EMPTY);
+    return byKey.getOrDefault(key, Siblings.EMPTY);
   }
 
   /**
@@ -34,9 +34,9 @@ final class SentSiblings {
    *
    * @return false if memory was full: then all are forgotten
    */
-  boolean keep(Key key, Siblings set) {
-    Siblings before = sets.put(key, set);
-    bytes += bytes(key, set) - (before == null ? 0 : bytes(key, before));
+  boolean keep(Key key, Siblings siblings) {
+    Siblings before = byKey.put(key, siblings);
+    bytes += bytes(key, siblings) - (before == null ? 0 : bytes(key, before));
     boolean fits = bytes <= MAX_BYTES;
     if (!fits) {
       clear();
@@ -44,12 +44,12 @@ final class SentSiblings {
     return fits;
   }
 
-  private static long bytes(Key key, Siblings set) {
-    return OVERHEAD_BYTES + key.name().length + SiblingsFormat.sizeBound(set);
+  private static long bytes(Key key, Siblings siblings) {
+    return OVERHEAD_BYTES + key.name().length + SiblingsFormat.sizeBound(siblings);
   }
 
   void clear() {
-    sets.clear();
+    byKey.clear();
     bytes = 0;
   }
 }

@@ -19,11 +19,11 @@ record StoredSiblings(Siblings siblings, long change) {
   static final StoredSiblings NONE = new StoredSiblings(Siblings.EMPTY, 0);
 
   /** Numbers the changes of an event, in their order. */
-  static Map<Key, StoredSiblings> of(Map<Key, Siblings> sets, long event) {
+  static Map<Key, StoredSiblings> of(Map<Key, Siblings> after, long event) {
     Map<Key, StoredSiblings> stored = new LinkedHashMap<>();
-    sets.forEach(
-        (key, set) ->
-            stored.put(key, new StoredSiblings(set, Place.numberOf(event, stored.size()))));
+    after.forEach(
+        (key, siblings) ->
+            stored.put(key, new StoredSiblings(siblings, Place.numberOf(event, stored.size()))));
     return stored;
   }
 

@@ -37,19 +37,19 @@ final class TableSalvage {
 
   /** Reads the next leaves: {@link #BATCH_KEYS} keys or somewhat more. */
   List<KeySiblings> next() {
-    List<KeySiblings> sets = new ArrayList<>();
-    while (sets.size() < BATCH_KEYS && !isOver()) {
-      readLeaf(sets);
+    List<KeySiblings> found = new ArrayList<>();
+    while (found.size() < BATCH_KEYS && !isOver()) {
+      readLeaf(found);
     }
-    saved += sets.size();
-    return sets;
+    saved += found.size();
+    return found;
   }
 
-  private void readLeaf(List<KeySiblings> sets) {
+  private void readLeaf(List<KeySiblings> found) {
     try (RowScan scan =
         store.scan(table, RowNames.listed(leaf, new byte[0]), RowNames.endOfListed(leaf))) {
       while (scan.next()) {
-        read(RowNames.keyRowOfListed(scan.row()), sets);
+        read(RowNames.keyRowOfListed(scan.row()), found);
       }
     } catch (StorageException | MalformedException e) {
       unreadable++; // the rest of the leaf's list
@@ -57,11 +57,11 @@ final class TableSalvage {
     leaf++;
   }
 
-  private void read(byte[] row, List<KeySiblings> sets) {
+  private void read(byte[] row, List<KeySiblings> found) {
     try {
       byte[] value = store.get(table, row);
       if (value != null) {
-        sets.add(new KeySiblings(RowNames.keyOf(row), SiblingsFormat.decode(value)));
+        found.add(new KeySiblings(RowNames.keyOf(row), SiblingsFormat.decode(value)));
       }
     } catch (StorageException | MalformedException e) {
       unreadable++;

@@ -1,28 +1,29 @@
 package aitta.server.replica;
 
 /**
- * Event number that a restarted replica claims to have reached, until the other owners confirm that
- * they never saw a higher one.
+ * Event number at which a replica restarted, until the other owners confirm that they never saw a
+ * higher one.
  *
- * <p>An unverified replica takes writes and numbers them on. If it was set back, its lost events
- * had the same numbers. So a further restart must claim the old number, not one that was reached
- * since, and each event written meanwhile notes it.
+ * <p>An unverified replica takes writes and numbers them on. Say B saw A at event 90, but A
+ * restarts with 80, writes up to 95, and restarts again. A must still present 80, or B would
+ * confirm it. So each event written meanwhile stores the 80.
  */
 final class UnverifiedPosition {
-  /** Noted by events of a replica that was not unverified. */
+  /** Stored by events of a replica that was not unverified. */
   static final long NONE = 0;
 
   private final long seqNr;
-  private boolean isOpen = true;
-  private boolean isKept; // noted by the last event, on disk or being written
+  private boolean awaitsVerdict = true;
+  private boolean isInLastEvent; // which is on disk or being written
 
   /**
-   * @param noted position that the last event noted; {@link #NONE} if the replica was verified then
+   * @param inEvent position that the last event stored; {@link #NONE} if the replica was verified
+   *     then
    * @param last number of the last event
    */
-  UnverifiedPosition(long noted, long last) {
-    isKept = noted != NONE;
-    seqNr = isKept ? noted : last;
+  UnverifiedPosition(long inEvent, long last) {
+    isInLastEvent = inEvent != NONE;
+    seqNr = isInLastEvent ? inEvent : last;
   }
 
   /** Returns the event number that others are to confirm. */
@@ -30,28 +31,31 @@ final class UnverifiedPosition {
     return seqNr;
   }
 
-  boolean isOpen() {
-    return isOpen;
+  boolean awaitsVerdict() {
+    return awaitsVerdict;
   }
 
-  /** Ends the claim: the replica is confirmed, or has a new incarnation. The next event says so. */
+  /**
+   * Ends the verification: the replica is confirmed, or has a new incarnation. The next event says
+   * so.
+   */
   void close() {
-    isOpen = false;
+    awaitsVerdict = false;
   }
 
-  /** Returns what the next event has to note. */
-  long toNote() {
-    isKept |= isOpen;
-    return isOpen ? seqNr : NONE;
+  /** Returns what the next event has to store. */
+  long toWrite() {
+    isInLastEvent |= awaitsVerdict;
+    return awaitsVerdict ? seqNr : NONE;
   }
 
-  /** Reports that the event with this note is on disk. */
-  void written(long noted) {
-    isKept = noted != NONE;
+  /** Reports that the event with this position is on disk. */
+  void written(long inEvent) {
+    isInLastEvent = inEvent != NONE;
   }
 
-  /** Whether a restart would claim this position again. */
-  boolean isKept() {
-    return isKept;
+  /** Whether a restart would present this position again. */
+  boolean isInLastEvent() {
+    return isInLastEvent;
   }
 }

@@ -30,15 +30,15 @@ public final class VersionAssignment {
       long writer,
       Siblings current,
       Request.Write write,
-      Context learned,
+      Context readContext,
       long above,
       long nowMillis,
       Limits limits) {
     if (write.adds()) {
       Dot next = new Dot(writer, current.context().highestOf(writer) + 1);
-      return add(next, current, write, learned, above, nowMillis);
+      return add(next, current, write, readContext, above, nowMillis);
     }
-    Context superseded = superseded(current, write, learned);
+    Context superseded = superseded(current, write, readContext);
     long last = Math.max(current.context().highestOf(writer), superseded.highestOf(writer));
     return of(new Dot(writer, last + 1), superseded, current, write, above, nowMillis, limits);
   }
@@ -104,14 +104,14 @@ public final class VersionAssignment {
   }
 
   /** Context that a write replaces. */
-  static Context superseded(Siblings current, Request.Write write, Context learned) {
+  static Context superseded(Siblings current, Request.Write write, Context readContext) {
     Context known =
         write.replacesAll()
             ? current.context()
             : givesTimeToLive(write) ? ObjectLife.timesToLive(current).context() : Context.EMPTY;
     return write.supersedes() instanceof Request.Supersedes.Exactly exactly
-        ? exactly.seen().context().join(known).join(learned)
-        : known.join(learned);
+        ? exactly.seen().context().join(known).join(readContext)
+        : known.join(readContext);
   }
 
   /** Whether a write only says when the fields of an object end. */

@@ -18,7 +18,7 @@
  *       this replica has lost. Plain overwrites have one of their own, so that each supersedes
  *       those that were prepared for other nodes and may be stored later.
  *   <li>A new version is sent with all siblings, written or not, since a context entry {@code i:n}
- *       claims every earlier dot of writer i on that key. A replica that is not caught up sends
+ *       covers every earlier dot of writer i on that key. A replica that is not caught up sends
  *       only siblings from after its start ({@link aitta.server.replica.SentSiblings}): older ones
  *       may have been deleted, and their tombstones collected.
  * </ul>

@@ -26,7 +26,7 @@ class ObjectEndTest {
     }
 
     Owner live(long until, long now) {
-      row = ObjectLife.at(row, () -> new Dot(writer, ++counter), until, 0, now);
+      row = ObjectLife.updated(row, () -> new Dot(writer, ++counter), until, 0, now);
       return this;
     }
 
@@ -55,7 +55,7 @@ class ObjectEndTest {
 
   private static boolean isShown(Siblings row, long writtenAt, long now) {
     Version field = Life.version(new Dot(99, 1), HybridTime.ofMillis(writtenAt), false, "x");
-    return Siblings.of(field).in(row).hasLive(now);
+    return Siblings.of(field).withObject(row).hasLive(now);
   }
 
   @Test
@@ -165,7 +165,7 @@ class ObjectEndTest {
           .isEqualTo(all);
     }
     assertThat(SiblingsFormat.decode(SiblingsFormat.encode(all))).isEqualTo(all);
-    Siblings field = Siblings.of(Life.version(new Dot(9, 1), 1, false, "x")).in(all);
+    Siblings field = Siblings.of(Life.version(new Dot(9, 1), 1, false, "x")).withObject(all);
     assertThat(SiblingsFormat.decode(SiblingsFormat.encode(field))).isEqualTo(field);
   }
 }

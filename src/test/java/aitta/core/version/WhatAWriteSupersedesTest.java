@@ -162,9 +162,9 @@ class WhatAWriteSupersedesTest {
     Siblings joined = one.join(other);
     Siblings winner = joined.newest().equals(one.newest()) ? one : other;
     Siblings loser = winner == one ? other : one;
-    assertThat(joined.toExceed(winner)).isEqualTo(7);
-    assertThat(joined.toExceed(loser)).isEqualTo(8);
-    assertThat(joined.toExceed(latestAt(6, new Dot(3, 1)))).isEqualTo(7);
+    assertThat(joined.timestampToExceed(winner)).isEqualTo(7);
+    assertThat(joined.timestampToExceed(loser)).isEqualTo(8);
+    assertThat(joined.timestampToExceed(latestAt(6, new Dot(3, 1)))).isEqualTo(7);
   }
 
   private static Siblings latestAt(long timestamp, Dot dot) {

@@ -124,7 +124,7 @@ final class ExchangingNode implements LocalHandlers {
   }
 
   void be(int range, RecoveryState recovery, boolean vouches) {
-    replicas.put(range, KnownReplicas.copy(replica.incarnation, 10, recovery, vouches));
+    replicas.put(range, KnownReplicas.replica(replica.incarnation, 10, recovery, vouches));
     replica.caughtUp = recovery == RecoveryState.CAUGHT_UP;
   }
 

@@ -82,7 +82,7 @@ final class FakeHints {
             writer,
             known(write.key(), owners),
             write,
-            message.learned(),
+            message.readContext(),
             Math.max(message.above(), clock.hybrid()),
             clock.millis(),
             new ReplicaState.Limits(100, 16L << 20));

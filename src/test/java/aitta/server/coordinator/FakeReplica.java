@@ -104,7 +104,7 @@ final class FakeReplica {
 
   synchronized void assign(RangeReplica.AssignVersion message) {
     Request.Write write = message.write();
-    Context context = message.learned();
+    Context context = message.readContext();
     WaitingWrite waiting = message.waiting();
     if (refusal != null) {
       waiting.assigned(new WaitingWrite.Refused(refusal, "fake"));
@@ -138,7 +138,7 @@ final class FakeReplica {
     Siblings joined = state.join(key, newest(key), incoming);
     PeerMessage.Stored stored =
         new PeerMessage.Stored(
-            id, joined.toExceed(incoming), caughtUp, joined.versions().size() > 1, 0, 0);
+            id, joined.timestampToExceed(incoming), caughtUp, joined.versions().size() > 1, 0, 0);
     await(() -> reply.accept(stored), () -> failed(id, reply));
   }
 
@@ -173,7 +173,7 @@ final class FakeReplica {
     if (start != starts) {
       return;
     }
-    stored.putAll(batch.sets());
+    stored.putAll(batch.after());
     state.written();
     List<Acknowledgement> done = writing;
     writing = new ArrayList<>();

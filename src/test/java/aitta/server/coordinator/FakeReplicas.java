@@ -212,7 +212,7 @@ final class FakeReplicas implements AutoCloseable {
     }
 
     @Override
-    public void heard(int range, NodeId peer, long incarnation, long seqNr) {
+    public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {
       // not used
     }
 

@@ -34,7 +34,7 @@ final class FakeTargets implements PeerTransport {
   private final List<Sent> sent = new ArrayList<>();
   private final List<Sent> unanswered = new ArrayList<>();
   private final Map<NodeId, Map<Key, Siblings>> kept = new HashMap<>();
-  private List<NodeId> keepers = List.of();
+  private List<NodeId> hintHolders = List.of();
   private final Set<NodeId> full = new HashSet<>();
   private boolean leaving;
   private boolean over;
@@ -83,12 +83,12 @@ final class FakeTargets implements PeerTransport {
   }
 
   /** Returns nodes that are no owners and can store hints. */
-  synchronized List<NodeId> keepers() {
-    return keepers;
+  synchronized List<NodeId> hintHolders() {
+    return hintHolders;
   }
 
-  synchronized void setKeepers(NodeId... nodes) {
-    keepers = List.of(nodes);
+  synchronized void setHintHolders(NodeId... nodes) {
+    hintHolders = List.of(nodes);
   }
 
   /** Makes a node refuse hints from now on. */

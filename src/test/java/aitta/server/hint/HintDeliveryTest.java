@@ -151,17 +151,17 @@ class HintDeliveryTest {
   @Test
   void aNewWalkWaitsForTheIntervalAfterRefusals() {
     HintDelivery delivery = delivery(2);
-    assertThat(delivery.isPromising()).isTrue();
+    assertThat(delivery.mayDeliver()).isTrue();
     delivery.advance();
-    assertThat(delivery.isPromising()).isTrue(); // the replies may have been lost
+    assertThat(delivery.mayDeliver()).isTrue(); // the replies may have been lost
     takeReplies(delivery);
-    assertThat(delivery.isPromising()).isTrue();
+    assertThat(delivery.mayDeliver()).isTrue();
     nanos.addAndGet(3 * SECOND);
     delivery.advance();
     replied.forEach(question -> delivery.replied(question, false));
-    assertThat(delivery.isPromising()).isFalse();
+    assertThat(delivery.mayDeliver()).isFalse();
     delivery.tryAgain();
-    assertThat(delivery.isPromising()).isTrue();
+    assertThat(delivery.mayDeliver()).isTrue();
   }
 
   @Test

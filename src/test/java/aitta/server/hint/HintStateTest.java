@@ -67,7 +67,7 @@ class HintStateTest {
     Siblings siblings = Writes.set(PEER, 1, "one");
     store(FOR_A, siblings, 10);
     deliver(FOR_A, siblings);
-    assertThat(state.pending(FOR_A).isDelivered()).isTrue();
+    assertThat(state.pending(FOR_A).isDeleted()).isTrue();
     assertThat(state.bytes()).isZero();
     assertThat(state.nextBatch(1000).changes()).singleElement().matches(RowChange::isDelete);
   }
@@ -117,7 +117,7 @@ class HintStateTest {
   @Test
   void bytesAreReadBackFromTheNote() {
     store(FOR_A, Writes.set(PEER, 1, "one"), 10);
-    byte[] note = state.nextBatch(1000).note();
+    byte[] note = state.nextBatch(1000).metadata();
     HintState next = new HintState(note, Map.of(A, 1L), 1000);
     assertThat(next.bytes()).isEqualTo(state.bytes()).isPositive();
     assertThat(next.counts()).isEqualTo(Map.of(A, 1L));
@@ -162,6 +162,6 @@ class HintStateTest {
   }
 
   private void deliver(HintId id, Siblings siblings) {
-    state.delivered(id, state.pending(id), siblings);
+    state.delete(id, state.pending(id), siblings);
   }
 }

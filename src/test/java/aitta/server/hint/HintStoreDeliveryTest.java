@@ -115,7 +115,7 @@ class HintStoreDeliveryTest {
     storeMany(A);
     targets.reach(B);
     targets.reach(other);
-    targets.setKeepers(away, other);
+    targets.setHintHolders(away, other);
     targets.leave();
     hints.awaitCounts(Map.of());
     assertThat(targets.hintsOf(other)).hasSize(HINTS).containsEntry(key(0), set(0));
@@ -130,7 +130,7 @@ class HintStoreDeliveryTest {
     targets.reach(B);
     targets.reach(full);
     targets.reach(other);
-    targets.setKeepers(full, other);
+    targets.setHintHolders(full, other);
     targets.fill(full);
     targets.leave();
     hints.awaitCounts(Map.of());

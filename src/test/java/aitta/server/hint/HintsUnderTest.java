@@ -81,7 +81,7 @@ final class HintsUnderTest {
                             targets.interval(), BATCH_COUNT, 1 << 20, () -> 1L << 30),
                     diskFull::get,
                     key -> new ReplicaSet(0, 1, targets.owners()),
-                    key -> targets.keepers(),
+                    key -> targets.hintHolders(),
                     targets::isMember,
                     targets::isReachable,
                     targets::isLeaving,

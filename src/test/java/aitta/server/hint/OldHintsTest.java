@@ -55,7 +55,7 @@ class OldHintsTest {
     awaitWalks(hints);
     assertThat(hints.fetch(LONELY, TARGET)).isEqualTo(SET);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(Siblings.EMPTY);
-    assertThat(hints.statistics.leftToRepairCount()).isEqualTo(1);
+    assertThat(hints.statistics.expiredCount()).isEqualTo(1);
     targets.hold(OTHER, LONELY, SET); // as anti-entropy would
     hints.awaitCounts(Map.of());
   }

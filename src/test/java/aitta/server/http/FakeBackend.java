@@ -126,8 +126,8 @@ public final class FakeBackend implements Backend {
 
   @Override
   public CompletionStage<Outcome> submit(Request request, Caller caller) {
-    caller.trace().tell("asked", new NodeId("n2"));
-    caller.trace().tell("answer of", new NodeId("n2"));
+    caller.trace().add("asked", new NodeId("n2"));
+    caller.trace().add("answer of", new NodeId("n2"));
     this.caller = caller;
     requests.add(request);
     Function<Request, CompletionStage<Outcome>> told = script;

@@ -21,9 +21,9 @@ class PeerPositionsFileTest {
     try (DataDirectory directory = open()) {
       PeerPositions marks = new PeerPositions();
       PeerPositionsFile kept = new PeerPositionsFile(directory, marks);
-      marks.heard(3, PEER, 11, 5);
+      marks.record(3, PEER, 11, 5);
       kept.keep();
-      marks.heard(3, PEER, 11, 6);
+      marks.record(3, PEER, 11, 6);
       kept.keep();
     }
     try (DataDirectory directory = open()) {

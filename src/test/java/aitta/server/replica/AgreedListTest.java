@@ -54,13 +54,13 @@ class AgreedListTest {
     system.close();
   }
 
-  private PeerMessage.Reply fetch(int list) {
-    return get(replica.ask(new PeerMessage.Fetch(9, KEY, true, list)));
+  private PeerMessage.Reply fetch(int epoch) {
+    return get(replica.ask(new PeerMessage.Fetch(9, KEY, true, epoch)));
   }
 
-  private PeerMessage.Reply store(int list) {
+  private PeerMessage.Reply store(int epoch) {
     Siblings siblings = Writes.set(WRITER, 1, "value");
-    return get(replica.ask(new PeerMessage.Store(9, KEY, siblings, list)));
+    return get(replica.ask(new PeerMessage.Store(9, KEY, siblings, epoch)));
   }
 
   private Acceptor.Reply prepare(ProposalNumber proposal) {
@@ -75,8 +75,8 @@ class AgreedListTest {
     return ((OwnerMessage.Voted) get(replica.ask(question))).reply();
   }
 
-  private void learn(ReplicaSet list) {
-    replica.actor.tell(new RangeReplica.Learn(list));
+  private void learn(ReplicaSet replicaSet) {
+    replica.actor.tell(new RangeReplica.Learn(replicaSet));
   }
 
   private static void requireRefused(PeerMessage.Reply reply, Reason reason) {
@@ -96,8 +96,8 @@ class AgreedListTest {
     assertThat(fetch(1)).isEqualTo(new OwnerMessage.ReplicaSetIs(9, WITH_NEWCOMER));
     assertThat(store(1)).isEqualTo(new OwnerMessage.ReplicaSetIs(9, WITH_NEWCOMER));
     assertThat(fetch(2)).isInstanceOf(PeerMessage.DataReply.class);
-    assertThat(replica.copy().list()).isEqualTo(WITH_NEWCOMER);
-    assertThat(replica.copy().status().epoch()).isEqualTo(2);
+    assertThat(replica.replica().replicaSet()).isEqualTo(WITH_NEWCOMER);
+    assertThat(replica.replica().status().epoch()).isEqualTo(2);
   }
 
   @Test
@@ -163,8 +163,8 @@ class AgreedListTest {
     get(replica.ask(compare(1, state)));
   }
 
-  private static RangeMessage.Compare compare(int list, AcceptorState state) {
-    return new RangeMessage.Compare(1, RANGE, new ReplicaStatus(77, 9, 0, true, list, state), 0);
+  private static RangeMessage.Compare compare(int epoch, AcceptorState state) {
+    return new RangeMessage.Compare(1, RANGE, new ReplicaStatus(77, 9, 0, true, epoch, state), 0);
   }
 
   private Acceptor.Reply prepareSecond() {
@@ -181,10 +181,10 @@ class AgreedListTest {
     WaitingWrite.Assignment assigned =
         get(replica.assignUnder(1, Writes.put(KEY, "assigned")).assigned());
     assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.SEALED);
-    assertThat(replica.copy().sealed()).isTrue();
+    assertThat(replica.replica().sealed()).isTrue();
     learn(WITH_NEWCOMER);
     assertThat(store(2)).isInstanceOf(PeerMessage.Stored.class);
-    assertThat(replica.copy().sealed()).isFalse();
+    assertThat(replica.replica().sealed()).isFalse();
   }
 
   @Test

@@ -74,10 +74,10 @@ class BucketIndexTest {
         byte[] row = scan.row();
         Siblings siblings = SiblingsFormat.decode(scan.value());
         int leaf = MerkleTree.leafOf(RowNames.keyOf(row).token(), TREE_RANGES, LEAVES);
-        tree.change(leaf, 0, ReplicaBookkeeping.hash(row, siblings));
+        tree.change(leaf, 0, KeyIndex.hash(row, siblings));
         computed.put(text(RowNames.listed(leaf, row)), "");
-        long dead = ReplicaBookkeeping.deadFrom(siblings);
-        if (dead != ReplicaBookkeeping.NEVER) {
+        long dead = KeyIndex.deadFrom(siblings);
+        if (dead != KeyIndex.NEVER) {
           computed.put(text(RowNames.dead(dead, row)), "");
         }
         if (siblings.versions().size() > 1) {
@@ -102,15 +102,15 @@ class BucketIndexTest {
   }
 
   /** Reads the Merkle tree as a start does. */
-  private static ReplicaBookkeeping books(RowStore store) {
-    ReplicaBookkeeping books = new ReplicaBookkeeping(TREE_RANGES);
+  private static KeyIndex keyIndex(RowStore store) {
+    KeyIndex keyIndex = new KeyIndex(TREE_RANGES);
     byte[] leaves = RowNames.leaves();
     try (RowScan scan = store.scan(TABLE, leaves, RowNames.endOf(leaves))) {
       while (scan.next()) {
-        books.tree().set(RowNames.leafOf(scan.row()), RowNames.hash(scan.value()));
+        keyIndex.tree().set(RowNames.leafOf(scan.row()), RowNames.hash(scan.value()));
       }
     }
-    return books;
+    return keyIndex;
   }
 
   @ParameterizedTest
@@ -120,7 +120,7 @@ class BucketIndexTest {
     Set<Character> kinds = new TreeSet<>();
     try (StateStore store = StateStore.open(dir, StateSettings.defaults())) {
       BucketIndex index = new BucketIndex(TABLE, store, () -> true, RANGES);
-      ReplicaBookkeeping books = books(store);
+      KeyIndex keyIndex = keyIndex(store);
       RangeStatistics written = RangeStatistics.NONE;
       ReplicaState state = state(written);
       for (int event = 1; event < 300; event++) {
@@ -130,11 +130,11 @@ class BucketIndexTest {
         state.alsoWriteEvent();
         ReplicaState.Batch batch = state.nextBatch(1 << 20);
         List<RowChange> rows =
-            new ArrayList<>(books.rows(batch, StoredSiblings.of(batch.sets(), event)));
+            new ArrayList<>(keyIndex.rows(batch, StoredSiblings.of(batch.after(), event)));
         rows.addAll(index.rows(batch));
         if (random.nextInt(8) == 0) { // a crash loses the batch
           index = new BucketIndex(TABLE, store, () -> true, RANGES);
-          books = books(store);
+          keyIndex = keyIndex(store);
           state = state(written);
           continue;
         }
@@ -164,7 +164,7 @@ class BucketIndexTest {
       case 2 -> state.assign(newest, Writes.delete(key), newest.context(), 0, 1);
       default -> {
         if (state.pending(key) == null) {
-          state.forget(key, stored);
+          state.collect(key, stored);
         }
       }
     }

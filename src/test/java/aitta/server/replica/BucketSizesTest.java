@@ -81,7 +81,7 @@ class BucketSizesTest {
   }
 
   private void forget(Key key) {
-    state.forget(key, stored(key));
+    state.collect(key, stored(key));
   }
 
   /** Writes all changes as one event, and returns the number and size of the objects at a time. */
@@ -91,7 +91,7 @@ class BucketSizesTest {
       List<RowChange> rows = new ArrayList<>();
       sizes.addRows(batch, rows);
       batch
-          .sets()
+          .after()
           .forEach(
               (key, siblings) ->
                   rows.add(

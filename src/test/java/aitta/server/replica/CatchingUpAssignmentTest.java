@@ -83,7 +83,7 @@ class CatchingUpAssignmentTest {
   void aCaughtUpReplicaSendsAllSiblings() {
     sentBesideAll("new");
     replica.judge(RangeReplica.Verdict.CONFIRMED);
-    await().until(() -> replica.copy().recovery() == RecoveryState.CAUGHT_UP);
+    await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
     assertThat(Writes.values(sentBesideAll("newest")))
         .containsExactlyInAnyOrder("old", "new", "newest");
   }

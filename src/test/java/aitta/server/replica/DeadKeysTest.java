@@ -78,8 +78,8 @@ class DeadKeysTest {
   }
 
   private List<DeadKey> dead() {
-    ReplicaBookkeeping books = new ReplicaBookkeeping(128);
-    return new RangeAnswers(TABLE, system.store(), books, key -> null).deadKeys(1L << 40, MAX);
+    KeyIndex keyIndex = new KeyIndex(128);
+    return new RangeAnswers(TABLE, system.store(), keyIndex, key -> null).deadKeys(1L << 40, MAX);
   }
 
   private void expired(long atMillis, String name, int bytes) {

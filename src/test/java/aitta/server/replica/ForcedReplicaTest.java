@@ -42,15 +42,15 @@ class ForcedReplicaTest {
     return new ReplicaSet(ReplicaUnderTest.TABLE.range(), version, List.of(owners));
   }
 
-  private void start(ReplicaSet list) {
+  private void start(ReplicaSet replicaSet) {
     system = TestSystem.real(dir);
-    copy = ReplicaUnderTest.knowing(system, "directory-1", list);
+    copy = ReplicaUnderTest.knowing(system, "directory-1", replicaSet);
   }
 
-  private void startAgain(ReplicaSet list, boolean forced) {
+  private void startAgain(ReplicaSet replicaSet, boolean forced) {
     stop();
     system = TestSystem.real(dir);
-    copy = ReplicaUnderTest.forced(system, "directory-1", list, forced);
+    copy = ReplicaUnderTest.forced(system, "directory-1", replicaSet, forced);
   }
 
   /** Starts a lost replica under a forced replica set. */
@@ -61,9 +61,9 @@ class ForcedReplicaTest {
     copy = ReplicaUnderTest.forced(system, "directory-1", forced, true);
   }
 
-  private void learn(ReplicaSet list) {
-    copy.actor.tell(new RangeReplica.Learn(list));
-    Siblings one = Writes.set(1L << 20, list.epoch(), "value");
+  private void learn(ReplicaSet replicaSet) {
+    copy.actor.tell(new RangeReplica.Learn(replicaSet));
+    Siblings one = Writes.set(1L << 20, replicaSet.epoch(), "value");
     ReplicaUnderTest.get(copy.store(KEY, one)); // the replica set is on disk
   }
 
@@ -71,16 +71,16 @@ class ForcedReplicaTest {
     if (recovery == RecoveryState.CAUGHT_UP) {
       copy.awaitCaughtUp();
     }
-    assertThat(copy.copy().recovery()).isEqualTo(recovery);
+    assertThat(copy.replica().recovery()).isEqualTo(recovery);
   }
 
   @Test
   void itDoesNotCountUntilAnOperatorAcceptsTheLoss() {
-    long incarnation = copy.copy().status().incarnation();
+    long incarnation = copy.replica().status().incarnation();
     learn(FORCED);
     requireRecoveryState(RecoveryState.CATCHING_UP);
-    assertThat(copy.copy().status().incarnation()).isNotEqualTo(incarnation);
-    assertThat(copy.copy().vouches()).isFalse();
+    assertThat(copy.replica().status().incarnation()).isNotEqualTo(incarnation);
+    assertThat(copy.replica().canVerifyPeer()).isFalse();
     copy.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
     requireRecoveryState(RecoveryState.CAUGHT_UP);
     assertThat(Writes.values(copy.fetch(KEY))).isEqualTo(Set.of("value"));

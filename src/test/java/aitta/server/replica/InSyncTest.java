@@ -45,8 +45,7 @@ class InSyncTest {
     for (int i = 0; i < KEYS; i++) {
       Key key = key(i);
       int leaf = MerkleTree.leafOf(key.token(), 128, LEAVES);
-      tree.change(
-          leaf, 0, ReplicaBookkeeping.hash(RowNames.of(key), Writes.set(1L << 20, i + 1, "v")));
+      tree.change(leaf, 0, KeyIndex.hash(RowNames.of(key), Writes.set(1L << 20, i + 1, "v")));
     }
     int before = replica.rows.read();
     PeerMessage.Question compare = new RangeMessage.Compare(1, TABLE.range(), PEERS, tree.root());

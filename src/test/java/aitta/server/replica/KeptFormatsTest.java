@@ -39,11 +39,11 @@ class KeptFormatsTest {
   @Test
   void peerPositions() {
     PeerPositions marks = new PeerPositions();
-    marks.heard(3, A, 11, 5);
+    marks.record(3, A, 11, 5);
     byte[] kept = bytes("9fbf03bf61619f0b0501ffffffff");
     assertThat(marks.encode()).isEqualTo(kept);
     PeerPositions recalled = new PeerPositions();
-    recalled.recall(kept);
+    recalled.restore(kept);
     assertThat(recalled.of(3)).isEqualTo(marks.of(3));
   }
 

@@ -9,25 +9,25 @@ import aitta.server.storage.TableId;
 public final class KnownReplicas {
   private KnownReplicas() {}
 
-  /** Adds a caught-up replica under {@code list}. */
-  public static void add(ReplicaStatistics statistics, ReplicaSet list, boolean sealed) {
-    TableId table = TableId.inEpoch(list.range(), list.epoch());
+  /** Adds a caught-up replica under {@code replicaSet}. */
+  public static void add(ReplicaStatistics statistics, ReplicaSet replicaSet, boolean sealed) {
+    TableId table = TableId.inEpoch(replicaSet.range(), replicaSet.epoch());
     statistics.put(
-        list.range(),
+        replicaSet.range(),
         new ReplicaStatistics.ReplicaSummary(
             table,
             RangeStatistics.NONE,
             ReplicaStatus.NONE,
             RecoveryState.CAUGHT_UP,
             1,
-            list,
+            replicaSet,
             sealed,
             false,
             null));
   }
 
   /** Creates the statistics of a replica without owners and rows. */
-  public static ReplicaStatistics.ReplicaSummary copy(
+  public static ReplicaStatistics.ReplicaSummary replica(
       long incarnation, long startedAt, RecoveryState recovery, boolean vouches) {
     ReplicaStatus status =
         new ReplicaStatus(

@@ -50,8 +50,8 @@ class MemoryReadsTest {
   }
 
   /** Reads from memory; null if the actor has to be asked. */
-  private PeerMessage.Reply read(int list) {
-    return read(new PeerMessage.Fetch(3, KEY, true, list), TimeUnit.MINUTES.toNanos(1));
+  private PeerMessage.Reply read(int epoch) {
+    return read(new PeerMessage.Fetch(3, KEY, true, epoch), TimeUnit.MINUTES.toNanos(1));
   }
 
   private PeerMessage.Reply read(PeerMessage.Question question, long nanosLeft) {

@@ -54,7 +54,7 @@ class NewLifeTest {
   }
 
   private long events() {
-    return replica.copy().status().seqNr();
+    return replica.replica().status().seqNr();
   }
 
   @Test
@@ -66,7 +66,7 @@ class NewLifeTest {
     journal.release();
     assertThat(get(compared)).isInstanceOf(RangeMessage.Compared.class);
     startAgain();
-    assertThat(replica.marks.of(RANGE, PEER)).isEqualTo(new PeerPosition(77, 3, 1));
+    assertThat(replica.peerPositions.of(RANGE, PEER)).isEqualTo(new PeerPosition(77, 3, 1));
   }
 
   @Test
@@ -83,10 +83,10 @@ class NewLifeTest {
   @Test
   void incarnationsKnownToTheNodeAreWrittenWithoutAWrite() {
     long before = events();
-    replica.marks.heard(RANGE, PEER, 77, 3);
-    replica.actor.tell(RangeReplica.NoteIncarnations.INSTANCE);
+    replica.peerPositions.record(RANGE, PEER, 77, 3);
+    replica.actor.tell(RangeReplica.SaveIncarnations.INSTANCE);
     await().until(() -> events() == before + 1);
     startAgain();
-    assertThat(replica.marks.of(RANGE, PEER)).isEqualTo(new PeerPosition(77, 3, 1));
+    assertThat(replica.peerPositions.of(RANGE, PEER)).isEqualTo(new PeerPosition(77, 3, 1));
   }
 }

@@ -42,20 +42,20 @@ class NewcomerTest {
     return new ReplicaSet(RANGE, version, List.of(owners));
   }
 
-  private void learn(ReplicaSet list) {
-    copy.actor.tell(new RangeReplica.Learn(list));
-    Siblings one = Writes.set(1L << 20, list.epoch(), "value");
+  private void learn(ReplicaSet replicaSet) {
+    copy.actor.tell(new RangeReplica.Learn(replicaSet));
+    Siblings one = Writes.set(1L << 20, replicaSet.epoch(), "value");
     ReplicaUnderTest.get(copy.store(Key.of("bucket", "any"), one)); // the replica set is on disk
   }
 
-  private void startAgain(String directory, ReplicaSet list) {
+  private void startAgain(String directory, ReplicaSet replicaSet) {
     stop();
     system = TestSystem.real(dir);
-    copy = ReplicaUnderTest.knowing(system, directory, list);
+    copy = ReplicaUnderTest.knowing(system, directory, replicaSet);
   }
 
   private void requireWord(boolean is) {
-    assertThat(copy.copy().vouches()).isEqualTo(is);
+    assertThat(copy.replica().canVerifyPeer()).isEqualTo(is);
   }
 
   @Test
@@ -63,7 +63,7 @@ class NewcomerTest {
     requireWord(false);
     learn(BOTH);
     requireWord(true);
-    assertThat(copy.copy().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(copy.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
   }
 
   @Test
@@ -127,9 +127,9 @@ class NewcomerTest {
     copy.awaitCaughtUp(); // the verdict is on disk
     requireWord(false);
     startAgain(HERE, BOTH);
-    assertThat(copy.copy().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
+    assertThat(copy.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
     copy.judge(RangeReplica.Verdict.DENIED);
-    assertThat(copy.copy().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(copy.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     requireWord(false);
   }
 
@@ -141,7 +141,7 @@ class NewcomerTest {
   }
 
   private void requirePredecessor(NodeId node) {
-    assertThat(copy.copy().predecessor()).isEqualTo(node);
+    assertThat(copy.replica().predecessor()).isEqualTo(node);
     requireWord(false);
   }
 

@@ -11,6 +11,6 @@ public final class NotedMarks {
    * @param note of the replica's table
    */
   public static Map<NodeId, PeerPosition> of(byte[] note) {
-    return ReplicaMetadata.decode(note).heard();
+    return ReplicaMetadata.decode(note).peerPositions();
   }
 }

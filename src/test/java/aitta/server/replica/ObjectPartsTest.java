@@ -76,7 +76,7 @@ class ObjectPartsTest {
     return ((PeerMessage.PartsReply) reply)
         .page().parts().stream()
             .filter(part -> part.key().isPart())
-            .filter(part -> part.siblings().in(object).hasLive(replica.clock.millis()))
+            .filter(part -> part.siblings().withObject(object).hasLive(replica.clock.millis()))
             .map(part -> new String(part.key().part(), StandardCharsets.UTF_8))
             .toList();
   }

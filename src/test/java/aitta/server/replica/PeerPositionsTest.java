@@ -15,11 +15,11 @@ class PeerPositionsTest {
 
   @Test
   void allPositionsAreRestored() {
-    marks.heard(3, A, 11, 5);
-    marks.heard(3, B, 12, 1L << 40);
-    marks.heard(200, A, -13, 7);
+    marks.record(3, A, 11, 5);
+    marks.record(3, B, 12, 1L << 40);
+    marks.record(200, A, -13, 7);
     PeerPositions recalled = new PeerPositions();
-    recalled.recall(marks.encode());
+    recalled.restore(marks.encode());
     assertThat(recalled.of(3, A)).isEqualTo(new PeerPosition(11, 5, 1));
     assertThat(recalled.of(3, B)).isEqualTo(new PeerPosition(12, 1L << 40, 1));
     assertThat(recalled.of(200, A)).isEqualTo(new PeerPosition(-13, 7, 1));
@@ -29,47 +29,47 @@ class PeerPositionsTest {
 
   @Test
   void theLaterPositionOfAnIncarnationIsRestored() {
-    marks.recall(3, A, new PeerPosition(11, 5, 2));
-    marks.recall(3, A, new PeerPosition(11, 9, 2));
-    marks.recall(3, A, new PeerPosition(11, 7, 2));
+    marks.restore(3, A, new PeerPosition(11, 5, 2));
+    marks.restore(3, A, new PeerPosition(11, 9, 2));
+    marks.restore(3, A, new PeerPosition(11, 7, 2));
     assertThat(marks.of(3, A)).isEqualTo(new PeerPosition(11, 9, 2));
   }
 
   /** The wrong one could confirm a replica that has lost writes. */
   @Test
   void noneOfTwoIncarnationsInUnknownOrderIsRestored() {
-    marks.recall(3, A, new PeerPosition(11, 5, 2));
-    marks.recall(3, A, new PeerPosition(12, 9, 2));
+    marks.restore(3, A, new PeerPosition(11, 5, 2));
+    marks.restore(3, A, new PeerPosition(12, 9, 2));
     assertThat(marks.of(3, A).incarnation()).isNotIn(11L, 12L);
     PeerPositions again = new PeerPositions();
-    again.recall(marks.encode());
-    again.recall(3, A, new PeerPosition(11, 5, 2));
+    again.restore(marks.encode());
+    again.restore(3, A, new PeerPosition(11, 5, 2));
     assertThat(again.of(3, A).incarnation()).isNotEqualTo(11);
-    again.heard(3, A, 12, 10);
+    again.record(3, A, 12, 10);
     assertThat(again.of(3, A)).isEqualTo(new PeerPosition(12, 10, 3));
   }
 
   @Test
   void theLaterOfTwoIncarnationsIsRestored() {
-    marks.heard(3, A, 11, 50);
+    marks.record(3, A, 11, 50);
     byte[] before = marks.encode();
-    assertThat(marks.heard(3, A, 11, 51)).isFalse();
-    assertThat(marks.heard(3, A, 12, 9)).isTrue();
+    assertThat(marks.record(3, A, 11, 51)).isFalse();
+    assertThat(marks.record(3, A, 12, 9)).isTrue();
     PeerPosition last = marks.of(3, A);
     assertThat(last).isEqualTo(new PeerPosition(12, 9, 2));
     PeerPositions again = new PeerPositions();
-    again.recall(before);
-    again.recall(3, A, last);
+    again.restore(before);
+    again.restore(3, A, last);
     assertThat(again.of(3, A)).isEqualTo(last);
-    marks.recall(before);
+    marks.restore(before);
     assertThat(marks.of(3, A)).isEqualTo(last);
   }
 
   @Test
   void malformedBytesAreRefused() {
-    marks.heard(3, A, 11, 5);
+    marks.record(3, A, 11, 5);
     byte[] bytes = marks.encode();
-    assertThatThrownBy(() -> new PeerPositions().recall(Arrays.copyOf(bytes, bytes.length - 1)))
+    assertThatThrownBy(() -> new PeerPositions().restore(Arrays.copyOf(bytes, bytes.length - 1)))
         .isInstanceOf(MalformedException.class);
   }
 }

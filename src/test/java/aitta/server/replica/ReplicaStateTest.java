@@ -186,7 +186,7 @@ class ReplicaStateTest {
     assign(KEY, "1");
     ReplicaState.Batch first = state.nextBatch(1000);
     assertThat(first.number()).isEqualTo(1);
-    assertThat(first.sets()).containsOnlyKeys(KEY);
+    assertThat(first.after()).containsOnlyKeys(KEY);
     assign(OTHER, "2");
     assertThat(state.nextBatch(1000)).isNull();
     state.written();
@@ -198,11 +198,11 @@ class ReplicaStateTest {
     assign(KEY, "x".repeat(600));
     assign(OTHER, "y".repeat(600));
     ReplicaState.Batch first = state.nextBatch(1000);
-    assertThat(first.sets()).containsOnlyKeys(KEY);
+    assertThat(first.after()).containsOnlyKeys(KEY);
     assertThat(first.statistics()).isEqualTo(new RangeStatistics(1, 600));
     state.written();
     ReplicaState.Batch second = state.nextBatch(1000);
-    assertThat(second.sets()).containsOnlyKeys(OTHER);
+    assertThat(second.after()).containsOnlyKeys(OTHER);
     assertThat(second.statistics()).isEqualTo(new RangeStatistics(2, 1200));
   }
 
@@ -276,9 +276,9 @@ class ReplicaStateTest {
   void aCollectedKeyLeavesTheStatisticsAndKeepsNoValueInMemory() {
     Siblings held = Writes.plus(Writes.set(PEER, 1, "one"), PEER, 2, "three");
     ReplicaState full = new ReplicaState(WRITER, new RangeStatistics(2, 10), Writes.NO_LIMITS);
-    full.forget(KEY, held);
+    full.collect(KEY, held);
     ReplicaState.Batch batch = full.nextBatch(100);
-    assertThat(batch.sets()).containsEntry(KEY, Siblings.EMPTY);
+    assertThat(batch.after()).containsEntry(KEY, Siblings.EMPTY);
     assertThat(batch.statistics()).isEqualTo(new RangeStatistics(1, 2));
     assertThat(batch.before().get(KEY).digest()).isEqualTo(held.digest());
     assertThat(batch.before().get(KEY).valueBytes()).isZero();
@@ -287,7 +287,7 @@ class ReplicaStateTest {
   @Test
   void aWriteDuringTheCollectionOfItsKeyCountsOnce() {
     ReplicaState full = new ReplicaState(WRITER, new RangeStatistics(1, 3), Writes.NO_LIMITS);
-    full.forget(KEY, Writes.set(PEER, 1, "old"));
+    full.collect(KEY, Writes.set(PEER, 1, "old"));
     full.join(KEY, full.pending(KEY), Writes.set(PEER, 2, "newer"));
     assertThat(full.nextBatch(100).statistics()).isEqualTo(new RangeStatistics(1, 5));
   }

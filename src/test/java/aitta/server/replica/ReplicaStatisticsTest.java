@@ -18,7 +18,7 @@ class ReplicaStatisticsTest {
   private final ReplicaStatistics statistics = new ReplicaStatistics();
 
   private void copyIs(RecoveryState recovery, NodeId... owners) {
-    ReplicaSet list = new ReplicaSet(RANGE, 2, List.of(owners));
+    ReplicaSet replicaSet = new ReplicaSet(RANGE, 2, List.of(owners));
     statistics.put(
         RANGE,
         new ReplicaStatistics.ReplicaSummary(
@@ -27,7 +27,7 @@ class ReplicaStatisticsTest {
             ReplicaStatus.NONE,
             recovery,
             1,
-            list,
+            replicaSet,
             false,
             false,
             null));

@@ -38,7 +38,7 @@ final class ReplicaUnderTest {
   final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
   final AtomicBoolean diskFull = new AtomicBoolean();
   final ReplicaStatistics statistics = new ReplicaStatistics();
-  final PeerPositions marks = new PeerPositions();
+  final PeerPositions peerPositions = new PeerPositions();
   final List<TableId> discarded = new CopyOnWriteArrayList<>();
   final RowCache cache = new RowCache(1 << 20);
   final Queue<Integer> compared = new ConcurrentLinkedQueue<>(); // to be compared
@@ -71,9 +71,9 @@ final class ReplicaUnderTest {
       RowStore first,
       long budgetBytes,
       boolean fresh,
-      String trust,
+      String directoryId,
       List<NodeId> owners,
-      int version,
+      int epoch,
       int forced,
       ReplicaState.Limits limits) {
     budget = new ByteBudget(budgetBytes);
@@ -88,14 +88,14 @@ final class ReplicaUnderTest {
             new SecureRandom(),
             diskFull::get,
             statistics,
-            marks,
-            trust,
+            peerPositions,
+            directoryId,
             () -> false,
             128,
             Duration.ZERO,
             cache,
-            range -> new ReplicaSet(range, version, owners),
-            list -> forced == list.epoch(),
+            range -> new ReplicaSet(range, epoch, owners),
+            replicaSet -> forced == replicaSet.epoch(),
             any -> true,
             discarded::add,
             compared::add,
@@ -155,41 +155,42 @@ final class ReplicaUnderTest {
   }
 
   /** Starts a replica, new or not, on a node that knows this replica set. */
-  static ReplicaUnderTest knowing(TestSystem system, String trust, ReplicaSet list) {
-    return forced(system, trust, list, false);
+  static ReplicaUnderTest knowing(TestSystem system, String directoryId, ReplicaSet replicaSet) {
+    return forced(system, directoryId, replicaSet, false);
   }
 
   /** Starts a replica, new or not, on a node that knows whether this replica set was forced. */
-  static ReplicaUnderTest forced(TestSystem system, String trust, ReplicaSet list, boolean forced) {
+  static ReplicaUnderTest forced(
+      TestSystem system, String directoryId, ReplicaSet replicaSet, boolean forced) {
     ReplicaUnderTest replica =
         new ReplicaUnderTest(
             system,
             system.store(),
             1 << 20,
             false,
-            trust,
-            list.owners(),
-            list.epoch(),
-            forced ? list.epoch() : 0,
+            directoryId,
+            replicaSet.owners(),
+            replicaSet.epoch(),
+            forced ? replicaSet.epoch() : 0,
             Writes.NO_LIMITS);
     replica.awaitReady();
     return replica;
   }
 
   /** Returns the published state of the replica. */
-  ReplicaStatistics.ReplicaSummary copy() {
+  ReplicaStatistics.ReplicaSummary replica() {
     return statistics.of(TABLE.range()).orElseThrow();
   }
 
   /** Sends a verdict on the current incarnation, and waits until it has been handled. */
   void judge(RangeReplica.Verdict verdict) {
-    actor.tell(new RangeReplica.Judge(verdict, copy().status().incarnation()));
+    actor.tell(new RangeReplica.Judge(verdict, replica().status().incarnation()));
     fetch(Key.of("bucket", "any"));
   }
 
   /** Waits until the replica is caught up, which its disk says then, too. */
   void awaitCaughtUp() {
-    await().atMost(PATIENCE).until(() -> copy().recovery() == RecoveryState.CAUGHT_UP);
+    await().atMost(PATIENCE).until(() -> replica().recovery() == RecoveryState.CAUGHT_UP);
   }
 
   void awaitReady() {
@@ -229,13 +230,13 @@ final class ReplicaUnderTest {
     return assignUnder(PeerMessage.OfReplica.ANY_EPOCH, write);
   }
 
-  NewVersion assignUnder(int list, Request.Write write) {
-    return assign(list, write, () -> true);
+  NewVersion assignUnder(int epoch, Request.Write write) {
+    return assign(epoch, write, () -> true);
   }
 
-  NewVersion assign(int list, Request.Write write, BooleanSupplier isWanted) {
+  NewVersion assign(int epoch, Request.Write write, BooleanSupplier isWanted) {
     NewVersion assign = new NewVersion(isWanted);
-    inbox.tell(new RangeReplica.AssignVersion(list, write, Context.EMPTY, 0, null, true, assign));
+    inbox.tell(new RangeReplica.AssignVersion(epoch, write, Context.EMPTY, 0, null, true, assign));
     return assign;
   }
 

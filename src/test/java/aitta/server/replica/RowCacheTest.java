@@ -68,29 +68,29 @@ class RowCacheTest {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     StoredSiblings set = set(10);
     copy.put(KEY, set);
-    assertThat(cache.shown(RANGE, 2, KEY)).isNull();
-    copy.show(2, false);
-    assertThat(cache.shown(RANGE, 2, KEY)).isSameAs(set.siblings());
-    assertThat(cache.shown(RANGE, 1, KEY)).isNull();
-    assertThat(cache.shown(RANGE + 1, 2, KEY)).isNull();
-    copy.show(3, false);
-    assertThat(cache.shown(RANGE, 2, KEY)).isNull();
-    assertThat(cache.shown(RANGE, 3, KEY)).isSameAs(set.siblings());
-    copy.show(0, false);
-    assertThat(cache.shown(RANGE, 3, KEY)).isNull();
+    assertThat(cache.published(RANGE, 2, KEY)).isNull();
+    copy.publish(2, false);
+    assertThat(cache.published(RANGE, 2, KEY)).isSameAs(set.siblings());
+    assertThat(cache.published(RANGE, 1, KEY)).isNull();
+    assertThat(cache.published(RANGE + 1, 2, KEY)).isNull();
+    copy.publish(3, false);
+    assertThat(cache.published(RANGE, 2, KEY)).isNull();
+    assertThat(cache.published(RANGE, 3, KEY)).isSameAs(set.siblings());
+    copy.publish(0, false);
+    assertThat(cache.published(RANGE, 3, KEY)).isNull();
   }
 
   @Test
   void othersReadNothingOfAnEarlierStart() {
     RowCache.OfReplica before = cache.ofReplica(RANGE);
     before.put(KEY, set(10));
-    before.show(2, false);
+    before.publish(2, false);
     RowCache.OfReplica now = cache.ofReplica(RANGE);
-    assertThat(cache.shown(RANGE, 2, KEY)).isNull();
+    assertThat(cache.published(RANGE, 2, KEY)).isNull();
     now.put(KEY, set(20));
-    now.show(2, false);
-    before.show(0, false); // its end is noticed late
-    assertThat(cache.shown(RANGE, 2, KEY).valueBytes()).isEqualTo(20);
+    now.publish(2, false);
+    before.publish(0, false); // its end is noticed late
+    assertThat(cache.published(RANGE, 2, KEY).valueBytes()).isEqualTo(20);
   }
 
   @Test

@@ -52,16 +52,16 @@ class VerifiedReplicaTest {
     system = TestSystem.with(journal, dir);
     replica = ReplicaUnderTest.starting(system);
     replica.awaitReady();
-    assertThat(replica.copy().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
   }
 
   private void confirm() {
     replica.judge(RangeReplica.Verdict.CONFIRMED);
-    await().until(() -> replica.copy().recovery() == RecoveryState.CAUGHT_UP);
+    await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
   }
 
   private void requireClaim(long seqNr) {
-    assertThat(replica.copy().startedAt()).isEqualTo(seqNr);
+    assertThat(replica.replica().seqNrToVerify()).isEqualTo(seqNr);
   }
 
   @Test
@@ -69,7 +69,7 @@ class VerifiedReplicaTest {
     startAgain();
     requireClaim(before);
     confirm();
-    assertThat(replica.copy().status().seqNr()).isEqualTo(before); // without an event
+    assertThat(replica.replica().status().seqNr()).isEqualTo(before); // without an event
     write();
     startAgain();
     requireClaim(before + 1);
@@ -93,9 +93,9 @@ class VerifiedReplicaTest {
     write();
     confirm();
     startAgain();
-    requireClaim(replica.copy().status().seqNr());
+    requireClaim(replica.replica().status().seqNr());
     startAgain(); // all earlier events are confirmed
-    requireClaim(replica.copy().status().seqNr());
+    requireClaim(replica.replica().status().seqNr());
   }
 
   @Test
@@ -107,11 +107,12 @@ class VerifiedReplicaTest {
     await().until(() -> journal.held() == 1);
     replica.judge(RangeReplica.Verdict.CONFIRMED);
     replica.judge(RangeReplica.Verdict.CONFIRMED); // the supervisor still asks
-    assertThat(replica.copy().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
     journal.release();
     assertThat(((PeerMessage.Stored) get(onItsWay)).incarnation()).isZero();
-    await().until(() -> replica.copy().recovery() == RecoveryState.CAUGHT_UP);
-    assertThat(replica.copy().status().seqNr()).isEqualTo(before + 3); // one of them ends the claim
+    await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
+    assertThat(replica.replica().status().seqNr())
+        .isEqualTo(before + 3); // one of them ends the claim
     assertThat(write().incarnation()).isNotZero();
   }
 
@@ -119,14 +120,14 @@ class VerifiedReplicaTest {
   void aDenialCountsAfterAConfirmation() {
     startAgain();
     write();
-    long incarnation = replica.copy().status().incarnation();
+    long incarnation = replica.replica().status().incarnation();
     replica.judge(RangeReplica.Verdict.DENIED);
-    assertThat(replica.copy().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
-    assertThat(replica.copy().status().incarnation()).isNotEqualTo(incarnation);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
     write();
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
     write();
     startAgain();
-    requireClaim(replica.copy().status().seqNr());
+    requireClaim(replica.replica().status().seqNr());
   }
 }

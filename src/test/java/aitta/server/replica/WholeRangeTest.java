@@ -126,7 +126,7 @@ class WholeRangeTest {
       tree.change(
           MerkleTree.leafOf(key.token(), 128, tree.leafCount()),
           0,
-          ReplicaBookkeeping.hash(RowNames.of(key), sets.get(i).siblings()));
+          KeyIndex.hash(RowNames.of(key), sets.get(i).siblings()));
     }
     assertThat(branches).isEqualTo(tree.branches());
   }
@@ -140,10 +140,12 @@ class WholeRangeTest {
             new KeySiblings(KEY, Writes.set(PEER + 1, 1, "there")),
             new KeySiblings(Key.of("bucket", "other"), Writes.set(PEER + 1, 2, "other")));
     PeerMessage.Stored stored = (PeerMessage.Stored) reply;
-    assertThat(stored.incarnation()).isEqualTo(replica.copy().status().incarnation()).isNotZero();
-    assertThat(stored.seqNr()).isEqualTo(replica.copy().status().seqNr());
+    assertThat(stored.incarnation())
+        .isEqualTo(replica.replica().status().incarnation())
+        .isNotZero();
+    assertThat(stored.seqNr()).isEqualTo(replica.replica().status().seqNr());
     assertThat(Writes.values(replica.fetch(KEY))).containsExactlyInAnyOrder("here", "there");
-    assertThat(replica.marks.of(RANGE, ReplicaUnderTest.PEER))
+    assertThat(replica.peerPositions.of(RANGE, ReplicaUnderTest.PEER))
         .isEqualTo(new PeerPosition(77, 9, 1));
   }
 
@@ -151,7 +153,7 @@ class WholeRangeTest {
   void peerPositionsSurviveARestart() {
     storeSets(ELSEWHERE, new KeySiblings(KEY, Writes.set(PEER, 1, "x")));
     restart();
-    assertThat(replica.marks.of(RANGE, ReplicaUnderTest.PEER))
+    assertThat(replica.peerPositions.of(RANGE, ReplicaUnderTest.PEER))
         .isEqualTo(new PeerPosition(77, 9, 1));
   }
 
@@ -171,7 +173,7 @@ class WholeRangeTest {
             ((PeerMessage.Stored) get(replica.assign(Writes.add(KEY, "own")).stored())).caughtUp())
         .isFalse();
     assertThat(full().caughtUp()).isFalse();
-    assertThat(replica.copy().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     replica.judge(RangeReplica.Verdict.CONFIRMED); // a lost replica cannot be confirmed
     assertThat(full().caughtUp()).isFalse();
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
@@ -195,7 +197,7 @@ class WholeRangeTest {
     system = TestSystem.real(dir);
     replica = ReplicaUnderTest.starting(system);
     replica.awaitReady();
-    assertThat(replica.copy().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
     assertThat(full().caughtUp()).isFalse();
     assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isZero();
     assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isZero();
@@ -207,19 +209,19 @@ class WholeRangeTest {
   @Test
   void aDeniedReplicaCatchesUpUnderAnotherIncarnation() {
     get(replica.store(KEY, Writes.set(PEER, 1, "value")));
-    long incarnation = replica.copy().status().incarnation();
+    long incarnation = replica.replica().status().incarnation();
     system.close();
     system = TestSystem.real(dir);
     replica = ReplicaUnderTest.starting(system);
     replica.awaitReady();
     replica.judge(RangeReplica.Verdict.DENIED);
-    assertThat(replica.copy().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
-    assertThat(replica.copy().status().incarnation()).isNotEqualTo(incarnation);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
     get(
         replica.store(
             Key.of("bucket", "other"), Writes.set(PEER, 2, "x"))); // earlier writes are on disk
     restart();
-    assertThat(replica.copy().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("value");
   }
 
@@ -273,15 +275,15 @@ class WholeRangeTest {
   @Test
   void aReplicaThatMissedACollectionIsReplacedAndNotJoined() {
     get(replica.store(KEY, Writes.set(PEER, 1, "old")));
-    long incarnation = replica.copy().status().incarnation();
+    long incarnation = replica.replica().status().incarnation();
     Siblings old = Writes.set(PEER, 1, "old");
     Version tombstone = Version.tombstone(new Dot(PEER, 2), 2 << 16, false);
     Siblings deleted = old.write(old.context(), tombstone);
     requireRefused(apply(1, List.of(new DeadKey(KEY, deleted.digest()))), Reason.OTHER_COLLECTIONS);
     awaitOtherIncarnation(incarnation);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
-    assertThat(replica.copy().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
-    assertThat(replica.copy().status().collections()).isEqualTo(1);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().status().collections()).isEqualTo(1);
     assertThat(replica.discarded).isEmpty();
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
@@ -296,18 +298,18 @@ class WholeRangeTest {
                 replica
                     .statistics
                     .of(RANGE)
-                    .filter(copy -> copy.status().incarnation() != incarnation)
+                    .filter(replica -> replica.status().incarnation() != incarnation)
                     .isPresent());
   }
 
   @Test
   void anEmptyReplicaAdoptsThePeersCollectionsAndKeepsItsWrites() {
     lose();
-    long incarnation = replica.copy().status().incarnation();
+    long incarnation = replica.replica().status().incarnation();
     get(replica.store(KEY, Writes.set(PEER, 1, "since")));
     compare(new ReplicaStatus(77, 9, 57, true, 1, AcceptorState.NONE), 0);
-    await().until(() -> replica.copy().status().collections() == 57);
-    assertThat(replica.copy().status().incarnation()).isEqualTo(incarnation);
+    await().until(() -> replica.replica().status().collections() == 57);
+    assertThat(replica.replica().status().incarnation()).isEqualTo(incarnation);
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("since");
   }
 
@@ -322,13 +324,13 @@ class WholeRangeTest {
       system = TestSystem.real(dir);
       replica = ReplicaUnderTest.lost(system);
     }
-    long incarnation = replica.copy().status().incarnation();
-    assertThat(replica.copy().status().collections()).isEqualTo(5);
+    long incarnation = replica.replica().status().incarnation();
+    assertThat(replica.replica().status().collections()).isEqualTo(5);
     // Refused if the replica is replaced before it has replied.
     get(replica.ask(new RangeMessage.Compare(1, RANGE, ofMark(7), 0)));
     awaitOtherIncarnation(incarnation);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
-    assertThat(replica.copy().status().collections()).isEqualTo(7);
+    assertThat(replica.replica().status().collections()).isEqualTo(7);
   }
 
   @Test
@@ -336,11 +338,11 @@ class WholeRangeTest {
     get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
     loseAnEvent();
     await().until(() -> Writes.values(replica.fetch(KEY)).equals(Set.of("deleted since")));
-    long incarnation = replica.copy().status().incarnation();
+    long incarnation = replica.replica().status().incarnation();
     compare(ofMark(2), 0);
     awaitOtherIncarnation(incarnation);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
-    assertThat(replica.copy().status().collections()).isEqualTo(2);
+    assertThat(replica.replica().status().collections()).isEqualTo(2);
   }
 
   @Test
@@ -354,7 +356,7 @@ class WholeRangeTest {
     await().until(() -> Writes.values(replica.fetch(other)).equals(Set.of("whole")));
     compare(ofMark(1), 0);
     assertThat(Writes.values(replica.fetch(other))).containsExactly("whole");
-    assertThat(replica.copy().status().collections()).isEqualTo(1);
+    assertThat(replica.replica().status().collections()).isEqualTo(1);
   }
 
   /** Deletes an event that was not in the table yet, which damages the replica. */
@@ -377,7 +379,7 @@ class WholeRangeTest {
     system = TestSystem.real(dir);
     replica = ReplicaUnderTest.starting(system);
     replica.awaitReady();
-    assertThat(replica.copy().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
   }
 
   private static void copy(Path from, Path to) throws IOException {
@@ -397,7 +399,7 @@ class WholeRangeTest {
   void aDamagedRowIsNotServedAndOtherRowsAreSaved() {
     Key other = Key.of("bucket", "other");
     get(replica.store(other, Writes.set(PEER, 1, "whole")));
-    long incarnation = replica.copy().status().incarnation();
+    long incarnation = replica.replica().status().incarnation();
     TableMark mark = system.store().mark(TABLE).orElseThrow();
     RowChange damage = new RowChange(RowNames.of(KEY), new byte[] {9, 9, 9});
     system.store().apply(TABLE, mark.seqNr() + 1, List.of(damage), mark.note());

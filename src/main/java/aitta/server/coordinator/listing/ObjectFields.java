@@ -34,7 +34,7 @@ final class ObjectFields {
     while (true) {
       byte[] value = scan.value();
       bytes += value.length;
-      Siblings shown = SiblingsFormat.decode(value).in(own).shown(nowMillis);
+      Siblings shown = SiblingsFormat.decode(value).withObject(own).shown(nowMillis);
       for (Version version : shown.versions()) {
         if (version.isLive(nowMillis)) {
           return new Found(part.kind(), version.expiresAtMillis(), bytes);

@@ -57,22 +57,22 @@ final class UnclaimedData {
    *
    * @throws UncheckedIOException if the disk does not take them
    */
-  void add(Map<Key, Siblings> sets) {
+  void add(Map<Key, Siblings> byKey) {
     try {
-      write(sets);
+      write(byKey);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void write(Map<Key, Siblings> sets) throws IOException {
+  private void write(Map<Key, Siblings> byKey) throws IOException {
     Map<String, ByteArrayOutputStream> lines = new TreeMap<>(); // by bucket
-    for (Map.Entry<Key, Siblings> set : sets.entrySet()) {
-      Key key = set.getKey();
+    for (Map.Entry<Key, Siblings> entry : byKey.entrySet()) {
+      Key key = entry.getKey();
       count++;
       ByteArrayOutputStream out =
           lines.computeIfAbsent(key.bucket(), bucket -> new ByteArrayOutputStream());
-      out.write(Json.bytes(line(key, set.getValue())));
+      out.write(Json.bytes(line(key, entry.getValue())));
       out.write('\n');
       if (examples.size() < MAX_EXAMPLES) {
         examples.add(key.bucket() + "/" + key.encodedName());
@@ -95,7 +95,7 @@ final class UnclaimedData {
     }
   }
 
-  private static ObjectNode line(Key key, Siblings set) {
+  private static ObjectNode line(Key key, Siblings siblings) {
     ObjectNode line = Json.MAPPER.createObjectNode().put("key", key.encodedName());
     if (key.isPart()) {
       line.put(key.kind().label(), key.encodedPart());
@@ -103,10 +103,10 @@ final class UnclaimedData {
     if (key.kind() == PartKind.SET) {
       return line;
     }
-    if (set.isNumber() && ClientView.of(set, true, 0) instanceof ClientView.One sum) {
+    if (siblings.isNumber() && ClientView.of(siblings, true, 0) instanceof ClientView.One sum) {
       return line.put("number", new String(sum.version().value(), StandardCharsets.US_ASCII));
     }
-    List<Version> values = set.versions().stream().filter(one -> !one.deleted()).toList();
+    List<Version> values = siblings.versions().stream().filter(one -> !one.deleted()).toList();
     if (values.size() == 1) {
       put(line, values.get(0));
     } else {

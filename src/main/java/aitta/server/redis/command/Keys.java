@@ -41,7 +41,7 @@ public record Keys(int first, int last, int step, int counted, String option, bo
   }
 
   /** Whether {@code first}, {@code last} and {@code step} name all of them. */
-  public boolean areToldWhole() {
+  public boolean haveFixedPositions() {
     return counted == 0 && option.isEmpty();
   }
 

@@ -115,10 +115,10 @@ class TelemetryTest {
   void tracesAreBounded() {
     RequestTrace trace = RequestTrace.begin();
     for (int i = 0; i < 60; i++) {
-      trace.tell("asked", null);
+      trace.add("asked", null);
     }
     assertThat(trace.toString()).endsWith(" ms asked, and 12 more steps");
-    RequestTrace.NONE.tell("asked", null);
+    RequestTrace.NONE.add("asked", null);
     assertThat(RequestTrace.NONE.toString()).isEmpty();
   }
 

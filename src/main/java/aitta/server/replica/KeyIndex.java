@@ -25,7 +25,7 @@ import java.util.Map;
  * Derives index rows from changed keys: leaf hashes of the Merkle tree, keys of each leaf, dead
  * keys. They are written with the keys and never rebuilt. Used by one thread.
  */
-final class ReplicaBookkeeping {
+final class KeyIndex {
   /** Time of death of a key with a version that does not expire. */
   static final long NEVER = -1;
 
@@ -37,7 +37,7 @@ final class ReplicaBookkeeping {
   /**
    * @param ranges Q
    */
-  ReplicaBookkeeping(int ranges) {
+  KeyIndex(int ranges) {
     this.ranges = ranges;
     this.tree = new MerkleTree(MerkleTree.leavesFor(ranges));
   }
@@ -67,16 +67,16 @@ final class ReplicaBookkeeping {
    * @param stored siblings of the batch as they will be stored
    */
   List<RowChange> rows(ReplicaState.Batch batch, Map<Key, StoredSiblings> stored) {
-    List<RowChange> rows = new ArrayList<>(5 * stored.size() + batch.also().size());
+    List<RowChange> rows = new ArrayList<>(5 * stored.size() + batch.otherRows().size());
     Map<Integer, Long> leaves = new HashMap<>();
     stored.forEach(
-        (key, set) -> {
-          Siblings after = set.siblings();
+        (key, newest) -> {
+          Siblings after = newest.siblings();
           byte[] row = RowNames.of(key);
           Siblings before = batch.before().get(key);
           int leaf = leafOf(key);
           leaves.put(leaf, tree.change(leaf, hash(row, before), hash(row, after)));
-          rows.add(new RowChange(row, after.isEmpty() ? null : set.encode()));
+          rows.add(new RowChange(row, after.isEmpty() ? null : newest.encode()));
           if (before.isEmpty() != after.isEmpty()) {
             rows.add(new RowChange(RowNames.listed(leaf, row), after.isEmpty() ? null : LISTED));
           }
@@ -89,7 +89,7 @@ final class ReplicaBookkeeping {
     leaves.forEach(
         (leaf, hash) ->
             rows.add(new RowChange(RowNames.leaf(leaf), hash == 0 ? null : RowNames.hash(hash))));
-    rows.addAll(batch.also());
+    rows.addAll(batch.otherRows());
     return rows;
   }
 
