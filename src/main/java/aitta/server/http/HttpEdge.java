@@ -103,7 +103,7 @@ public final class HttpEdge {
         new Router(
             backend,
             guard,
-            Resources.all(backend, settings, inFlight, bodies, backendCall, feeds, telemetry));
+            new Resources(backend, settings, bodies, backendCall).all(feeds, telemetry));
     WaitingLine line =
         new WaitingLine(
             system.dispatcher(), System::nanoTime, settings.defaultTimeout().toNanos() / 2);

@@ -17,7 +17,6 @@ import aitta.server.http.cluster.SettingsRoutes;
 import aitta.server.http.message.BackendCall;
 import aitta.server.http.message.BodyReader;
 import aitta.server.http.message.EdgeSettings;
-import aitta.server.http.message.InFlightRequests;
 import aitta.server.http.object.BatchRoutes;
 import aitta.server.http.object.FieldRoutes;
 import aitta.server.http.object.ObjectRoutes;
@@ -31,39 +30,35 @@ final class Resources {
   private static final String OBJECT = "/v1/buckets/{bucket}/keys/{key}";
 
   private final List<Resource> all = new ArrayList<>();
+  private final LongSupplier clock = System::currentTimeMillis;
+  private final Backend backend;
+  private final EdgeSettings settings;
+  private final BodyReader bodies;
+  private final BackendCall backendCall;
 
-  private Resources() {}
-
-  static List<Resource> all(
-      Backend backend,
-      EdgeSettings settings,
-      InFlightRequests inFlight,
-      BodyReader bodies,
-      BackendCall call,
-      OpenFeeds openFeeds,
-      Telemetry telemetry) {
-    Resources made = new Resources();
-    made.objects(backend, settings, inFlight, bodies, call);
-    made.buckets(backend, settings, inFlight, bodies, call, openFeeds);
-    made.cluster(backend, bodies, call);
-    NodeRoutes node = new NodeRoutes(backend, telemetry);
-    made.always("GET HEAD", "/health/live", node::live);
-    made.always("GET HEAD", "/health/ready", node::ready);
-    made.always("GET HEAD", "/metrics", node::metrics);
-    made.always("GET HEAD", "/v1/openapi.json", node::api);
-    return made.all;
+  Resources(Backend backend, EdgeSettings settings, BodyReader bodies, BackendCall backendCall) {
+    this.backend = backend;
+    this.settings = settings;
+    this.bodies = bodies;
+    this.backendCall = backendCall;
   }
 
-  private void objects(
-      Backend backend,
-      EdgeSettings settings,
-      InFlightRequests inFlight,
-      BodyReader bodies,
-      BackendCall backendCall) {
-    LongSupplier clock = System::currentTimeMillis;
+  /** Makes the list; to be called once. */
+  List<Resource> all(OpenFeeds openFeeds, Telemetry telemetry) {
+    objects();
+    buckets(openFeeds);
+    cluster();
+    NodeRoutes node = new NodeRoutes(backend, telemetry);
+    always("GET HEAD", "/health/live", node::live);
+    always("GET HEAD", "/health/ready", node::ready);
+    always("GET HEAD", "/metrics", node::metrics);
+    always("GET HEAD", "/v1/openapi.json", node::api);
+    return all;
+  }
+
+  private void objects() {
     FieldRoutes fields = new FieldRoutes(backend, settings, backendCall, clock);
-    ObjectRoutes objects =
-        new ObjectRoutes(backend, settings, inFlight, bodies, backendCall, fields, clock);
+    ObjectRoutes objects = new ObjectRoutes(backend, settings, bodies, backendCall, fields, clock);
     whenReady("GET HEAD PUT POST DELETE", OBJECT, objects::answer);
     TouchRoutes touch = new TouchRoutes(backend, settings, backendCall, clock);
     whenReady("POST", OBJECT + "/touch", touch::answer);
@@ -82,19 +77,11 @@ final class Resources {
         add(true, "POST", path + "/{field}/add", (call, names) -> objects.add(call, names, kind));
       }
     }
-    BatchRoutes batch =
-        new BatchRoutes(backend, settings, inFlight, bodies, backendCall, fields, clock);
+    BatchRoutes batch = new BatchRoutes(backend, settings, bodies, backendCall, fields, clock);
     whenReady("POST", "/v1/batch", batch::answer);
   }
 
-  private void buckets(
-      Backend backend,
-      EdgeSettings settings,
-      InFlightRequests inFlight,
-      BodyReader bodies,
-      BackendCall backendCall,
-      OpenFeeds openFeeds) {
-    LongSupplier clock = System::currentTimeMillis;
+  private void buckets(OpenFeeds openFeeds) {
     ListRoutes lists = new ListRoutes(backend, settings, backendCall, clock);
     whenReady("GET HEAD", "/v1/buckets", lists::buckets);
     whenReady("GET HEAD", "/v1/conflicts", lists::conflicts);
@@ -106,11 +93,11 @@ final class Resources {
         "/v1/buckets/{bucket}/keys",
         (call, name) -> call.isRead() ? lists.keys(call, name) : deletions.start(call, name));
     whenReady("GET HEAD", "/v1/buckets/{bucket}/deletions/{id}", deletions::report);
-    FeedRoutes feeds = new FeedRoutes(backend, settings, inFlight, openFeeds, clock);
+    FeedRoutes feeds = new FeedRoutes(backend, settings, backendCall.inFlight(), openFeeds, clock);
     whenReady("GET HEAD", "/v1/buckets/{bucket}/changes", feeds::answer);
   }
 
-  private void cluster(Backend backend, BodyReader bodies, BackendCall backendCall) {
+  private void cluster() {
     ClusterRoutes cluster = new ClusterRoutes(backend, backendCall);
     always("GET HEAD", "/v1/cluster", cluster::cluster);
     always("GET HEAD", "/v1/cluster/ring", cluster::ring);
@@ -124,8 +111,8 @@ final class Resources {
     whenReady("POST", "/v1/cluster/backup", backups::start);
     whenReady("GET HEAD", "/v1/cluster/backup/{name}", backups::report);
     whenReady("POST", "/v1/cluster/restore", backups::restore);
-    SettingsRoutes settings = new SettingsRoutes(backend, bodies, backendCall);
-    whenReady("GET HEAD PUT", "/v1/cluster/settings", settings::answer);
+    SettingsRoutes runtime = new SettingsRoutes(backend, bodies, backendCall);
+    whenReady("GET HEAD PUT", "/v1/cluster/settings", runtime::answer);
     ConsoleRoutes console = new ConsoleRoutes();
     always("GET HEAD", "/", console::page);
     always("GET HEAD", "/docs", call -> console.documentation(call));

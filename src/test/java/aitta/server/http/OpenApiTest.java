@@ -3,6 +3,7 @@ package aitta.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
+import aitta.server.http.message.BackendCall;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,8 @@ class OpenApiTest {
   @Test
   void everyResourceAndMethodIsInBoth() {
     Map<String, TreeSet<String>> routes = new TreeMap<>();
-    Resources.all(edge.backend, null, null, null, null, null, null)
+    new Resources(edge.backend, null, null, new BackendCall(null, null))
+        .all(null, null)
         .forEach(resource -> routes.put(resource.template(), new TreeSet<>(resource.methods())));
     assertThat(documented()).isEqualTo(routes);
   }

@@ -7,7 +7,6 @@ import aitta.server.http.message.BackendCall;
 import aitta.server.http.message.BatchItem;
 import aitta.server.http.message.BodyReader;
 import aitta.server.http.message.EdgeSettings;
-import aitta.server.http.message.InFlightRequests;
 import aitta.server.http.message.JsonBodies;
 import aitta.server.http.message.Query;
 import aitta.server.http.message.Refusal;
@@ -26,7 +25,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public record BatchRoutes(
     Backend backend,
     EdgeSettings settings,
-    InFlightRequests inFlight,
     BodyReader bodies,
     BackendCall backendCall,
     FieldRoutes fields,
@@ -47,7 +45,7 @@ public record BatchRoutes(
     Duration timeout = query.timeout(null);
     boolean isAtomic = query.flag("atomic", false);
     JsonBodies.checkType(call);
-    inFlight.checkRoom();
+    backendCall.inFlight().checkRoom();
     return bodies.with(call, MAX_BYTES, body -> run(call, requests, timeout, isAtomic, body));
   }
 

@@ -13,7 +13,6 @@ import aitta.server.http.message.BackendCall;
 import aitta.server.http.message.BodyReader;
 import aitta.server.http.message.ContentTypeText;
 import aitta.server.http.message.EdgeSettings;
-import aitta.server.http.message.InFlightRequests;
 import aitta.server.http.message.PercentText;
 import aitta.server.http.message.Query;
 import aitta.server.http.message.Refusal;
@@ -35,7 +34,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public record ObjectRoutes(
     Backend backend,
     EdgeSettings settings,
-    InFlightRequests inFlight,
     BodyReader bodies,
     BackendCall backendCall,
     FieldRoutes fields,
@@ -191,7 +189,7 @@ public record ObjectRoutes(
     RequestOptions options = RequestOptions.of(query, settings.replicas());
     Duration timeout = query.timeout(settings.defaultTimeout());
     ObjectAnswers answers = new ObjectAnswers(key, bucket.latest(), backend.tokens(), clock);
-    inFlight.checkRoom();
+    backendCall.inFlight().checkRoom();
     return bodies.with(
         call,
         settings.maxValueBytes(),
