@@ -19,6 +19,10 @@ import java.util.Map;
  * Reads the JSON of a batch token by token, without building a tree of up to 16 MiB. A malformed
  * batch is refused as a whole; the fields of each operation are checked later, one operation at a
  * time.
+ *
+ * <p>It does not bind to {@link aitta.api.BatchRequest}: that would read all operations before they
+ * can be counted, and 16 MiB hold millions of empty ones. It would also refuse the whole batch for
+ * one value that is no base64.
  */
 final class BatchParser {
   static final int MAX_OPERATIONS = 1000;
