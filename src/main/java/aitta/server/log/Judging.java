@@ -9,7 +9,6 @@ import aitta.core.strong.EntryEffects;
 import aitta.core.strong.EntryFullException;
 import aitta.core.strong.NewestChanges;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.RecentAnswers;
 import aitta.core.strong.Transaction;
 import aitta.server.clock.NodeClock;
 import aitta.server.log.PendingAnswers.Answer;
@@ -22,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Requests at the leader of a range. Those that wait run one after the other, and each sees what
@@ -58,14 +56,10 @@ final class Judging {
     INSTANCE
   }
 
-  private static final Outcome TOO_LARGE =
-      new Outcome.Overloaded(
-          "the change needs more than " + (Transaction.MAX_BYTES >> 20) + " MiB in one entry");
-
   private final Judge judge;
   private final PendingAnswers pending;
   private final ConditionalWrites conditions;
-  private final int n;
+  private final AtMostOnce once;
   private final Cleaning cleaning;
   private final Waiters waiters;
   private final LogStatistics statistics;
@@ -95,7 +89,7 @@ final class Judging {
       LongSupplier terms,
       LongConsumer silence,
       Consumer<LogReplica.Command> log) {
-    this.n = n;
+    this.once = new AtMostOnce(shared.judge(), n);
     this.log = log;
     this.cleaning = cleaning;
     this.statistics = shared.statistics();
@@ -244,7 +238,7 @@ final class Judging {
     aside = null;
     List<Answer> answers = new ArrayList<>();
     try {
-      keep(placeOf(ended.request().request()), ended.outcome(), ended.objects());
+      AtMostOnce.keep(ended.request().request(), ended.outcome(), ended.objects());
     } catch (EntryFullException e) {
       // It is kept: the entry is a few bytes larger than others may be.
     }
@@ -281,23 +275,6 @@ final class Judging {
     return new Decide(turn, entry.effects());
   }
 
-  /**
-   * Does all of some work, or nothing.
-   *
-   * @throws EntryFullException if there would be room for it in an entry of its own
-   */
-  static Outcome orTooLarge(ObjectStore objects, Supplier<Outcome> work) {
-    boolean isAlone = objects.isUnchanged();
-    try {
-      return objects.atomically(work);
-    } catch (EntryFullException e) {
-      if (isAlone) {
-        return TOO_LARGE;
-      }
-      throw e;
-    }
-  }
-
   private static Answer answer(LogRequest request, Outcome outcome, ObjectStore objects) {
     return new Answer(request, outcome, objects.takeNotices());
   }
@@ -320,7 +297,7 @@ final class Judging {
         outcome =
             mayWait
                 ? waiters.run(request, (Request.RunCommands) request.request(), objects)
-                : once(request.request(), objects);
+                : once.run(request.request(), objects);
       } catch (TakesLongException e) {
         slow = request; // so it runs by itself once the others are answered
         return;
@@ -328,38 +305,6 @@ final class Judging {
       answers.add(answer(request, outcome, objects));
       waiting.remove();
       serve(objects, answers);
-    }
-  }
-
-  /** Runs a request, unless it has come to an earlier leader, too, and was done there. */
-  private Outcome once(Request request, ObjectStore objects) {
-    Request.Place place = placeOf(request);
-    byte[] known = place == null ? null : objects.recent().find(place);
-    if (known != null) {
-      return known == RecentAnswers.FORGOTTEN
-          ? new Outcome.QuorumNotMet(
-              n / 2 + 1, n / 2 + 1, "it was done, but its answer was lost with the leader")
-          : new Outcome.CommandsDone(known);
-    }
-    return orTooLarge(
-        objects,
-        () -> {
-          long before = objects.changes();
-          Outcome outcome = judge.run(request, objects, n);
-          if (objects.changes() != before) {
-            keep(place, outcome, objects);
-          }
-          return outcome;
-        });
-  }
-
-  private static Request.Place placeOf(Request request) {
-    return request instanceof Request.RunCommands run ? run.place() : null;
-  }
-
-  private static void keep(Request.Place place, Outcome outcome, ObjectStore objects) {
-    if (place != null && outcome instanceof Outcome.CommandsDone done) {
-      objects.recent().keep(place, done.reply());
     }
   }
 

@@ -169,7 +169,7 @@ final class Waiters {
     if (known != null) {
       return new Outcome.CommandsDone(known);
     }
-    return Judging.orTooLarge(
+    return AtMostOnce.orTooLarge(
         objects,
         () -> {
           long before = objects.changes();
