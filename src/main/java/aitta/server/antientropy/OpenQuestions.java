@@ -10,9 +10,8 @@ import java.util.function.LongFunction;
 
 /** Open questions of one exchange, each with what its answer leads to. */
 final class OpenQuestions {
-  private record Open(ExchangeSide side, Consumer<PeerMessage.Reply> then) {}
 
-  private final Map<Integer, Open> open = new HashMap<>();
+  private final Map<Integer, Consumer<PeerMessage.Reply>> open = new HashMap<>();
   private List<ExchangeStep> steps = new ArrayList<>();
   private int lastTag;
   private boolean ended;
@@ -40,7 +39,7 @@ final class OpenQuestions {
       LongFunction<PeerMessage.Question> question,
       Consumer<PeerMessage.Reply> then) {
     lastTag++;
-    open.put(lastTag, new Open(side, then));
+    open.put(lastTag, then);
     steps.add(new ExchangeStep.Ask(lastTag, side, question));
   }
 
@@ -63,9 +62,9 @@ final class OpenQuestions {
 
   /** Takes an answer; ignores one that is not awaited any more. */
   void replied(int tag, PeerMessage.Reply reply) {
-    Open one = open.remove(tag);
-    if (one != null) {
-      one.then().accept(reply);
+    Consumer<PeerMessage.Reply> then = open.remove(tag);
+    if (then != null) {
+      then.accept(reply);
     }
   }
 

@@ -46,8 +46,8 @@ final class ListingRound {
    */
   record RangeOwners(List<NodeId> reachable, int needed) {}
 
-  /** Bounds of the page. */
-  record Plan(String from, String to, int limit, int maxBytes) {}
+  /** Start and size of the page. */
+  record Plan(String from, int limit, int maxBytes) {}
 
   private static final int MAX_RANGES = 128; // per portion: a node opens as many tables at once
   private static final int MAX_ASKED = 64;

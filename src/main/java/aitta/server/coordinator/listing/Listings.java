@@ -102,7 +102,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
       return this;
     }
     ListingRound.Plan plan =
-        new ListingRound.Plan(request.from(), request.to(), request.limit(), request.maxBytes());
+        new ListingRound.Plan(request.from(), request.limit(), request.maxBytes());
     boolean ledOnly = request.r() != ConsistencyLevel.ONE && strong.test(bucketOf(request));
     ActorRef<?> page =
         getContext()

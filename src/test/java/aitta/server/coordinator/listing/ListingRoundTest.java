@@ -22,7 +22,7 @@ class ListingRoundTest {
   private static final NodeId C = new NodeId("c");
 
   private static ListingRound round(int limit, List<List<NodeId>> owners) {
-    return round(new ListingRound.Plan("", "", limit, 1 << 20), 1, owners);
+    return round(new ListingRound.Plan("", limit, 1 << 20), 1, owners);
   }
 
   private static ListingRound round(ListingRound.Plan plan, int needed, List<List<NodeId>> owners) {
@@ -192,7 +192,7 @@ class ListingRoundTest {
   @Test
   void whatNotAllAskedOwnersSayIsDisputed() {
     ListingRound round =
-        round(new ListingRound.Plan("", "", 10, 1 << 20), 2, List.of(List.of(A, B, C)));
+        round(new ListingRound.Plan("", 10, 1 << 20), 2, List.of(List.of(A, B, C)));
     assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(A, B);
     round.answered(1, rows("", List.of(), "k1", "k2", "k4"));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
@@ -207,7 +207,7 @@ class ListingRoundTest {
   @Test
   void pageNeedsEnoughOwners() {
     ListingRound round =
-        round(new ListingRound.Plan("", "", 10, 1 << 20), 2, List.of(List.of(A, B), List.of(B)));
+        round(new ListingRound.Plan("", 10, 1 << 20), 2, List.of(List.of(A, B), List.of(B)));
     assertThat(((ListingRound.Done) round.step()).outcome())
         .isInstanceOf(ListOutcome.Incomplete.class);
     assertThat(round.isMoving()).isFalse();
@@ -245,7 +245,7 @@ class ListingRoundTest {
       NodeId other = nodes.get(random.nextInt(2));
       owners.add(List.of(other, C));
     }
-    ListingRound.Plan plan = new ListingRound.Plan(from, "", 1 + random.nextInt(100), 1 << 20);
+    ListingRound.Plan plan = new ListingRound.Plan(from, 1 + random.nextInt(100), 1 << 20);
     ListingRound round = round(plan, 1, owners);
     List<ListingRound.Ask> open = new ArrayList<>();
     while (true) {
