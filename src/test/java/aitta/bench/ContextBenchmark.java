@@ -3,7 +3,7 @@ package aitta.bench;
 import aitta.core.model.Key;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ContextTokens;
-import aitta.core.version.InvalidContextException;
+import aitta.core.version.ContextTokens.InvalidContextException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

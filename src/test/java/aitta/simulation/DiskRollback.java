@@ -1,7 +1,7 @@
 package aitta.simulation;
 
 import aitta.server.replica.NotedMarks;
-import aitta.server.replica.PeerPosition;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import aitta.server.replica.ReplicaStatistics;
 import aitta.server.storage.TableId;
 import java.util.List;

@@ -34,14 +34,15 @@ import aitta.server.log.LogStatistics;
 import aitta.server.log.LogSupervisor;
 import aitta.server.log.LostLogs;
 import aitta.server.log.RangeLogs;
-import aitta.server.node.Decommission;
 import aitta.server.node.LocalAnswers;
 import aitta.server.node.ReplicaRouter;
+import aitta.server.node.RingTargets;
 import aitta.server.node.RouteTable;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.Peers;
 import aitta.server.peer.SharedContext;
 import aitta.server.replica.ByteBudget;
+import aitta.server.replica.LocalDisk;
 import aitta.server.replica.LogStarts;
 import aitta.server.replica.MemoryReads;
 import aitta.server.replica.RangeReplica;
@@ -101,7 +102,6 @@ final class NodeParts {
   private ActorRef<ReplicaSupervisor.Command> replicaSupervisor; // null if no range ever moves
   private OwnershipAnswers ownerAnswers; // null if no range ever moves
   private ListingParts listings; // null in runs without listings
-  private Map<NodeId, Long> hintCounts = Map.of();
 
   /**
    * @param dropped receives tables that are no longer needed
@@ -144,7 +144,7 @@ final class NodeParts {
     ReplicaSetup shared = sharedByReplicas();
     startReplicas(context, shared);
     startLogs(context);
-    hints = part(context, HintStore.create(hintSetup()));
+    hints = part(context, HintStore.create(hintSetup(), () -> List.of(HintStore.TABLE)));
     CoordinatorContext coordination = coordination();
     coordinators = part(context, Coordinators.create(coordination, 1000));
     ofFields =
@@ -203,27 +203,19 @@ final class NodeParts {
 
   private ReplicaSetup sharedByReplicas() {
     return new ReplicaSetup(
-        node.id,
-        cluster.flaw().store(disk),
+        new LocalDisk(cluster.flaw().store(disk), budget, () -> false, dropped::drop),
+        new ReplicaSetup.Directory(disk.disk().incarnation, () -> disk.disk().isCopied),
         node.clock,
-        budget,
-        cluster.limits(),
         random(),
-        () -> false,
-        local.statistics(),
-        local.peerPositions(),
-        disk.disk().incarnation,
-        () -> disk.disk().isCopied,
-        SimulatedCluster.RANGES,
+        cluster.limits(),
         SimulatedCluster.GRACE,
-        rowCache,
-        owners::replicaSet,
-        owners::isForced,
-        range -> !cluster.isStrong() || logs != null && logs.isSettled(range),
-        dropped::drop,
-        range -> RangeSteward.compareNow(shared(null), range),
-        new LogStarts(random.nextLong()),
-        new ChangeSignals());
+        new ReplicaSetup.Ownership(
+            owners,
+            range -> !cluster.isStrong() || logs != null && logs.isSettled(range),
+            range -> RangeSteward.compareNow(shared(null), range)),
+        new ReplicaSetup.Published(
+            local.statistics(), local.peerPositions(), rowCache, new ChangeSignals()),
+        new LogStarts(random.nextLong()));
   }
 
   /** Starts the replicas of ranges that this node owns, and of those with tables on its disk. */
@@ -339,25 +331,21 @@ final class NodeParts {
 
   private HintSetup hintSetup() {
     return new HintSetup(
-        disk,
+        new LocalDisk(disk, budget, () -> false, table -> {}),
         node.clock,
         peers,
         random(),
-        cluster.limits(),
-        cluster.maxHintBytes(),
-        cluster.hintMaxAge(),
-        disk.disk().isCopied && cluster.flaw().forgetsOldHints(),
-        () -> node.clock.millis() - SimulatedCluster.GRACE.toMillis(),
-        budget,
+        new HintSetup.Limits(cluster.limits(), cluster.maxHintBytes(), cluster.hintMaxAge()),
+        new HintSetup.Outdated(
+            disk.disk().isCopied && cluster.flaw().forgetsOldHints(),
+            () -> node.clock.millis() - SimulatedCluster.GRACE.toMillis()),
         () -> SimulatedCluster.HINT_RATE,
-        () -> false,
-        key -> owners.replicaSet(key.range(SimulatedCluster.RANGES)),
-        new RouteTable(node::view, owners, SimulatedCluster::spreadOf)::hintHoldersOf,
-        member -> owners.ring().members().containsKey(member),
-        owners::isReachable,
-        () -> owners.ring().isLeaving(node.id),
-        () -> Decommission.isOver(owners.ring(), node.id) && cluster.flaw().takesNoHintsAtTheEnd(),
-        counts -> hintCounts = counts,
+        new RingTargets(owners, new RouteTable(node::view, owners, SimulatedCluster::spreadOf)) {
+          @Override
+          public boolean mayStop() {
+            return super.mayStop() && cluster.flaw().takesNoHintsAtTheEnd();
+          }
+        },
         hintStatistics);
   }
 
@@ -510,7 +498,7 @@ final class NodeParts {
   }
 
   Map<NodeId, Long> hintCounts() {
-    return hintCounts;
+    return hintStatistics.counts() == null ? Map.of() : hintStatistics.counts();
   }
 
   long deliveries() {

@@ -112,4 +112,26 @@ public final class FeedCursors {
   private static String text(byte[] bytes) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
+
+  /** Thrown for a text that is no cursor of this bucket in this cluster. */
+  public static final class InvalidCursorException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    InvalidCursorException(String message) {
+      super(message, null, false, false);
+    }
+  }
+
+  /**
+   * Where a client is in the changes of a bucket.
+   *
+   * @param strong whether that is a strong bucket: its places are of another kind
+   * @param part the ranges that the client follows
+   * @param places one for each of these, in their order
+   */
+  public record FeedCursor(boolean strong, FeedPart part, List<Place> places) {
+    public FeedCursor {
+      places = List.copyOf(places);
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package aitta.core.quorum;
 
 import aitta.core.model.Key;
+import aitta.core.quorum.Replicating.OverwriteCheck;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.Context;

@@ -1,5 +1,7 @@
 package aitta.core.ring;
 
+import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
+
 /**
  * Paxos acceptor of one owner, for the next replica set of its range. Immutable; the state in
  * {@link Answered} must be on disk before its reply is sent.

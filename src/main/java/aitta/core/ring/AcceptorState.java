@@ -30,4 +30,7 @@ public record AcceptorState(ProposalNumber promised, AcceptedReplicaSet accepted
   private static <T> T higher(T one, T other, Comparator<T> order) {
     return Stream.of(one, other).filter(word -> word != null).max(order).orElse(null);
   }
+
+  /** Next replica set that an owner has accepted, with the proposal it came in. */
+  public record AcceptedReplicaSet(ProposalNumber proposal, ReplicaSet next) {}
 }

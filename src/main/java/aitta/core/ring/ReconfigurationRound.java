@@ -1,6 +1,7 @@
 package aitta.core.ring;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

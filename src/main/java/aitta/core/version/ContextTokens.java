@@ -150,4 +150,16 @@ public final class ContextTokens {
     mac.update((byte) name.length);
     mac.update(name);
   }
+
+  /**
+   * Thrown for a context token that this cluster did not issue for this key. The message completes
+   * "the context …".
+   */
+  public static final class InvalidContextException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    public InvalidContextException(String message) {
+      super(message);
+    }
+  }
 }

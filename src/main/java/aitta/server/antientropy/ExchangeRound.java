@@ -2,6 +2,7 @@ package aitta.server.antientropy;
 
 import aitta.core.feed.Place;
 import aitta.core.merkle.MerkleTree;
+import aitta.server.antientropy.LeafSearch.KeyDifference;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
 import aitta.server.peer.RangeMessage;

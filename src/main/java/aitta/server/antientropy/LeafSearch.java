@@ -1,5 +1,6 @@
 package aitta.server.antientropy;
 
+import aitta.core.model.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -85,4 +86,12 @@ final class LeafSearch {
   long compared() {
     return compared;
   }
+
+  /**
+   * Key whose siblings differ between two replicas.
+   *
+   * @param own hash of this node's siblings; 0 for none
+   * @param peer hash of the peer's; 0 for none
+   */
+  record KeyDifference(Key key, long own, long peer) {}
 }

@@ -1,5 +1,6 @@
 package aitta.server.antientropy;
 
+import aitta.server.antientropy.LeafSearch.KeyDifference;
 import aitta.server.peer.RangeMessage;
 import aitta.server.peer.RangeMessage.KeyHash;
 import aitta.server.replica.RowNames;

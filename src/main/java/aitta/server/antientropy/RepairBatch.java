@@ -3,6 +3,7 @@ package aitta.server.antientropy;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.antientropy.LeafSearch.KeyDifference;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
 import aitta.server.peer.ReplicaStatus;

@@ -1,7 +1,7 @@
 package aitta.server.antientropy;
 
 import aitta.server.peer.RangeMessage.RangeIncarnation;
-import aitta.server.replica.PeerPosition;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import aitta.server.replica.RecoveryState;
 import java.util.List;
 import java.util.function.Function;

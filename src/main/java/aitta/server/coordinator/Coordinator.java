@@ -1,6 +1,8 @@
 package aitta.server.coordinator;
 
 import aitta.core.model.NodeId;
+import aitta.core.quorum.Request;
+import aitta.core.version.ClientContext;
 import aitta.server.peer.PeerMessage;
 import aitta.server.replica.WaitingWrite;
 
@@ -41,6 +43,20 @@ interface Coordinator {
         @Override
         public void close() {}
       };
+
+  /** Starts the coordinator that a client's request needs. */
+  static Coordinator of(CoordinatorContext shared, Request request, RunningRequest running) {
+    boolean isConditional = request instanceof Request.Write write && write.precondition() != null;
+    if (isConditional || shared.buckets().isStrong(request.key().bucket())) {
+      return LeaderCoordinator.create(shared, request, running);
+    }
+    if (request instanceof Request.Read read) {
+      return ReadCoordinator.create(shared, read, running);
+    }
+    return request instanceof Request.ReadParts parts
+        ? PartsCoordinator.create(shared, parts, running)
+        : RoutedWrite.start(shared, (Request.Write) request, ClientContext.NOTHING, running);
+  }
 
   /**
    * Handles an event.

@@ -1,11 +1,13 @@
 package aitta.server.coordinator;
 
 import aitta.core.model.Key;
+import aitta.server.coordinator.CoordinatorContext.ServedBuckets;
 import aitta.server.peer.Inbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -70,5 +72,40 @@ public record CoordinatorPool(List<Inbox<Coordinators.Command>> members) {
   private void tell(Key key, Coordinators.Command message) {
     int member = key.range(MAX_RANGES) * members.size() / MAX_RANGES;
     members.get(member).tell(message);
+  }
+
+  /** Limits the number of requests in progress on a node. Safe for use by many threads. */
+  static final class Admission {
+    private final int max;
+    private final AtomicInteger running = new AtomicInteger();
+
+    Admission(int max) {
+      this.max = max;
+    }
+
+    int max() {
+      return max;
+    }
+
+    int running() {
+      return running.get();
+    }
+
+    /**
+     * Admits one request.
+     *
+     * @return false if the limit is reached; otherwise {@link #leave} must follow
+     */
+    boolean enter() {
+      if (running.incrementAndGet() <= max) {
+        return true;
+      }
+      running.decrementAndGet();
+      return false;
+    }
+
+    void leave(int count) {
+      running.addAndGet(-count);
+    }
   }
 }

@@ -5,7 +5,7 @@ import aitta.core.quorum.LeaderTurn;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
-import aitta.core.version.ClientContext;
+import aitta.server.coordinator.CoordinatorPool.Admission;
 import aitta.server.log.LogRequest;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.PeerMessage;
@@ -152,22 +152,13 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
     } else if (!admission.enter()) {
       message.done().accept(overloaded());
     } else {
-      start(message.caller(), deadline, message.done(), running -> coordinator(request, running));
+      start(
+          message.caller(),
+          deadline,
+          message.done(),
+          running -> Coordinator.of(shared, request, running));
     }
     return this;
-  }
-
-  private Coordinator coordinator(Request request, RunningRequest running) {
-    boolean isConditional = request instanceof Request.Write write && write.precondition() != null;
-    if (isConditional || shared.buckets().isStrong(request.key().bucket())) {
-      return LeaderCoordinator.create(shared, request, running);
-    }
-    if (request instanceof Request.Read read) {
-      return ReadCoordinator.create(shared, read, running);
-    }
-    return request instanceof Request.ReadParts parts
-        ? PartsCoordinator.create(shared, parts, running)
-        : write(shared, (Request.Write) request, ClientContext.NOTHING, running);
   }
 
   private Behavior<Command> onArrived(Arrived message) {
@@ -189,32 +180,6 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
         .warn(
             "{} is hot: {} requests per second, {} % of all requests to this node",
             hot.key(), hot.perSecond(), Math.round(100 * hot.share()));
-  }
-
-  /**
-   * Starts a plain write: coordinates it as an owner, or has an owner coordinate it. Another owner
-   * is asked as well if this node's replica cannot assign a version.
-   *
-   * @param earlierAttempts versions of the same write that other owners may have made
-   */
-  static Coordinator write(
-      CoordinatorContext shared,
-      Request.Write write,
-      ClientContext earlierAttempts,
-      RunningRequest running) {
-    RoutedWrite task = RoutedWrite.of(write, earlierAttempts, shared);
-    if (!task.route().isOwner(shared.self())) {
-      return WriteForwarder.create(shared, task, running);
-    }
-    return WriteCoordinator.create(
-        shared,
-        task,
-        running,
-        refused ->
-            Retry.isDue(refused.reason()) && Retry.isTime(shared, running.deadlineNanos())
-                ? Retry.create(
-                    shared, running, () -> write(shared, write, earlierAttempts, running))
-                : WriteForwarder.create(shared, task, running, refused));
   }
 
   private Outcome.Overloaded overloaded() {

@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.log.Judge;
 import aitta.server.peer.PeerMessage;
 import java.time.Duration;

@@ -6,6 +6,7 @@ import aitta.core.quorum.PartPage;
 import aitta.core.quorum.PartsRound;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.PeerMessage;
 import java.util.List;
 

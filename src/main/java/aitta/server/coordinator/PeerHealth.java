@@ -1,7 +1,6 @@
 package aitta.server.coordinator;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.UsualLatency;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -126,5 +125,31 @@ public final class PeerHealth {
 
   private Peer peer(NodeId node) {
     return peers.computeIfAbsent(node, n -> new Peer());
+  }
+
+  /**
+   * Estimate of the 99th percentile of a latency, in µs, that follows change. A sample above it
+   * raises it by a step, one below lowers it by a ninety-ninth of a step; steps are a quarter of
+   * the estimate. For one thread.
+   */
+  private static final class UsualLatency {
+    private static final double STEP = 0.25;
+    private static final double QUANTILE = 0.99;
+
+    private double micros;
+
+    UsualLatency(long initialMicros) {
+      this.micros = initialMicros;
+    }
+
+    void sample(long sampleMicros) {
+      double step = micros * STEP;
+      micros += sampleMicros > micros ? step * QUANTILE : -step * (1 - QUANTILE);
+      micros = Math.max(100, micros);
+    }
+
+    long p99Micros() {
+      return (long) micros;
+    }
   }
 }

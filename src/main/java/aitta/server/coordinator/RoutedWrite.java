@@ -5,15 +5,36 @@ import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 
 /**
- * Plain write that one of the owners on its route is to coordinate.
+ * Plain write with the route of its key, and the choice of who coordinates it. Say A, B and C own
+ * the key. At A, a {@link WriteCoordinator} does. At D, a {@link WriteForwarder} sends it to A,
+ * where it is a {@link ForwardedWrite}; then to B and C. If none of them takes it, D coordinates as
+ * a fallback node.
  *
  * @param earlierAttempts versions of it that owners asked before may have made: later ones replace
  *     them
  */
 record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route route) {
-  /** The same write, by the owners of now. */
-  static RoutedWrite of(
-      Request.Write request, ClientContext earlierAttempts, CoordinatorContext shared) {
-    return new RoutedWrite(request, earlierAttempts, shared.routes().of(request.key()));
+  /**
+   * Starts a plain write with the present owners: coordinates it as one of them, or forwards it. It
+   * is also forwarded if this node's replica cannot assign a version.
+   */
+  static Coordinator start(
+      CoordinatorContext shared,
+      Request.Write write,
+      ClientContext earlierAttempts,
+      RunningRequest running) {
+    RoutedWrite task = new RoutedWrite(write, earlierAttempts, shared.routes().of(write.key()));
+    if (!task.route().isOwner(shared.self())) {
+      return WriteForwarder.create(shared, task, running);
+    }
+    return WriteCoordinator.create(
+        shared,
+        task,
+        running,
+        refused ->
+            Retry.isDue(refused.reason()) && Retry.isTime(shared, running.deadlineNanos())
+                ? Retry.create(
+                    shared, running, () -> start(shared, write, earlierAttempts, running))
+                : WriteForwarder.create(shared, task, running, refused));
   }
 }

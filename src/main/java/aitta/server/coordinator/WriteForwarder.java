@@ -5,6 +5,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.PeerMessage;
 import aitta.server.replica.WaitingWrite;
 import java.time.Duration;
@@ -233,7 +234,7 @@ final class WriteForwarder implements Coordinator {
   private Coordinator restart() {
     close();
     return Retry.create(
-        shared, running, () -> Coordinators.write(shared, write, earlierAttempts, running));
+        shared, running, () -> RoutedWrite.start(shared, write, earlierAttempts, running));
   }
 
   /**

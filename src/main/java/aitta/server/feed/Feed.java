@@ -1,6 +1,6 @@
 package aitta.server.feed;
 
-import aitta.core.feed.FeedCursor;
+import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.server.peer.RangeMessage.Changed;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,6 @@
 package aitta.server.feed;
 
-import aitta.core.feed.FeedCursor;
+import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.Place;
 import aitta.server.peer.RangeMessage.Changed;
 import java.util.ArrayDeque;

@@ -34,11 +34,11 @@ final class HintAdmission {
 
   /** Returns why a new hint is refused, or null. */
   Reason refusalOfWrite() {
-    if (setup.over().getAsBoolean()) {
+    if (setup.targets().mayStop()) {
       return Reason.LEAVING; // the check for hints that are left here is over
     }
-    boolean full = state.isFull() || setup.budget().isExhausted();
-    return setup.diskFull().getAsBoolean() ? Reason.DISK : full ? Reason.OVERLOADED : null;
+    Reason refusal = setup.disk().refusal();
+    return refusal == null && state.isFull() ? Reason.OVERLOADED : refusal;
   }
 
   /** Counts a refused hint and returns the reply. */
@@ -69,7 +69,7 @@ final class HintAdmission {
    * @param bytes not on disk now
    */
   void chargeBudget(long bytes) {
-    setup.budget().use(bytes - budgeted);
+    setup.disk().budget().use(bytes - budgeted);
     budgeted = bytes;
   }
 }

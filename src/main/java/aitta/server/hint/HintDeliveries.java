@@ -46,7 +46,7 @@ final class HintDeliveries {
   void tick(Map<NodeId, Long> counts) {
     counts.forEach(
         (target, count) -> {
-          if (setup.member().test(target)) {
+          if (setup.targets().isMember(target)) {
             departed.remove(target);
           } else {
             reportDeparted(target, count);
@@ -90,9 +90,9 @@ final class HintDeliveries {
    * the ring, or to another node if this one is leaving.
    */
   private boolean isDue(NodeId target) {
-    return setup.reachable().test(target)
-        || !setup.member().test(target)
-        || setup.leaving().getAsBoolean();
+    return setup.targets().isReachable(target)
+        || !setup.targets().isMember(target)
+        || setup.targets().isLeaving();
   }
 
   private void reportDeparted(NodeId target, long count) {

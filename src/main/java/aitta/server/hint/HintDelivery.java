@@ -57,7 +57,7 @@ public final class HintDelivery {
     this.setup = setup;
     this.rows = rows;
     this.replied = replied;
-    this.limiter = new RateLimiter(setup.pace().rate(), setup.clock().nanos());
+    this.limiter = new RateLimiter(setup.throttling().get().rate(), setup.clock().nanos());
   }
 
   NodeId target() {
@@ -106,7 +106,7 @@ public final class HintDelivery {
 
   /** Stops waiting for replies. Unanswered hints are sent again in the next walk. */
   void giveUp() {
-    refused |= !open.isEmpty() && setup.leaving().getAsBoolean();
+    refused |= !open.isEmpty() && setup.targets().isLeaving();
     open.keySet().forEach(setup.peers()::close);
     open.clear();
   }
@@ -128,8 +128,8 @@ public final class HintDelivery {
             (id, hint, bytes) -> {
               sentBytes += bytes;
               send(id, hint);
-              return open.size() < setup.pace().batchCount()
-                  && sentBytes < setup.pace().batchBytes();
+              return open.size() < setup.throttling().get().batchCount()
+                  && sentBytes < setup.throttling().get().batchBytes();
             });
     after = last == null ? START : last;
     return sentBytes;
@@ -138,7 +138,7 @@ public final class HintDelivery {
   private void send(HintId id, Hint hint) {
     long question = setup.peers().open((from, reply) -> replied.accept(reply));
     open.put(question, new Sent(id, hint.siblings()));
-    ReplicaSet replicaSet = setup.owners().apply(id.key());
+    ReplicaSet replicaSet = setup.targets().replicaSetOf(id.key());
     NodeId recipient = recipient(id.key(), replicaSet);
     boolean asHint = belongsTo(replicaSet) && !recipient.equals(target);
     setup
@@ -157,30 +157,30 @@ public final class HintDelivery {
    * is preferably no owner, whose disk may have the version already.
    */
   private NodeId recipient(Key key, ReplicaSet replicaSet) {
-    boolean stays = !setup.leaving().getAsBoolean();
-    if (belongsTo(replicaSet) && (stays || setup.reachable().test(target))) {
+    boolean stays = !setup.targets().isLeaving();
+    if (belongsTo(replicaSet) && (stays || setup.targets().isReachable(target))) {
       return target;
     }
     List<NodeId> recipients =
-        new ArrayList<>(belongsTo(replicaSet) ? setup.keepers().apply(key) : List.of());
+        new ArrayList<>(belongsTo(replicaSet) ? setup.targets().hintHoldersOf(key) : List.of());
     recipients.addAll(replicaSet.owners());
     recipients.removeIf(
         recipient -> recipient.equals(target) || recipient.equals(setup.peers().self()));
-    recipients.removeIf(setup.reachable().negate());
+    recipients.removeIf(recipient -> !setup.targets().isReachable(recipient));
     return recipients.isEmpty()
         ? replicaSet.primary()
         : recipients.get(Math.floorMod(turn, recipients.size()));
   }
 
   private boolean belongsTo(ReplicaSet replicaSet) {
-    return replicaSet.isOwner(target) && setup.member().test(target);
+    return replicaSet.isOwner(target) && setup.targets().isMember(target);
   }
 
   /**
    * @return the hint that was sent with this question; null if it was given up
    */
   Sent replied(long question, boolean taken) {
-    refused |= !taken && setup.leaving().getAsBoolean();
+    refused |= !taken && setup.targets().isLeaving();
     mayDeliver |= taken;
     setup.peers().close(question);
     return open.remove(question);

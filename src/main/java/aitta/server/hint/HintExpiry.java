@@ -56,21 +56,22 @@ final class HintExpiry {
             null,
             (id, hint, bytes) -> {
               read += bytes;
-              if (setup.clock().millis() - hint.sinceMillis() > setup.maxAge().toMillis()) {
+              if (setup.clock().millis() - hint.sinceMillis()
+                  > setup.limits().maxAge().toMillis()) {
                 ask(id, hint.siblings());
               }
-              return open.size() < setup.pace().batchCount() && read < MAX_READ_BYTES;
+              return open.size() < setup.throttling().get().batchCount() && read < MAX_READ_BYTES;
             });
     after = last == null ? START : last;
   }
 
   private void ask(HintId id, Siblings siblings) {
     long question = setup.peers().open(onReply::accept);
-    ReplicaSet replicaSet = setup.owners().apply(id.key());
+    ReplicaSet replicaSet = setup.targets().replicaSetOf(id.key());
     open.put(question, new Expired(id, siblings, replicaSet.majority()));
     PeerMessage.Fetch fetch = new PeerMessage.Fetch(question, id.key(), false, replicaSet.epoch());
     for (NodeId owner : replicaSet.owners()) {
-      if (setup.reachable().test(owner)) {
+      if (setup.targets().isReachable(owner)) {
         setup.peers().ask(owner, fetch, REPLY_TIMEOUT_MILLIS);
       }
     }

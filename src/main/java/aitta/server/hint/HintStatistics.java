@@ -12,6 +12,7 @@ public final class HintStatistics {
   private final LongAdder refused = new LongAdder();
   private final Map<NodeId, LongAdder> delivered = new ConcurrentHashMap<>();
   private final LongAdder expired = new LongAdder();
+  private volatile Map<NodeId, Long> counts;
   private volatile long bytes;
   private volatile int damagedPlaces;
 
@@ -31,12 +32,17 @@ public final class HintStatistics {
     expired.increment();
   }
 
-  void damaged(int places) {
-    damagedPlaces = places;
+  void hold(Map<NodeId, Long> countsNow, long bytesNow, int damagedNow) {
+    bytes = bytesNow;
+    damagedPlaces = damagedNow;
+    counts = countsNow;
   }
 
-  void hold(long bytesNow) {
-    bytes = bytesNow;
+  /**
+   * Returns the number of hints for each target that has any; null until those on disk are counted.
+   */
+  public Map<NodeId, Long> counts() {
+    return counts;
   }
 
   /** Returns the number of writes stored for unreachable owners. */

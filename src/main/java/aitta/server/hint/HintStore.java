@@ -105,7 +105,6 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
       TimerScheduler<Command> timers,
       HintSetup setup,
       List<TableId> tables,
-      Consumer<TableId> discard,
       RowLog log) {
     super(context);
     context.setLoggerName(HintStore.class);
@@ -115,8 +114,9 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
     ActorRef<Command> self = context.getSelf();
     Consumer<String> onUnreadable =
         place -> context.getLog().error("a hint cannot be read and is skipped: {}", place);
-    this.tables = new HintTables(setup.store(), tables, onUnreadable, discard);
-    this.rows = new HintRows(setup.store(), this.tables::inUse, onUnreadable);
+    this.tables =
+        new HintTables(setup.disk().store(), tables, onUnreadable, setup.disk().discard());
+    this.rows = new HintRows(setup.disk().store(), this.tables::inUse, onUnreadable);
     this.deliveries =
         new HintDeliveries(
             setup,
@@ -126,27 +126,19 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
             (target, wait) -> timers.startSingleTimer(target, new Continue(target), wait));
     this.expiry =
         new HintExpiry(setup, rows, (from, reply) -> self.tell(new ExpiryReplied(from, reply)));
-    timers.startTimerWithFixedDelay(Deliver.INTERVAL, setup.pace().interval());
+    timers.startTimerWithFixedDelay(Deliver.INTERVAL, setup.throttling().get().interval());
     timers.startTimerWithFixedDelay(Deliver.LOOK, LOOK_INTERVAL);
     startLog();
   }
 
-  /** Creates a store with one table. */
-  public static Behavior<Command> create(HintSetup setup) {
-    return create(setup, () -> List.of(TABLE), table -> {});
-  }
-
   /**
    * @param tables tables of hints, in order; the last one is in use, the others were damaged
-   * @param discard deletes a table that is no longer needed
    */
-  public static Behavior<Command> create(
-      HintSetup setup, Supplier<List<TableId>> tables, Consumer<TableId> discard) {
+  public static Behavior<Command> create(HintSetup setup, Supplier<List<TableId>> tables) {
     return RowLog.of(
         Command.class,
-        setup.store(),
-        (context, timers, log) ->
-            new HintStore(context, timers, setup, tables.get(), discard, log));
+        setup.disk().store(),
+        (context, timers, log) -> new HintStore(context, timers, setup, tables.get(), log));
   }
 
   @Override

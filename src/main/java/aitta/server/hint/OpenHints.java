@@ -54,8 +54,8 @@ final class OpenHints {
     this.rows = rows;
     this.logger = logger;
     this.log = log;
-    this.state = new HintState(mark.note(), HintLookup.count(rows), setup.maxBytes());
-    this.lookup = new HintLookup(setup.store(), tables.inUse(), state);
+    this.state = new HintState(mark.note(), HintLookup.count(rows), setup.limits().maxBytes());
+    this.lookup = new HintLookup(setup.disk().store(), tables.inUse(), state);
     this.admission = new HintAdmission(setup, state, logger);
     new OutdatedHints(setup, logger).dropFrom(state, rows);
     writeNext();
@@ -147,7 +147,7 @@ final class OpenHints {
     long writer = state.writerOf(key, current, Dot.drawWriter(setup.random()));
     NextVersion outcome =
         VersionAssignment.onFallback(
-            writer, current, message.write(), readContext, above, now, setup.limits());
+            writer, current, message.write(), readContext, above, now, setup.limits().ofKey());
     waiting.assigned(new WaitingWrite.Assigned(outcome));
     if (outcome instanceof AssignedVersion assigned) {
       state.assigned(key, assigned.dot());
@@ -197,7 +197,7 @@ final class OpenHints {
     for (NodeId target : stored.targets()) {
       HintId id = new HintId(target, key);
       Hint newest = lookup.newest(id);
-      if (newest != null && !setup.limits().canJoin(newest.siblings(), siblings)) {
+      if (newest != null && !setup.limits().ofKey().canJoin(newest.siblings(), siblings)) {
         reply.accept(new PeerMessage.Refused(stored.id(), Reason.TOO_LARGE, "hints of " + key));
         return;
       }
@@ -263,9 +263,7 @@ final class OpenHints {
   }
 
   void publish() {
-    setup.statistics().hold(state.bytes());
-    setup.statistics().damaged(rows.damagedPlaces());
-    setup.published().accept(state.counts());
+    setup.statistics().hold(state.counts(), state.bytes(), rows.damagedPlaces());
   }
 
   /** Fails what waits for the disk. */

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 record OutdatedHints(HintSetup setup, Logger log) {
   /** Drops the outdated hints of a copied directory. */
   void dropFrom(HintState state, HintRows rows) {
-    if (setup.copied()) {
+    if (setup.outdated().isCopied()) {
       long[] dropped = new long[1];
       rows.walk(
           new byte[0],
@@ -27,7 +27,7 @@ record OutdatedHints(HintSetup setup, Logger log) {
 
   /** Moves the next few hints out of a damaged table, without the outdated ones. */
   void salvage(HintState state, HintTables tables, HintLookup lookup) {
-    if (setup.budget().isExhausted() || setup.diskFull().getAsBoolean()) {
+    if (setup.disk().refusal() != null) {
       return;
     }
     long[] dropped = new long[1];
@@ -44,7 +44,7 @@ record OutdatedHints(HintSetup setup, Logger log) {
   }
 
   private boolean isOutdated(Hint hint) {
-    return hint.sinceMillis() < setup.forgottenBeforeMillis().getAsLong();
+    return hint.sinceMillis() < setup.outdated().beforeMillis().getAsLong();
   }
 
   private void report(long count, String why) {

@@ -2,7 +2,7 @@ package aitta.server.http;
 
 import aitta.api.Problem;
 import aitta.api.ProblemType;
-import aitta.server.coordinator.RequestTrace;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.http.backend.Telemetry;
 import aitta.server.http.connection.ClientConnection;
 import aitta.server.http.connection.WaitingLine;

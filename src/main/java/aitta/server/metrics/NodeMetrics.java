@@ -6,9 +6,12 @@ import aitta.core.quorum.Request;
 import aitta.server.http.backend.RequestKind;
 import aitta.server.http.backend.Telemetry;
 import aitta.server.redis.RedisTraffic;
+import aitta.server.redis.RedisTraffic.Result;
 import aitta.server.redis.command.CommandFamily;
 import aitta.server.security.Credentials;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -19,9 +22,12 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
@@ -113,5 +119,39 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
   public void close() {
     gc.close();
     registry.close();
+  }
+
+  /** Meters of commands of Redis. A timer is created for the first one of its kind. */
+  static final class CommandMeters {
+    private static final int RESULTS = Result.values().length;
+
+    private final MeterRegistry registry;
+    private final AtomicReferenceArray<Timer> timers =
+        new AtomicReferenceArray<>(CommandFamily.values().length * RESULTS);
+
+    CommandMeters(MeterRegistry registry) {
+      this.registry = registry;
+      timer(CommandFamily.STRING, Result.DONE); // so that the metric exists before the first one
+    }
+
+    void ended(CommandFamily family, Result result, long nanos) {
+      timer(family, result).record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private Timer timer(CommandFamily family, Result result) {
+      int index = family.ordinal() * RESULTS + result.ordinal();
+      Timer timer = timers.get(index);
+      if (timer == null) {
+        timer =
+            Timer.builder("aitta.redis.commands")
+                .description("Time from a complete command to its reply")
+                .tag("family", family.label())
+                .tag("result", result.name().toLowerCase(Locale.ROOT))
+                .serviceLevelObjectives(RequestMeters.LATENCIES)
+                .register(registry); // returns the existing one if two threads race
+        timers.set(index, timer);
+      }
+      return timer;
+    }
   }
 }

@@ -6,25 +6,15 @@ import aitta.api.Json;
 import aitta.api.MetricsReport;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
 import aitta.core.ring.Route;
 import aitta.server.clock.NodeClock;
 import aitta.server.config.Settings;
 import aitta.server.coordinator.Caller;
-import aitta.server.coordinator.CoordinatorContext;
-import aitta.server.coordinator.CoordinatorPool;
-import aitta.server.coordinator.CoordinatorStatistics;
-import aitta.server.coordinator.Coordinators;
+import aitta.server.coordinator.CoordinatorContext.ServedBuckets;
 import aitta.server.coordinator.Explanation;
-import aitta.server.coordinator.Leaders;
 import aitta.server.coordinator.LedWrites;
-import aitta.server.coordinator.PeerHealth;
-import aitta.server.coordinator.ReadMemory;
-import aitta.server.coordinator.ServedBuckets;
-import aitta.server.coordinator.WaitingClients;
 import aitta.server.handoff.orphan.Reimporter;
 import aitta.server.http.backend.NodeReply;
 import aitta.server.log.LogStatistics;
@@ -53,26 +43,22 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Creates everything that works on data in one actor system, in the order of its dependencies. This
- * constructor and those of {@link LocalData} and {@link Healing} show which part talks to which.
+ * constructor and those of {@link LocalData}, {@link Coordination} and {@link Healing} show which
+ * part talks to which.
  */
 final class DataActors {
   private static final String METRICS = "metrics";
   private static final int METRICS_MILLIS = 4_000;
-
-  /** Part of the heap for values that are read; an answer takes as much again, or some more. */
-  private static final int SHARE_OF_READS = 8;
 
   private final ActorSystem<?> system;
   private final Settings settings;
@@ -87,10 +73,7 @@ final class DataActors {
   private final Channels channels;
   private final LostLogs lostLogs;
   private final RangeLogs logs;
-  private final CoordinatorStatistics coordinatorStatistics;
-  private final Leaders leaders;
-  private final CoordinatorPool coordinators;
-  private final ActorRef<WaitingClients.Command> waiting;
+  private final Coordination coordination;
   private final ListingPlane listings;
   private final FeedPlane feeds;
   private final Healing healing;
@@ -125,14 +108,7 @@ final class DataActors {
     repairs = new RepairReports(peers, owners, () -> reports.awaited(views.get()));
     throttling = new ThrottlingSources(system, clock, node.runtimeSettings());
     local =
-        new LocalData(
-            guardian,
-            node,
-            shared,
-            storage,
-            routes::hintHoldersOf,
-            throttling.hints(),
-            this::mayVote);
+        new LocalData(guardian, node, shared, storage, routes, throttling.hints(), this::mayVote);
     LogTables logTables = new LogTables(storage.store(), storage::logTable);
     channels = ChannelPlane.start(system, node, peers);
     lostLogs = storage.lostLogs(owners);
@@ -145,19 +121,10 @@ final class DataActors {
             channels,
             lostLogs,
             logStatistics,
-            new LedWrites(this::isStrong, write -> coordinators().tell(write)),
+            new LedWrites(this::isStrong, write -> coordination().pool().tell(write)),
             local.signals());
-    leaders = new Leaders(owners.ranges());
-    coordinatorStatistics = new CoordinatorStatistics(clock);
-    CoordinatorContext coordination = coordination();
-    coordinators =
-        CoordinatorPool.start(
-            coordination,
-            settings.http().maxRequestsInFlight(),
-            member -> guardian.spawnAnonymous(restarting(member)));
-    waiting =
-        guardian.spawnAnonymous(
-            restarting(WaitingClients.create(coordination, coordinators::tell)));
+    coordination =
+        new Coordination(guardian, settings, shared, routes, local.router(), served(), throttling);
     listings =
         new ListingPlane(
             guardian,
@@ -168,8 +135,8 @@ final class DataActors {
             range -> local.router().statistics().tableOf(range, self),
             logTables,
             logs,
-            leaders,
-            request -> submit(request, Caller.THIS_NODE),
+            coordination.leaders(),
+            request -> coordination.submit(request, Caller.THIS_NODE),
             node.buckets()::propertiesOf);
     feeds =
         new FeedPlane(
@@ -182,7 +149,8 @@ final class DataActors {
             local.signals());
     healing = new Healing(guardian, node, shared, storage, throttling, local, logs);
     control = new ControlPlane(shared);
-    consistency = new ConsistencyChange(buckets, control, coordinators::settled, listings::list);
+    consistency =
+        new ConsistencyChange(buckets, control, coordination.pool()::settled, listings::list);
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     strongExplanation = new StrongExplanation(control, logTables, blocking);
     control.on(
@@ -198,7 +166,7 @@ final class DataActors {
             peers,
             routes,
             control,
-            request -> submit(request, Caller.THIS_NODE));
+            request -> coordination.submit(request, Caller.THIS_NODE));
     reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
 
     answers.by(answering());
@@ -222,38 +190,22 @@ final class DataActors {
     return peer == null ? Optional.empty() : Optional.ofNullable(peer.address());
   }
 
-  private CoordinatorContext coordination() {
-    return new CoordinatorContext(
-        shared.self(),
-        shared.peers(),
-        shared.clock(),
-        routes,
-        local.router(),
-        new PeerHealth(() -> ThreadLocalRandom.current().nextLong()),
-        settings.request().hedgeAfterMin(),
-        settings.request().fallbackAfter(),
-        coordinatorStatistics,
-        ReadMemory.Budgets.of(Runtime.getRuntime().maxMemory() / SHARE_OF_READS),
-        leaders,
-        new ServedBuckets() {
-          @Override
-          public boolean isStrong(String bucket) {
-            return DataActors.this.isStrong(bucket);
-          }
+  private ServedBuckets served() {
+    return new ServedBuckets() {
+      @Override
+      public boolean isStrong(String bucket) {
+        return DataActors.this.isStrong(bucket);
+      }
 
-          @Override
-          public boolean isClosed(String bucket) {
-            return consistency != null && consistency.isClosed(bucket);
-          }
-        });
+      @Override
+      public boolean isClosed(String bucket) {
+        return consistency != null && consistency.isClosed(bucket);
+      }
+    };
   }
 
   private boolean isStrong(String bucket) {
     return buckets.propertiesOf(bucket).strong();
-  }
-
-  private CoordinatorPool coordinators() {
-    return coordinators;
   }
 
   private Reimporter.Setup reimportSetup(
@@ -277,7 +229,7 @@ final class DataActors {
         local.router(),
         logs,
         local.hints(),
-        coordinators::tell,
+        coordination.pool()::tell,
         healing.answers(),
         healing.ownerAnswers()::to,
         throttling.served(),
@@ -302,23 +254,6 @@ final class DataActors {
     } else if (question instanceof ControlMessage.Ask ask) {
       control.answer(ask, reply);
     }
-  }
-
-  /** Runs a client's request. Completes within its timeout; a long script has more. */
-  CompletionStage<Outcome> submit(Request request, Caller caller) {
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    throttling.requested();
-    if (request instanceof Request.RunCommands run && run.waiter() != null) {
-      waiting.tell(new WaitingClients.Submit(run, caller, outcome::complete));
-    } else {
-      coordinators.tell(new Coordinators.Submit(request, caller, outcome::complete));
-    }
-    return outcome;
-  }
-
-  /** Lets a client wait no longer, see {@link WaitingClients.Release}. */
-  void release(long client, boolean isGone) {
-    waiting.tell(new WaitingClients.Release(client, isGone));
   }
 
   /** Sends this node's status to all nodes, and compares ranges with those that are back. */
@@ -387,8 +322,8 @@ final class DataActors {
     return lostLogs;
   }
 
-  CoordinatorStatistics coordinatorStatistics() {
-    return coordinatorStatistics;
+  Coordination coordination() {
+    return coordination;
   }
 
   LogStatistics logStatistics() {
@@ -396,7 +331,7 @@ final class DataActors {
   }
 
   Leadership leadership() {
-    return new Leadership(system, shared.owners(), leaders, logs, logStatistics);
+    return new Leadership(system, shared.owners(), coordination.leaders(), logs, logStatistics);
   }
 
   Channels channels() {

@@ -145,14 +145,14 @@ public final class HttpFront implements Part, Backend {
     DataActors data = data();
     return data == null
         ? CompletableFuture.completedFuture(new Outcome.NotReady("this node is starting"))
-        : data.submit(request, caller);
+        : data.coordination().submit(request, caller);
   }
 
   @Override
   public void release(long client, boolean isGone) {
     DataActors data = data();
     if (data != null) {
-      data.release(client, isGone);
+      data.coordination().release(client, isGone);
     }
   }
 

@@ -3,9 +3,7 @@ package aitta.server.node;
 import static aitta.server.node.Supervision.STORAGE;
 import static aitta.server.node.Supervision.restarting;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
 import aitta.server.antientropy.RangeSteward;
@@ -21,6 +19,7 @@ import aitta.server.peer.NodeReport;
 import aitta.server.peer.RangeTransfer;
 import aitta.server.peer.SharedContext;
 import aitta.server.replica.ByteBudget;
+import aitta.server.replica.LocalDisk;
 import aitta.server.replica.LogStarts;
 import aitta.server.replica.MemoryReads;
 import aitta.server.replica.RangeReplica;
@@ -35,7 +34,6 @@ import aitta.server.throttle.Rate;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -48,7 +46,7 @@ final class LocalData {
   private final DataDirectory directory;
   private final NodeStorage storage;
   private final SharedContext shared;
-  private final ByteBudget budget; // for writes on their way to the journal
+  private final LocalDisk disk;
   private final RowCache rowCache;
   private final ReplicaRouter router;
   private final PeerPositionsFile positionsFile;
@@ -56,28 +54,24 @@ final class LocalData {
   private final ChangeSignals signals = new ChangeSignals();
   private final HintStatistics hintStatistics = new HintStatistics();
   private final ActorRef<HintStore.Command> hints;
-  private volatile Map<NodeId, Long>
-      hintCounts; // by target; null until the hints on disk are counted
 
-  /**
-   * @param keepers nodes that can store hints for the owners of a key, see {@link
-   *     RouteTable#hintHoldersOf}
-   * @param rate limit for the delivery of hints
-   * @param mayVote see {@link ReplicaSetup}
+  /* @param rate limit for the delivery of hints
+   * @param mayVote see {@link ReplicaSetup.Ownership}
    */
   LocalData(
       ActorContext<?> guardian,
       NodeContext node,
       SharedContext shared,
       NodeStorage storage,
-      Function<Key, List<NodeId>> keepers,
+      RouteTable routes,
       Rate rate,
       IntPredicate mayVote) {
     this.settings = node.settings();
     this.directory = node.directory();
     this.storage = storage;
     this.shared = shared;
-    budget = new ByteBudget(settings.journal().queueBytes());
+    ByteBudget budget = new ByteBudget(settings.journal().queueBytes());
+    disk = new LocalDisk(storage.store(), budget, storage.disk(), storage.dropped()::drop);
     rowCache =
         new RowCache(Runtime.getRuntime().maxMemory() / 100 * settings.storage().rowCachePercent());
     router =
@@ -90,36 +84,24 @@ final class LocalData {
         guardian.spawn(
             restarting(
                 HintStore.create(
-                    hintSetup(keepers, () -> deliveryPace(node.runtimeSettings(), rate)),
-                    () -> storage.tables().tablesLike(HintStore.TABLE),
-                    storage.dropped()::drop)),
+                    hintSetup(routes, () -> hintThrottling(node.runtimeSettings(), rate)),
+                    () -> storage.tables().tablesLike(HintStore.TABLE))),
             "hints",
             STORAGE);
   }
 
   private ReplicaSetup replicaSetup(IntPredicate mayVote) {
     return new ReplicaSetup(
-        shared.self(),
-        storage.store(),
+        disk,
+        new ReplicaSetup.Directory(directory.id(), directory::isCopied),
         shared.clock(),
-        budget,
-        limits(),
         shared.random(),
-        storage.disk(),
-        router.statistics(),
-        router.peerPositions(),
-        directory.id(),
-        directory::isCopied,
-        settings.ring().ranges(),
+        limits(),
         settings.tombstone().grace(),
-        rowCache,
-        shared.owners()::replicaSet,
-        shared.owners()::isForced,
-        mayVote,
-        storage.dropped()::drop,
-        range -> RangeSteward.compareNow(shared, range),
-        new LogStarts(Dot.drawWriter(shared.random())),
-        signals);
+        new ReplicaSetup.Ownership(
+            shared.owners(), mayVote, range -> RangeSteward.compareNow(shared, range)),
+        new ReplicaSetup.Published(router.statistics(), router.peerPositions(), rowCache, signals),
+        new LogStarts(Dot.drawWriter(shared.random())));
   }
 
   private ReplicaState.Limits limits() {
@@ -160,33 +142,22 @@ final class LocalData {
     return replica(List.of(table), false);
   }
 
-  private HintSetup hintSetup(
-      Function<Key, List<NodeId>> keepers, Supplier<HintDelivery.Throttling> paces) {
-    Owners owners = shared.owners();
+  private HintSetup hintSetup(RouteTable routes, Supplier<HintDelivery.Throttling> throttling) {
     return new HintSetup(
-        storage.store(),
+        disk,
         shared.clock(),
         shared.peers(),
         shared.random(),
-        limits(),
-        settings.hint().maxBytes(),
-        settings.hint().maxAge(),
-        directory.isCopied() || directory.isIncomplete(),
-        () -> shared.clock().millis() - settings.tombstone().grace().toMillis(),
-        budget,
-        paces,
-        storage.disk(),
-        key -> owners.replicaSet(key.range(owners.ranges())),
-        keepers,
-        id -> owners.members().contains(id),
-        owners::isReachable,
-        () -> owners.ring().isLeaving(shared.self()),
-        () -> Decommission.isOver(owners.ring(), shared.self()),
-        counts -> hintCounts = counts,
+        new HintSetup.Limits(limits(), settings.hint().maxBytes(), settings.hint().maxAge()),
+        new HintSetup.Outdated(
+            directory.isCopied() || directory.isIncomplete(),
+            () -> shared.clock().millis() - settings.tombstone().grace().toMillis()),
+        throttling,
+        new RingTargets(shared.owners(), routes),
         hintStatistics);
   }
 
-  private HintDelivery.Throttling deliveryPace(RuntimeSettings runtimeSettings, Rate rate) {
+  private HintDelivery.Throttling hintThrottling(RuntimeSettings runtimeSettings, Rate rate) {
     return new HintDelivery.Throttling(
         settings.hint().deliveryInterval(),
         runtimeSettings.number(RuntimeSetting.HINT_BATCH_COUNT),
@@ -232,7 +203,7 @@ final class LocalData {
    */
   NodeReport report(
       Map<NodeId, Long> toCompare, List<RangeTransfer> transfers, int orphanedFolders, int logs) {
-    Map<NodeId, Long> counted = hintCounts;
+    Map<NodeId, Long> counted = hintStatistics.counts();
     ReplicaStatistics statistics = router.statistics();
     return new NodeReport(
         0,
@@ -256,7 +227,7 @@ final class LocalData {
    * no hint.
    */
   boolean isEmptied() {
-    Map<NodeId, Long> counted = hintCounts;
+    Map<NodeId, Long> counted = hintStatistics.counts();
     return ownedRanges() == 0
         && router.replicas().isEmpty()
         && counted != null

@@ -72,14 +72,6 @@ public final class RouteTable implements Route.Routes {
     return routeOf(now, spreads.apply(key.bucket()).rangeOf(key, now.ring().ranges()));
   }
 
-  /**
-   * Fallback nodes that can store hints for owners of the key, best first. Leaving nodes are not
-   * among them.
-   */
-  public List<NodeId> hintHoldersOf(Key key) {
-    return of(key).fallbacks().stream().filter(node -> !owners.ring().isLeaving(node)).toList();
-  }
-
   public Route of(int range) {
     return routeOf(current(), range);
   }

@@ -1,7 +1,7 @@
 package aitta.server.redis;
 
 import aitta.server.coordinator.Caller;
-import aitta.server.coordinator.RequestTrace;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.http.backend.Protection;
 import aitta.server.http.connection.ClientConnection;
 import aitta.server.redis.channel.Topic.Kind;

@@ -13,15 +13,15 @@ import java.util.function.Supplier;
  * thread; each start of the replica's log has its own.
  */
 final class EventWriter {
+  /** Indexes whose rows are written in the same event as the keys, so they agree after a crash. */
+  record Indexes(KeyIndex keys, BucketIndex buckets, ChangeIndex changes) {}
+
   private static final long MAX_BATCH_BYTES = 4L << 20;
 
   private final ReplicaState state;
-  private final KeyIndex keyIndex;
-  private final BucketIndex buckets;
-  private final ChangeIndex changes;
+  private final Indexes indexes;
   private final PendingAcknowledgements pending;
   private final MetadataWriter metadata;
-  private final AppliedCollections collections;
   private final ByteBudget budget;
   private final Consumer<Supplier<RowsChanged>> log;
   private ReplicaState.Batch writing; // null for none
@@ -34,21 +34,15 @@ final class EventWriter {
    */
   EventWriter(
       ReplicaState state,
-      KeyIndex keyIndex,
-      BucketIndex buckets,
-      ChangeIndex changes,
+      Indexes indexes,
       PendingAcknowledgements pending,
       MetadataWriter metadata,
-      AppliedCollections collections,
       ByteBudget budget,
       Consumer<Supplier<RowsChanged>> log) {
     this.state = state;
-    this.keyIndex = keyIndex;
-    this.buckets = buckets;
-    this.changes = changes;
+    this.indexes = indexes;
     this.pending = pending;
     this.metadata = metadata;
-    this.collections = collections;
     this.budget = budget;
     this.log = log;
   }
@@ -63,6 +57,16 @@ final class EventWriter {
     next();
   }
 
+  /** Returns what waits for the next event. */
+  ReplicaState state() {
+    return state;
+  }
+
+  /** Returns the acknowledgements that wait for events. */
+  PendingAcknowledgements pending() {
+    return pending;
+  }
+
   /** Writes the next event, unless there is nothing to write, or one is being written. */
   void next() {
     chargeBudget();
@@ -73,15 +77,15 @@ final class EventWriter {
     writing = batch;
     long event = pending.seqNr() + 1;
     writingSiblings = StoredSiblings.of(batch.after(), event);
-    changes.writing(event, !writingSiblings.isEmpty());
+    indexes.changes().writing(event, !writingSiblings.isEmpty());
     Map<Key, StoredSiblings> stored = writingSiblings;
-    List<RowChange> rows = keyIndex.rows(batch, stored);
+    List<RowChange> rows = indexes.keys().rows(batch, stored);
     pending.writing(batch);
-    ReplicaMetadata saved = metadata.next(batch.statistics(), collections.number());
+    ReplicaMetadata saved = metadata.next(batch.statistics());
     log.accept(
         () -> {
-          rows.addAll(buckets.rows(batch));
-          rows.addAll(changes.rows(stored, batch.before()));
+          rows.addAll(indexes.buckets().rows(batch));
+          rows.addAll(indexes.changes().rows(stored, batch.before()));
           return new RowsChanged(rows, saved.encode());
         });
   }
@@ -90,7 +94,7 @@ final class EventWriter {
   Map<Key, StoredSiblings> written() {
     state.written();
     metadata.written(writing);
-    changes.written();
+    indexes.changes().written();
     Map<Key, StoredSiblings> written = writingSiblings;
     writing = null;
     writingSiblings = Map.of();

@@ -200,7 +200,7 @@ final class KeyWrites {
       if (key.isPart() || besideFields.remove(key)) {
         siblings.forget(key.object());
       }
-      shared.signals().changed(range, key);
+      shared.published().signals().changed(range, key);
     }
   }
 }

@@ -1,6 +1,7 @@
 package aitta.server.replica;
 
 import aitta.core.model.NodeId;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import java.util.Map;
 
 /**
@@ -9,9 +10,11 @@ import java.util.Map;
  */
 final class MetadataWriter {
   private final int range;
-  private final ReplicaSetup shared;
+  private final NodeId self;
+  private final PeerPositions positions;
   private final ReplicaState state;
   private final RecoveryTracker tracker;
+  private final AppliedCollections collections;
   private Map<NodeId, PeerPosition> peerPositions; // in the last event, written or not
   private long unverifiedSeqNr; // in the event that is being written
 
@@ -23,19 +26,22 @@ final class MetadataWriter {
       ReplicaSetup shared,
       ReplicaState state,
       RecoveryTracker tracker,
+      AppliedCollections collections,
       ReplicaMetadata last) {
     this.range = range;
-    this.shared = shared;
+    this.self = shared.self();
+    this.positions = shared.published().peerPositions();
     this.state = state;
     this.tracker = tracker;
+    this.collections = collections;
     this.peerPositions = last.peerPositions();
-    peerPositions.forEach((peer, position) -> shared.marks().restore(range, peer, position));
+    peerPositions.forEach((peer, position) -> positions.restore(range, peer, position));
   }
 
   /** Records the position that a peer reports of its replica. */
   void record(NodeId peer, long incarnation, long seqNr) {
-    if (!peer.equals(shared.self())) {
-      shared.marks().record(range, peer, incarnation, seqNr);
+    if (!peer.equals(self)) {
+      positions.record(range, peer, incarnation, seqNr);
       saveIncarnation(peer, incarnation);
     }
   }
@@ -45,10 +51,7 @@ final class MetadataWriter {
    * disk, replicas that crash together could not confirm each other.
    */
   void saveIncarnations() {
-    shared
-        .marks()
-        .of(range)
-        .forEach((peer, position) -> saveIncarnation(peer, position.incarnation()));
+    positions.of(range).forEach((peer, position) -> saveIncarnation(peer, position.incarnation()));
   }
 
   private void saveIncarnation(NodeId peer, long incarnation) {
@@ -59,11 +62,11 @@ final class MetadataWriter {
   }
 
   /** Returns the metadata for the next event. */
-  ReplicaMetadata next(RangeStatistics statistics, long collections) {
+  ReplicaMetadata next(RangeStatistics statistics) {
     unverifiedSeqNr = tracker.unverifiedSeqNrToWrite();
-    peerPositions = shared.marks().of(range);
+    peerPositions = positions.of(range);
     return new ReplicaMetadata(
-        statistics, tracker.incarnation(), unverifiedSeqNr, collections, peerPositions);
+        statistics, tracker.incarnation(), unverifiedSeqNr, collections.number(), peerPositions);
   }
 
   /** Reports that the event with the last {@link #next} metadata is on disk. */

@@ -37,6 +37,7 @@ final class OpenReplica {
   private final MetadataWriter metadata;
   private final EventWriter events;
   private final RangeRequests ofRange;
+  private final ChangeAnswers feed;
 
   /**
    * @param ready mark of the table after replay
@@ -63,7 +64,8 @@ final class OpenReplica {
     this.tracker =
         new RecoveryTracker(table, shared, state, saved, ready.seqNr(), origin, epoch.replicaSet());
     this.siblings =
-        new ReplicaSiblings(table, shared.store(), state, shared.cache().ofReplica(range));
+        new ReplicaSiblings(
+            table, shared.store(), state, shared.published().cache().ofReplica(range));
     this.parts = new ObjectParts(table, shared.store(), state, siblings);
     this.reads =
         new KeyAnswers(table, shared.store(), shared.clock(), siblings, parts, new LargeRows());
@@ -90,34 +92,13 @@ final class OpenReplica {
             changes,
             isNew ? origin.collections() : saved.collections(),
             shared.store().get(table, RowNames.COLLECTION));
-    this.metadata = new MetadataWriter(range, shared, state, tracker, saved);
-    this.events =
-        new EventWriter(
-            state,
-            keyIndex,
-            new BucketIndex(table, shared.store(), parts::exist, shared.ranges()),
-            changes,
-            pending,
-            metadata,
-            collections,
-            shared.budget(),
-            log);
+    this.metadata = new MetadataWriter(range, shared, state, tracker, collections, saved);
+    BucketIndex buckets = new BucketIndex(table, shared.store(), parts::exist, shared.ranges());
+    EventWriter.Indexes indexes = new EventWriter.Indexes(keyIndex, buckets, changes);
+    this.events = new EventWriter(state, indexes, pending, metadata, shared.disk().budget(), log);
     this.ofRange =
-        new RangeRequests(
-            range,
-            shared,
-            state,
-            epoch,
-            tracker,
-            metadata,
-            pending,
-            collections,
-            writes,
-            answers,
-            changes,
-            new ChangeAnswers(table, shared.store(), shared.clock(), siblings, parts, changes),
-            events,
-            () -> status(tracker.incarnationForPeers()));
+        new RangeRequests(epoch, tracker, metadata, collections, writes, answers, changes, events);
+    this.feed = new ChangeAnswers(table, shared.store(), shared.clock(), siblings, parts, changes);
     if (!isNew) { // a new replica is published with its first event
       keyIndex.read(table, shared.store());
       publish();
@@ -130,17 +111,7 @@ final class OpenReplica {
   }
 
   ReplicaStatus status() {
-    return status(tracker.incarnation());
-  }
-
-  private ReplicaStatus status(long ofIncarnation) {
-    return new ReplicaStatus(
-        ofIncarnation,
-        pending.seqNr(),
-        collections.number(),
-        isCaughtUp(),
-        epoch.replicaSet().epoch(),
-        epoch.state());
+    return ofRange.status(tracker.incarnation());
   }
 
   /** See {@link AppliedCollections#outdatedBy}. */
@@ -180,7 +151,8 @@ final class OpenReplica {
     ReplicaSet before = epoch.replicaSet();
     if (epoch.learn(replicaSet)) {
       ReplicaSet next = epoch.replicaSet();
-      tracker.learn(next, next.mayBeForcedAfter(before) || shared.forced().test(next));
+      tracker.learn(
+          next, next.mayBeForcedAfter(before) || shared.ownership().isForced().test(next));
       publish();
       events.next();
     }
@@ -191,7 +163,8 @@ final class OpenReplica {
    * disk.
    */
   void vote(OwnerMessage.OfOwners question, Consumer<PeerMessage.Reply> reply) {
-    ReplicaEpoch.Vote vote = epoch.vote(question, isCaughtUp() && shared.mayVote().test(range));
+    ReplicaEpoch.Vote vote =
+        epoch.vote(question, isCaughtUp() && shared.ownership().mayVote().test(range));
     PeerMessage.Reply voted = new OwnerMessage.Voted(question.id(), vote.reply());
     if (vote.change() == null) {
       reply.accept(voted);
@@ -264,7 +237,30 @@ final class OpenReplica {
   // The whole range
 
   void answer(NodeId from, RangeMessage.OfRange question, Consumer<PeerMessage.Reply> reply) {
-    ofRange.answer(from, question, reply);
+    if (question instanceof RangeMessage.FetchChanges fetch) {
+      reply.accept(changes(fetch));
+    } else {
+      ofRange.answer(from, question, reply);
+    }
+  }
+
+  /** Answers a reader of changes, once the replica is known to lack none of them. */
+  private PeerMessage.Reply changes(RangeMessage.FetchChanges fetch) {
+    PeerMessage.Reply refusal = epoch.refusal(fetch.id(), fetch.epoch());
+    if (refusal != null) {
+      return refusal;
+    }
+    boolean isAlone = epoch.replicaSet().owners().equals(List.of(shared.self()));
+    if (isCaughtUp() && feed.index().isReady(isAlone)) {
+      return feed.to(fetch);
+    }
+    if (isAlone) {
+      state.alsoWriteEvent(); // which records that the log has started
+      events.next();
+    } else if (feed.index().isToBeCompared(shared.clock().nanos())) {
+      shared.ownership().compare().accept(range);
+    }
+    return epoch.notCaughtUp(fetch.id(), "been compared with another one since it was started");
   }
 
   /** Lists keys that have been dead for the grace period. */
@@ -317,6 +313,7 @@ final class OpenReplica {
     boolean answers = isCaughtUp() && !epoch.isSealed() && replicaSet.isOwner(shared.self());
     siblings.publish(answers ? replicaSet.epoch() : 0, parts.exist());
     shared
+        .published()
         .statistics()
         .put(
             range,
@@ -336,7 +333,7 @@ final class OpenReplica {
   void close(String why) {
     siblings.publish(0, false);
     events.close();
-    shared.statistics().restarting(range);
+    shared.published().statistics().restarting(range);
     pending.fail(why);
   }
 }

@@ -91,4 +91,14 @@ public final class PeerPositions {
     byRange.forEach((range, peers) -> ranges.put(range, new TreeMap<>(peers)));
     return ColdFormat.RECORDS.encode(new Saved(ranges), Saved.class);
   }
+
+  /**
+   * Latest known position of another owner's replica.
+   *
+   * @param incarnation of that replica
+   * @param seqNr number of the last event that it reported to be on disk
+   * @param incarnationCount how many incarnations of it this node had seen by then; orders
+   *     positions of different incarnations, which are random numbers
+   */
+  public record PeerPosition(long incarnation, long seqNr, long incarnationCount) {}
 }

@@ -227,7 +227,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   }
 
   private Behavior<Command> onAssignVersion(AssignVersion message) {
-    Reason reason = replica == null ? Reason.STARTING : refusals.ofWrite();
+    Reason reason = replica == null ? Reason.STARTING : shared.disk().refusal();
     if (reason != null) {
       message.waiting().assigned(new WaitingWrite.Refused(reason, "range " + range));
       return this;
@@ -301,7 +301,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
 
   @Override
   public void onReady(TableMark mark) {
-    ReplicaSet replicaSet = shared.lists().apply(range);
+    ReplicaSet replicaSet = shared.ownership().replicaSets().apply(range);
     replica =
         new OpenReplica(tables.inUse(), shared, mark, tables.origin(), replicaSet, log::append);
     tables.begun();
@@ -340,7 +340,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
       replica.close(why);
       replica = null;
     }
-    shared.statistics().restarting(range);
+    shared.published().statistics().restarting(range);
   }
 
   // Replaced tables
@@ -385,7 +385,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
       dropReplaced();
       return this;
     }
-    if (!shared.budget().isExhausted() && !shared.diskFull().getAsBoolean()) {
+    if (shared.disk().refusal() == null) {
       replica.salvage(salvage.next());
     }
     timers.startSingleTimer(Due.SALVAGE, SALVAGE_PAUSE);

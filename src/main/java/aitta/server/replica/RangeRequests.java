@@ -3,35 +3,35 @@ package aitta.server.replica;
 import aitta.core.feed.Place;
 import aitta.core.model.NodeId;
 import aitta.server.peer.PeerMessage;
-import aitta.server.peer.PeerMessage.Reason;
 import aitta.server.peer.RangeMessage;
 import aitta.server.peer.ReplicaStatus;
 import aitta.server.storage.RowChange;
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Carries out requests about the whole range that change the replica: exchanges with other owners,
- * and tombstone collections. Answers readers of changes, too. Used by the replica's thread.
- *
- * @param status status of the replica as other owners may know it
+ * and tombstone collections. Used by the replica's thread.
  */
 record RangeRequests(
-    int range,
-    ReplicaSetup shared,
-    ReplicaState state,
     ReplicaEpoch epoch,
     RecoveryTracker tracker,
     MetadataWriter metadata,
-    PendingAcknowledgements pending,
     AppliedCollections collections,
     KeyWrites writes,
     RangeAnswers answers,
     ChangeIndex changes,
-    ChangeAnswers readers,
-    EventWriter events,
-    Supplier<ReplicaStatus> status) {
+    EventWriter events) {
+
+  /** Returns the status of the replica, with this incarnation. */
+  ReplicaStatus status(long incarnation) {
+    return new ReplicaStatus(
+        incarnation,
+        events.pending().seqNr(),
+        collections.number(),
+        tracker.isCaughtUp(),
+        epoch.replicaSet().epoch(),
+        epoch.state());
+  }
 
   void answer(NodeId from, RangeMessage.OfRange question, Consumer<PeerMessage.Reply> reply) {
     if (question instanceof RangeMessage.Compare compare) {
@@ -47,8 +47,6 @@ record RangeRequests(
       reply.accept(approve(approve));
     } else if (question instanceof RangeMessage.ApplyCollection apply) {
       applyCollection(from, apply, reply);
-    } else if (question instanceof RangeMessage.FetchChanges fetch) {
-      reply.accept(changes(fetch));
     } else {
       reply.accept(answers.answer(question));
     }
@@ -59,41 +57,47 @@ record RangeRequests(
     RowChange accepted =
         tracker.isCaughtUp() ? null : epoch.adopt(other.epoch(), other.acceptorState());
     if (accepted != null) {
-      state.alsoWrite(accepted);
+      events.state().alsoWrite(accepted);
     }
     events.next();
   }
 
   private void compare(RangeMessage.Compare compare, Consumer<PeerMessage.Reply> reply) {
     RangeMessage.Compared compared =
-        answers.compare(compare, status.get(), state.statistics().keys(), changes.end());
+        answers.compare(
+            compare,
+            status(tracker.incarnationForPeers()),
+            events.state().statistics().keys(),
+            changes.end());
     if (collections.outdatedBy() > 0) {
       reply.accept(compared); // this table is about to be replaced
       return;
     }
     // The reported data must be on disk, as others may drop hints because of this reply. So must
     // the other replica's incarnation, before that replica counts.
-    pending.waitForMetadata(
-        new PendingAcknowledgements.Waiter(
-            compare.id(),
-            stored -> reply.accept(stored instanceof PeerMessage.Stored ? compared : stored)));
+    events
+        .pending()
+        .waitForMetadata(
+            new PendingAcknowledgements.Waiter(
+                compare.id(),
+                stored -> reply.accept(stored instanceof PeerMessage.Stored ? compared : stored)));
     boolean isSame =
         compared.branches().length == 0 && compare.mine().collections() == collections.number();
     Place own = isSame ? changes.end() : compare.had();
     if (changes.matched(compare.at(), own, compare.mine().caughtUp())) {
-      state.alsoWriteEvent(); // for which nobody has to wait
+      events.state().alsoWriteEvent(); // for which nobody has to wait
       events.next();
     }
   }
 
   private void storeSiblings(
       NodeId from, RangeMessage.StoreSiblings store, Consumer<PeerMessage.Reply> reply) {
-    if (!from.equals(shared.self()) && store.mine().collections() != collections.number()) {
+    if (!from.equals(epoch.self()) && store.mine().collections() != collections.number()) {
       reply.accept(collections.otherCollections(store.id())); // may bring back collected keys
       return;
     }
     if (store.siblings().isEmpty()) {
-      pending.waitForThisBatch(new PendingAcknowledgements.Waiter(store.id(), reply));
+      events.pending().waitForThisBatch(new PendingAcknowledgements.Waiter(store.id(), reply));
       return;
     }
     tracker.beforeRepair();
@@ -104,14 +108,9 @@ record RangeRequests(
     events.next();
   }
 
-  private PeerMessage.Refused notCaughtUp(long id, String why) {
-    return new PeerMessage.Refused(
-        id, Reason.NOT_CAUGHT_UP, "the replica of range " + range + " has not " + why);
-  }
-
   private PeerMessage.Reply approve(RangeMessage.ApproveCollection approve) {
     if (!tracker.isCaughtUp()) {
-      return notCaughtUp(approve.id(), "caught up");
+      return epoch.notCaughtUp(approve.id(), "caught up");
     }
     // A pending replica may have its data already, and is not asked.
     PeerMessage.Reply refusal = epoch.refusal(approve.id(), epoch.replicaSet().epoch());
@@ -122,30 +121,12 @@ record RangeRequests(
       NodeId from, RangeMessage.ApplyCollection apply, Consumer<PeerMessage.Reply> reply) {
     switch (collections.apply(from, apply)) {
       case ALREADY_APPLIED ->
-          pending.waitForThisBatch(new PendingAcknowledgements.Waiter(apply.id(), reply));
+          events.pending().waitForThisBatch(new PendingAcknowledgements.Waiter(apply.id(), reply));
       case MISSED_EARLIER -> reply.accept(collections.otherCollections(apply.id()));
       case APPLIED -> {
-        pending.waitForNextBatch(new PendingAcknowledgements.Waiter(apply.id(), reply));
+        events.pending().waitForNextBatch(new PendingAcknowledgements.Waiter(apply.id(), reply));
         events.next();
       }
     }
-  }
-
-  private PeerMessage.Reply changes(RangeMessage.FetchChanges fetch) {
-    PeerMessage.Reply refusal = epoch.refusal(fetch.id(), fetch.epoch());
-    if (refusal != null) {
-      return refusal;
-    }
-    boolean isAlone = epoch.replicaSet().owners().equals(List.of(shared.self()));
-    if (tracker.isCaughtUp() && changes.isReady(isAlone)) {
-      return readers.to(fetch);
-    }
-    if (isAlone) {
-      state.alsoWriteEvent(); // which records that the log has started
-      events.next();
-    } else if (changes.isToBeCompared(shared.clock().nanos())) {
-      shared.compare().accept(range);
-    }
-    return notCaughtUp(fetch.id(), "been compared with another one since it was started");
   }
 }

@@ -69,13 +69,13 @@ final class RecoveryTracker {
     }
     sources =
         RecoverySources.decode(
-            shared.store().get(table, RowNames.RECOVERY_SOURCES), shared.trust());
+            shared.store().get(table, RowNames.RECOVERY_SOURCES), shared.directory().id());
     updateSources();
   }
 
   /** Encodes the directory id and the current epoch. */
   private byte[] caughtUpRow() {
-    return (shared.trust() + BEFORE_EPOCH + replicaSet.epoch()).getBytes(UTF_8);
+    return (shared.directory().id() + BEFORE_EPOCH + replicaSet.epoch()).getBytes(UTF_8);
   }
 
   /**
@@ -86,9 +86,9 @@ final class RecoveryTracker {
     String[] idAndEpoch =
         new String(row == null ? ONLY_NEW_WRITES : row, UTF_8).split(BEFORE_EPOCH);
     int since = idAndEpoch.length == 1 ? 0 : Integer.parseInt(idAndEpoch[1]);
-    boolean isCopy = shared.copied().getAsBoolean() && !idAndEpoch[0].isEmpty();
-    return (idAndEpoch[0].equals(shared.trust()) || isCopy)
-        && (since >= replicaSet.epoch() || !shared.forced().test(replicaSet));
+    boolean isCopy = shared.directory().isCopied().getAsBoolean() && !idAndEpoch[0].isEmpty();
+    return (idAndEpoch[0].equals(shared.directory().id()) || isCopy)
+        && (since >= replicaSet.epoch() || !shared.ownership().isForced().test(replicaSet));
   }
 
   private void writeCaughtUpRow(byte[] row) {
@@ -149,7 +149,7 @@ final class RecoveryTracker {
           hasOnlyNewWrites = false;
           state.alsoWrite(new RowChange(RowNames.CAUGHT_UP_IN, caughtUpRow()));
           sources = RecoverySources.NONE;
-          state.alsoWrite(sources.row(shared.trust()));
+          state.alsoWrite(sources.row(shared.directory().id()));
         }
     }
   }
@@ -157,7 +157,7 @@ final class RecoveryTracker {
   private void setSources(RecoverySources next) {
     if (!next.equals(sources)) {
       sources = next;
-      state.alsoWrite(sources.row(shared.trust()));
+      state.alsoWrite(sources.row(shared.directory().id()));
     }
   }
 

@@ -26,15 +26,7 @@ public final class Refusals {
             || question instanceof PeerMessage.OfLeader led
                 && led.question() instanceof PeerMessage.Store
             || question instanceof RangeMessage.StoreSiblings;
-    return isLate(deadlineNanos) ? Reason.LATE : adds ? ofWrite() : null;
-  }
-
-  /** Returns the reason to refuse a write; null for none. */
-  Reason ofWrite() {
-    if (shared.diskFull().getAsBoolean()) {
-      return Reason.DISK;
-    }
-    return shared.budget().isExhausted() ? Reason.OVERLOADED : null;
+    return isLate(deadlineNanos) ? Reason.LATE : adds ? shared.disk().refusal() : null;
   }
 
   private boolean isLate(long deadlineNanos) {

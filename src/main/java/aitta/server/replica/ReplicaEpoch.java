@@ -30,6 +30,10 @@ final class ReplicaEpoch {
             : ColdFormat.RECORDS.decode(row, Acceptor.class).learn(replicaSet);
   }
 
+  NodeId self() {
+    return self;
+  }
+
   ReplicaSet replicaSet() {
     return acceptor.replicaSet();
   }
@@ -67,6 +71,14 @@ final class ReplicaEpoch {
     return acceptor.isSealed()
         ? refused(id, Reason.SEALED, "awaits the replica set after " + replicaSet)
         : null;
+  }
+
+  /** Returns the refusal of a replica that has yet to do {@code what}, such as "caught up". */
+  PeerMessage.Refused notCaughtUp(long id, String what) {
+    return new PeerMessage.Refused(
+        id,
+        Reason.NOT_CAUGHT_UP,
+        "the replica of range " + replicaSet().range() + " has not " + what);
   }
 
   private PeerMessage.Refused refused(long id, Reason reason, String detail) {

@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.model.NodeId;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

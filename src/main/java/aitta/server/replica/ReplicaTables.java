@@ -107,12 +107,12 @@ final class ReplicaTables {
     if (salvage == null) {
       List<TableId> old = List.copyOf(replaced);
       replaced.clear();
-      old.forEach(shared.discard());
+      old.forEach(shared.disk().discard());
     }
   }
 
   void discardAll() {
-    replaced.forEach(shared.discard());
-    shared.discard().accept(inUse);
+    replaced.forEach(shared.disk().discard());
+    shared.disk().discard().accept(inUse);
   }
 }

@@ -1,5 +1,6 @@
 package aitta.server.throttle;
 
+import aitta.server.throttle.ThrottledRate.LoadSample;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

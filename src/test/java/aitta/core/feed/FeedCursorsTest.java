@@ -3,6 +3,8 @@ package aitta.core.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.core.feed.FeedCursors.FeedCursor;
+import aitta.core.feed.FeedCursors.InvalidCursorException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

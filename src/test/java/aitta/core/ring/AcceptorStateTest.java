@@ -3,6 +3,7 @@ package aitta.core.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.RepeatedTest;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
+import aitta.core.version.ContextTokens.InvalidContextException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
+import aitta.core.version.ContextTokens.InvalidContextException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -3,6 +3,7 @@ package aitta.core.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
+import aitta.core.version.ContextTokens.InvalidContextException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

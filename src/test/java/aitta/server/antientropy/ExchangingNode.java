@@ -14,7 +14,7 @@ import aitta.server.peer.RangeMessage;
 import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.peer.SharedContext;
 import aitta.server.replica.KnownReplicas;
-import aitta.server.replica.PeerPosition;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import aitta.server.replica.RecoveryState;
 import aitta.server.replica.ReplicaStatistics;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.server.peer.RangeMessage;
-import aitta.server.replica.PeerPosition;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import aitta.server.replica.RecoveryState;
 import aitta.server.replica.Writes;
 import java.time.Duration;

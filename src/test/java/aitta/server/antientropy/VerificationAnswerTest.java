@@ -3,7 +3,7 @@ package aitta.server.antientropy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.peer.RangeMessage.RangeIncarnation;
-import aitta.server.replica.PeerPosition;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import aitta.server.replica.RecoveryState;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

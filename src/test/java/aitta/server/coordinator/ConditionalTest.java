@@ -14,6 +14,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientView;
 import aitta.core.version.Precondition;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
 import java.time.Duration;

@@ -16,6 +16,7 @@ import aitta.core.version.ClientView;
 import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
+import aitta.server.coordinator.CoordinatorPool.Admission;
 import aitta.server.hint.HintStore;
 import aitta.server.log.LogRequest;
 import aitta.server.peer.LocalHandlers;

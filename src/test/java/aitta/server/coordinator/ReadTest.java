@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.PeerMessage.Reason;
 import java.time.Duration;
 import java.util.List;

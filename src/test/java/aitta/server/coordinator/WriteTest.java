@@ -17,6 +17,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.Precondition;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;

@@ -2,6 +2,7 @@ package aitta.server.hint;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Targets of hints that join what they are sent and reply as a test wants. */
-final class FakeTargets implements PeerTransport {
+final class FakeTargets implements PeerTransport, HintTargets {
   /** Behaviour towards sent siblings. */
   enum Manner {
     /** Joins and acknowledges them. */
@@ -60,7 +61,8 @@ final class FakeTargets implements PeerTransport {
     interval = between;
   }
 
-  synchronized boolean isReachable(NodeId node) {
+  @Override
+  public synchronized boolean isReachable(NodeId node) {
     return reachable.contains(node);
   }
 
@@ -78,12 +80,18 @@ final class FakeTargets implements PeerTransport {
     stranger = node;
   }
 
-  synchronized boolean isMember(NodeId node) {
+  @Override
+  public synchronized boolean isMember(NodeId node) {
     return !node.equals(stranger);
   }
 
-  /** Returns nodes that are no owners and can store hints. */
-  synchronized List<NodeId> hintHolders() {
+  @Override
+  public synchronized ReplicaSet replicaSetOf(Key key) {
+    return new ReplicaSet(0, 1, owners);
+  }
+
+  @Override
+  public synchronized List<NodeId> hintHoldersOf(Key key) {
     return hintHolders;
   }
 
@@ -101,7 +109,8 @@ final class FakeTargets implements PeerTransport {
     leaving = true;
   }
 
-  synchronized boolean isLeaving() {
+  @Override
+  public synchronized boolean isLeaving() {
     return leaving;
   }
 
@@ -110,7 +119,8 @@ final class FakeTargets implements PeerTransport {
     over = true;
   }
 
-  synchronized boolean isOver() {
+  @Override
+  public synchronized boolean mayStop() {
     return over;
   }
 

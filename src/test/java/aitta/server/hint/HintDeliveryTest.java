@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
 import aitta.server.hint.FakeTargets.Manner;
 import aitta.server.peer.Peers;
 import aitta.server.replica.ByteBudget;
+import aitta.server.replica.LocalDisk;
 import aitta.server.replica.Writes;
 import aitta.server.storage.RowChange;
 import aitta.server.storage.StateSettings;
@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -70,27 +69,19 @@ class HintDeliveryTest {
     HintId other = new HintId(OTHER, Key.of("bucket", "key"));
     rows.add(RowChange.put(other.row(), new Hint(1, SET).encode()));
     store.apply(HintStore.TABLE, 1, rows, new byte[0]);
+    targets.setOwners(TARGET, OTHER);
+    targets.reach(TARGET);
+    targets.reach(OTHER);
     HintSetup setup =
         new HintSetup(
-            store,
+            new LocalDisk(store, new ByteBudget(Long.MAX_VALUE), () -> false, table -> {}),
             clock,
             peers,
             new Random(1),
-            Writes.NO_LIMITS,
-            1 << 20,
-            Duration.ofDays(1),
-            false,
-            () -> 0,
-            new ByteBudget(Long.MAX_VALUE),
+            new HintSetup.Limits(Writes.NO_LIMITS, 1 << 20, Duration.ofDays(1)),
+            new HintSetup.Outdated(false, () -> 0),
             () -> pace,
-            () -> false,
-            key -> new ReplicaSet(0, 1, List.of(TARGET, OTHER)),
-            key -> List.of(),
-            node -> true,
-            node -> true,
-            () -> false,
-            () -> false,
-            counts -> assertThat(counts).isEqualTo(Map.of()),
+            targets,
             new HintStatistics());
     HintRows walk = new HintRows(store, () -> HintStore.TABLE, unreadable::add);
     return new HintDelivery(TARGET, setup, walk, reply -> replied.add(reply.id()));

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
-import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Context;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
@@ -13,6 +12,7 @@ import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
 import aitta.server.peer.RangeMessage;
 import aitta.server.replica.ByteBudget;
+import aitta.server.replica.LocalDisk;
 import aitta.server.replica.NewVersion;
 import aitta.server.replica.TestSystem;
 import aitta.server.replica.Writes;
@@ -39,7 +39,6 @@ final class HintsUnderTest {
   final ActorRef<HintStore.Command> actor;
   final Peers peers;
   private final AtomicLong ids = new AtomicLong();
-  private volatile Map<NodeId, Long> counts;
 
   final HintStatistics statistics = new HintStatistics();
 
@@ -66,30 +65,22 @@ final class HintsUnderTest {
         system.spawn(
             HintStore.create(
                 new HintSetup(
-                    system.store(),
+                    new LocalDisk(
+                        system.store(),
+                        new ByteBudget(Long.MAX_VALUE),
+                        diskFull::get,
+                        system.store()::drop),
                     clock,
                     peers,
                     new SecureRandom(),
-                    Writes.NO_LIMITS,
-                    maxBytes,
-                    maxAge,
-                    copied,
-                    () -> forgottenBeforeMillis,
-                    new ByteBudget(Long.MAX_VALUE),
+                    new HintSetup.Limits(Writes.NO_LIMITS, maxBytes, maxAge),
+                    new HintSetup.Outdated(copied, () -> forgottenBeforeMillis),
                     () ->
                         new HintDelivery.Throttling(
                             targets.interval(), BATCH_COUNT, 1 << 20, () -> 1L << 30),
-                    diskFull::get,
-                    key -> new ReplicaSet(0, 1, targets.owners()),
-                    key -> targets.hintHolders(),
-                    targets::isMember,
-                    targets::isReachable,
-                    targets::isLeaving,
-                    targets::isOver,
-                    published -> counts = published,
+                    targets,
                     statistics),
-                () -> tables(system),
-                system.store()::drop));
+                () -> tables(system)));
   }
 
   /** Creates a store with the usual settings. */
@@ -184,11 +175,11 @@ final class HintsUnderTest {
 
   /** Returns the counts that were published last. */
   Map<NodeId, Long> counts() {
-    return counts;
+    return statistics.counts();
   }
 
   void awaitCounts(Map<NodeId, Long> expected) {
-    await().atMost(PATIENCE).until(() -> expected.equals(counts));
+    await().atMost(PATIENCE).until(() -> expected.equals(counts()));
   }
 
   static <T> T get(CompletableFuture<T> future) {

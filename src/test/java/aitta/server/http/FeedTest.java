@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.Json;
-import aitta.core.feed.FeedCursor;
+import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.FeedPart;
 import aitta.core.feed.Place;
 import aitta.core.model.Key;

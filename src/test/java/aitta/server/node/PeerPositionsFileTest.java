@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
 import aitta.server.membership.directory.DataDirectory;
-import aitta.server.replica.PeerPosition;
 import aitta.server.replica.PeerPositions;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.ring.AcceptedReplicaSet;
 import aitta.core.ring.Acceptor;
 import aitta.core.ring.AcceptorState;
+import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 import aitta.core.ring.ProposalNumber;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;

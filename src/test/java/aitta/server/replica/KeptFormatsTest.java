@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.ring.AcceptedReplicaSet;
 import aitta.core.ring.Acceptor;
+import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 import aitta.core.ring.ProposalNumber;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.peer.ColdFormat;
 import aitta.server.peer.RangeMessage.DeadKey;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

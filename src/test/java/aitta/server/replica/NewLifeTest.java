@@ -10,6 +10,7 @@ import aitta.core.ring.AcceptorState;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
 import aitta.server.peer.ReplicaStatus;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;

@@ -1,6 +1,7 @@
 package aitta.server.replica;
 
 import aitta.core.model.NodeId;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import java.util.Map;
 
 /** Reads the peer positions in a replica's metadata, for tests of other folders. */

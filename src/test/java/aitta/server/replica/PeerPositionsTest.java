@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.model.NodeId;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

@@ -80,27 +80,21 @@ final class ReplicaUnderTest {
     rows = new CountedRows(system.store(), first);
     ReplicaSetup shared =
         new ReplicaSetup(
-            SELF,
-            rows,
+            new LocalDisk(rows, budget, diskFull::get, discarded::add),
+            new ReplicaSetup.Directory(directoryId, () -> false),
             clock,
-            budget,
-            limits,
             new SecureRandom(),
-            diskFull::get,
-            statistics,
-            peerPositions,
-            directoryId,
-            () -> false,
-            128,
+            limits,
             Duration.ZERO,
-            cache,
-            range -> new ReplicaSet(range, epoch, owners),
-            replicaSet -> forced == replicaSet.epoch(),
-            any -> true,
-            discarded::add,
-            compared::add,
-            new LogStarts(new SecureRandom().nextLong()),
-            new ChangeSignals());
+            new ReplicaSetup.Ownership(
+                SELF,
+                128,
+                range -> new ReplicaSet(range, epoch, owners),
+                replicaSet -> forced == replicaSet.epoch(),
+                any -> true,
+                compared::add),
+            new ReplicaSetup.Published(statistics, peerPositions, cache, new ChangeSignals()),
+            new LogStarts(new SecureRandom().nextLong()));
     actor = system.spawn(RangeReplica.create(List.of(TABLE), fresh, shared));
     inbox = new Inbox<>(actor, RangeReplica.Arrived::new);
   }

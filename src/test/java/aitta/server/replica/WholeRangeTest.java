@@ -17,6 +17,7 @@ import aitta.server.peer.RangeMessage;
 import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.peer.RangeMessage.KeySiblings;
 import aitta.server.peer.ReplicaStatus;
+import aitta.server.replica.PeerPositions.PeerPosition;
 import aitta.server.storage.RowChange;
 import aitta.server.storage.TableId;
 import aitta.server.storage.TableMark;

@@ -2,6 +2,7 @@ package aitta.server.throttle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.throttle.ThrottledRate.LoadSample;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,10 +2,10 @@ package aitta.server.http.bucket;
 
 import aitta.api.Problem;
 import aitta.api.ProblemType;
-import aitta.core.feed.FeedCursor;
 import aitta.core.feed.FeedCursors;
+import aitta.core.feed.FeedCursors.FeedCursor;
+import aitta.core.feed.FeedCursors.InvalidCursorException;
 import aitta.core.feed.FeedPart;
-import aitta.core.feed.InvalidCursorException;
 import aitta.core.feed.Place;
 import aitta.core.model.Key;
 import aitta.server.feed.FeedRequest;

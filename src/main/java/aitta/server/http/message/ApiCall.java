@@ -1,7 +1,7 @@
 package aitta.server.http.message;
 
 import aitta.server.coordinator.Caller;
-import aitta.server.coordinator.RequestTrace;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.http.backend.RequestKind;
 import aitta.server.http.connection.ClientConnection;
 import aitta.server.security.Principal;

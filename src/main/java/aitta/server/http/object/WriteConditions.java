@@ -3,7 +3,7 @@ package aitta.server.http.object;
 import aitta.core.model.Key;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.ContextTokens;
-import aitta.core.version.InvalidContextException;
+import aitta.core.version.ContextTokens.InvalidContextException;
 import aitta.core.version.Precondition;
 import aitta.server.http.message.ApiCall;
 import aitta.server.http.message.EntityTags;

@@ -2,7 +2,7 @@ package aitta.server.http.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.coordinator.RequestTrace;
+import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.http.RawConnection;
 import aitta.server.http.RunningEdge;
 import ch.qos.logback.classic.spi.ILoggingEvent;

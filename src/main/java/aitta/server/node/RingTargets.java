@@ -1,0 +1,52 @@
+package aitta.server.node;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Route;
+import aitta.server.hint.HintTargets;
+import java.util.List;
+
+/** Answers the hint store from this node's ring. */
+public class RingTargets implements HintTargets {
+  private final Owners owners;
+  private final Route.Routes routes;
+
+  public RingTargets(Owners owners, Route.Routes routes) {
+    this.owners = owners;
+    this.routes = routes;
+  }
+
+  @Override
+  public ReplicaSet replicaSetOf(Key key) {
+    return owners.replicaSet(key.range(owners.ranges()));
+  }
+
+  @Override
+  public List<NodeId> hintHoldersOf(Key key) {
+    return routes.of(key).fallbacks().stream()
+        .filter(node -> !owners.ring().isLeaving(node))
+        .toList();
+  }
+
+  @Override
+  public boolean isMember(NodeId node) {
+    return owners.members().contains(node);
+  }
+
+  @Override
+  public boolean isReachable(NodeId node) {
+    return owners.isReachable(node);
+  }
+
+  @Override
+  public boolean isLeaving() {
+    return owners.ring().isLeaving(owners.self());
+  }
+
+  @Override
+  public boolean mayStop() {
+    return Decommission.isOver(owners.ring(), owners.self());
+  }
+}
