@@ -1,8 +1,8 @@
 package aitta.simulation;
 
-import aitta.server.replica.NotedMarks;
 import aitta.server.replica.PeerPositions.PeerPosition;
 import aitta.server.replica.ReplicaStatistics;
+import aitta.server.replica.SavedPositions;
 import aitta.server.storage.TableId;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -59,7 +59,7 @@ final class DiskRollback {
             .statistics()
             .of(range)
             .flatMap(replica -> owner.process().state().disk().mark(replica.table()))
-            .map(mark -> NotedMarks.of(mark.note()).get(other.id))
+            .map(mark -> SavedPositions.of(mark.note()).get(other.id))
             .orElse(null);
     return known != null && known.seqNr() > seqNr;
   }

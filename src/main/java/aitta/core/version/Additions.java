@@ -25,7 +25,7 @@ public sealed interface Additions {
   /**
    * The version has set the value, and replaced totals. What was added to these later still counts.
    */
-  record Replaced(List<Seen> totals) implements Additions {
+  record Replaced(List<ReplacedTotal> totals) implements Additions {
     public Replaced {
       totals = List.copyOf(totals);
     }
@@ -36,7 +36,7 @@ public sealed interface Additions {
    *
    * @param counter of its last addition
    */
-  record Seen(Dot since, long counter, String sum) {}
+  record ReplacedTotal(Dot since, long counter, String sum) {}
 
   /** Upper bound of the bytes that {@link #writeTo} takes. */
   default int sizeBound() {
@@ -55,19 +55,19 @@ public sealed interface Additions {
   }
 
   /** Writes the number of totals, then each of them. */
-  static void writeTotals(List<Seen> totals, Output out) {
+  static void writeTotals(List<ReplacedTotal> totals, Output out) {
     out.putVarint(totals.size());
-    for (Seen seen : totals) {
+    for (ReplacedTotal seen : totals) {
       seen.since().writeTo(out);
       out.putVarint(seen.counter()).putString(seen.sum());
     }
   }
 
   /** Reads what {@link #writeTotals} wrote. */
-  static List<Seen> readTotals(Input in) {
-    List<Seen> totals = new ArrayList<>();
+  static List<ReplacedTotal> readTotals(Input in) {
+    List<ReplacedTotal> totals = new ArrayList<>();
     for (int left = in.getCount(11); left > 0; left--) {
-      totals.add(new Seen(Dot.readFrom(in), in.getVarint(), in.getString()));
+      totals.add(new ReplacedTotal(Dot.readFrom(in), in.getVarint(), in.getString()));
     }
     return totals;
   }

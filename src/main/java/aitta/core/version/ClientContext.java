@@ -9,7 +9,7 @@ import java.util.List;
  * @param timestamp newest hybrid logical time among them; a write that supersedes them is newer
  * @param totals what the client has seen of a number's running totals, which grow under new dots
  */
-public record ClientContext(Context context, long timestamp, List<Additions.Seen> totals) {
+public record ClientContext(Context context, long timestamp, List<Additions.ReplacedTotal> totals) {
   public static final ClientContext NOTHING = new ClientContext(Context.EMPTY, 0);
 
   public ClientContext {

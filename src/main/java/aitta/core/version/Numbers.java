@@ -1,7 +1,7 @@
 package aitta.core.version;
 
 import aitta.core.version.Additions.Replaced;
-import aitta.core.version.Additions.Seen;
+import aitta.core.version.Additions.ReplacedTotal;
 import aitta.core.version.Additions.Total;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -155,7 +155,7 @@ public final class Numbers {
     if (newest == null || baseValue == null && base.isNewerThan(newest)) {
       return hasBase ? base : null;
     }
-    List<Seen> replaced = replaced(versions);
+    List<ReplacedTotal> replaced = replaced(versions);
     BigDecimal sum = baseValue == null ? BigDecimal.ZERO : baseValue;
     for (Version total : totals) {
       sum = sum.add(addedSince(total, replaced));
@@ -214,8 +214,8 @@ public final class Numbers {
   }
 
   /** Totals that any of the versions has replaced: also where another value is shown. */
-  private static List<Seen> replaced(List<Version> versions) {
-    List<Seen> seen = new ArrayList<>();
+  private static List<ReplacedTotal> replaced(List<Version> versions) {
+    List<ReplacedTotal> seen = new ArrayList<>();
     for (Version version : versions) {
       if (version.additions() instanceof Replaced replaced) {
         replaced.totals().forEach(total -> keepLater(total, seen));
@@ -224,14 +224,14 @@ public final class Numbers {
     return seen;
   }
 
-  private static BigDecimal addedSince(Version total, List<Seen> replaced) {
+  private static BigDecimal addedSince(Version total, List<ReplacedTotal> replaced) {
     BigDecimal sum = parse(total.value());
-    Seen seen = find(((Total) total.additions()).since(), replaced);
+    ReplacedTotal seen = find(((Total) total.additions()).since(), replaced);
     return seen == null ? sum : sum.subtract(new BigDecimal(seen.sum()));
   }
 
-  private static Seen find(Dot since, List<Seen> replaced) {
-    for (Seen seen : replaced) {
+  private static ReplacedTotal find(Dot since, List<ReplacedTotal> replaced) {
+    for (ReplacedTotal seen : replaced) {
       if (seen.since().equals(since)) {
         return seen;
       }
@@ -256,8 +256,9 @@ public final class Numbers {
    * @param shown totals that the writer was shown: they may have grown since
    * @return null if there were no additions
    */
-  public static Replaced replacedBy(List<Version> versions, Context superseded, List<Seen> shown) {
-    List<Seen> seen = new ArrayList<>(shown);
+  public static Replaced replacedBy(
+      List<Version> versions, Context superseded, List<ReplacedTotal> shown) {
+    List<ReplacedTotal> seen = new ArrayList<>(shown);
     for (Version version : versions) {
       if (superseded.covers(version.dot()) && version.additions() instanceof Replaced earlier) {
         earlier.totals().forEach(total -> keepLater(total, seen));
@@ -266,7 +267,7 @@ public final class Numbers {
     for (Version version : versions) {
       if (superseded.covers(version.dot()) && version.additions() instanceof Total total) {
         long last = version.dot().counter();
-        keepLater(new Seen(total.since(), last, text(version.value())), seen);
+        keepLater(new ReplacedTotal(total.since(), last, text(version.value())), seen);
       }
     }
     return seen.isEmpty() ? null : new Replaced(seen);
@@ -295,19 +296,19 @@ public final class Numbers {
   }
 
   /** Joins what two contexts have seen of a number's totals. */
-  static List<Seen> joined(List<Seen> some, List<Seen> more) {
+  static List<ReplacedTotal> joined(List<ReplacedTotal> some, List<ReplacedTotal> more) {
     if (some.isEmpty() || more.isEmpty()) {
       return some.isEmpty() ? more : some;
     }
-    List<Seen> joined = new ArrayList<>(some);
+    List<ReplacedTotal> joined = new ArrayList<>(some);
     more.forEach(seen -> keepLater(seen, joined));
     return joined;
   }
 
   /** Keeps one total a writer: it begins a new one only once the last was replaced for good. */
-  private static void keepLater(Seen next, List<Seen> kept) {
+  private static void keepLater(ReplacedTotal next, List<ReplacedTotal> kept) {
     for (int i = 0; i < kept.size(); i++) {
-      Seen seen = kept.get(i);
+      ReplacedTotal seen = kept.get(i);
       if (seen.since().writer() == next.since().writer()) {
         if (seen.counter() < next.counter()) {
           kept.set(i, next);

@@ -99,11 +99,11 @@ final class ConditionalCoordinator implements Coordinator {
     if (version != null) {
       return onGoOn(reply);
     }
-    if (reply instanceof PeerMessage.DataReply full) {
-      if (full.isOther() && full.caughtUp() && write.content() != null) {
+    if (reply instanceof PeerMessage.DataReply data) {
+      if (data.isOther() && data.caughtUp() && write.content() != null) {
         read.isOfOtherKind(from);
       } else {
-        read.read(from, full.siblings(), full.caughtUp());
+        read.read(from, data.siblings(), data.caughtUp());
       }
     } else {
       isLed &= !(reply instanceof PeerMessage.LeaderIs) && !Retry.isDue(shared, reply);

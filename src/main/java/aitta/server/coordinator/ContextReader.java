@@ -108,8 +108,8 @@ final class ContextReader {
               new PeerMessage.Store(0, key, data.siblings(), epoch),
               shared.budgetMillis(running.deadlineNanos()));
       round.replied(from, data.siblings().digest(), data.caughtUp());
-    } else if (reply instanceof PeerMessage.DigestReply known) {
-      round.replied(from, known.digest(), known.caughtUp());
+    } else if (reply instanceof PeerMessage.DigestReply digested) {
+      round.replied(from, digested.digest(), digested.caughtUp());
     } else {
       round.failed(from);
     }

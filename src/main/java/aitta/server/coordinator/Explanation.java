@@ -64,8 +64,8 @@ public final class Explanation {
   }
 
   private static ExplainedReplica replica(NodeId node, boolean owner, PeerMessage.Reply reply) {
-    return reply instanceof PeerMessage.DataReply full
-        ? new ExplainedReplica(node, owner, full.siblings(), full.caughtUp())
+    return reply instanceof PeerMessage.DataReply data
+        ? new ExplainedReplica(node, owner, data.siblings(), data.caughtUp())
         : new ExplainedReplica(node, owner, null, true);
   }
 

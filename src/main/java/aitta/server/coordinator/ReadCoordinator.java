@@ -92,12 +92,12 @@ final class ReadCoordinator implements Coordinator {
     } else if (asked != null) {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
-    if (message.reply() instanceof PeerMessage.DataReply full) {
-      hasFields |= full.isOther();
-      round.replied(from, full.siblings(), full.caughtUp());
-    } else if (message.reply() instanceof PeerMessage.DigestReply known) {
-      hasFields |= known.isOther();
-      round.replied(from, known.digest(), known.caughtUp());
+    if (message.reply() instanceof PeerMessage.DataReply data) {
+      hasFields |= data.isOther();
+      round.replied(from, data.siblings(), data.caughtUp());
+    } else if (message.reply() instanceof PeerMessage.DigestReply digested) {
+      hasFields |= digested.isOther();
+      round.replied(from, digested.digest(), digested.caughtUp());
     } else if (ReadMemory.isTooLarge(message.reply())) {
       ask(new ReadRound.Ask(from, false, true));
       return this;

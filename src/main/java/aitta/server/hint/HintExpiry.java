@@ -85,9 +85,9 @@ final class HintExpiry {
     Expired expired = open.get(reply.id());
     boolean has =
         expired != null
-            && reply instanceof PeerMessage.DigestReply known
-            && known.caughtUp()
-            && known.digest().includes(expired.siblings().digest());
+            && reply instanceof PeerMessage.DigestReply digested
+            && digested.caughtUp()
+            && digested.digest().includes(expired.siblings().digest());
     if (!has) {
       return null;
     }

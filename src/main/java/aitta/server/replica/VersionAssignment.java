@@ -97,7 +97,7 @@ public final class VersionAssignment {
     return new AssignedVersion(result, dot, superseded, version.timestamp());
   }
 
-  private static List<Additions.Seen> shownTo(Request.Write write) {
+  private static List<Additions.ReplacedTotal> shownTo(Request.Write write) {
     return write.supersedes() instanceof Request.Supersedes.Exactly exactly
         ? exactly.seen().totals()
         : List.of();

@@ -5,8 +5,8 @@ import aitta.server.replica.PeerPositions.PeerPosition;
 import java.util.Map;
 
 /** Reads the peer positions in a replica's metadata, for tests of other folders. */
-public final class NotedMarks {
-  private NotedMarks() {}
+public final class SavedPositions {
+  private SavedPositions() {}
 
   /**
    * @param note of the replica's table

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests and votes under one replica set at a time. */
-class AgreedListTest {
+class ReplicaEpochTest {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long WRITER = 1L << 20;
   private static final int RANGE = ReplicaUnderTest.TABLE.range();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A rebuilt replica does not count until the other owners have its incarnation on disk. Otherwise,
  * after a crash of all, they would judge it by the position of the old one.
  */
-class NewLifeTest {
+class NewIncarnationTest {
   private static final int RANGE = ReplicaUnderTest.TABLE.range();
 
   @TempDir Path dir;

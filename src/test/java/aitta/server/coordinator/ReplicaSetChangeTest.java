@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests during a change of the replica set: nodes a, b and c are owners, d joins. */
-class ListChangeTest {
+class ReplicaSetChangeTest {
   private static final ReplicaSet FIRST_REPLACED = list("d", "b", "c");
   private static final ReplicaSet LAST_REPLACED = list("a", "b", "d");
 
