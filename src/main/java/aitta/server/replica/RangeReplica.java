@@ -301,9 +301,8 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
 
   @Override
   public void onReady(TableMark mark) {
-    ReplicaSet replicaSet = shared.ownership().replicaSets().apply(range);
-    replica =
-        new OpenReplica(tables.inUse(), shared, mark, tables.origin(), replicaSet, log::append);
+    ReplicaSet newest = shared.ownership().replicaSets().apply(range);
+    replica = new OpenReplica(tables.inUse(), shared, mark, tables.origin(), newest, log::append);
     tables.begun();
     dropReplaced();
     if (tables.salvage() != null) {
