@@ -394,6 +394,8 @@
             <!-- classfile: Scala's class files name annotations that are not on the class path. -->
             <arg>-Xlint:all,-classfile,-processing,-serial</arg>
             <arg>-Werror</arg>
+            <!-- By default each `+` of strings makes classes when it first runs, which no archive of classes keeps. -->
+            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
       </plugin>

@@ -6,6 +6,11 @@ base=${self%.jar}
 maker=$(readlink "$base.jvm")
 java=${JAVA_HOME:+$JAVA_HOME/bin/java}
 [ -n "$java" ] || if [ -x "$maker" ]; then java=$maker; else java=java; fi
+main='-jar "$self"'
+case $1 in
+  # Clients need nothing of the manifest, and with -jar the table of the jar's 35,000 files is read twice.
+  get | put | delete | add | touch | list | status) main='-cp "$self" aitta.Main' ;;
+esac
 case $1 in
   node) options="@jvm.options@" ;;
   load | import | export) options= ;;
@@ -29,5 +34,5 @@ if [ "$java" -ef "$maker" ]; then
   fi
   quick="$quick -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
 fi
-eval "exec \"\$java\" $options $quick $JAVA_OPTS -jar \"\$self\" \"\$@\""
+eval "exec \"\$java\" $options $quick $JAVA_OPTS $main \"\$@\""
 exit # whatever JAVA_OPTS has made of the line above: the jar is no script

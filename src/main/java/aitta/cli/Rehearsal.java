@@ -1,7 +1,6 @@
 package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.Console;
 import aitta.server.config.Settings;
 import aitta.server.node.NodeProcess;
 import aitta.server.node.Parts;
@@ -72,7 +71,7 @@ public final class Rehearsal {
   }
 
   private static int run(String... words) {
-    return AittaCommand.commandLine(Console.ofProcess(), words).execute(words);
+    return AittaCommand.run(words);
   }
 
   private static List<Integer> freePorts(int count) throws IOException {

@@ -39,8 +39,15 @@ class LauncherTest {
 
   @Test
   void jvmGetsOneGarbageCollector() throws IOException {
-    assertThat(started("-Xmx1g", "get")).contains("-XX:+UseSerialGC", "-Xmx1g", "/a jar get");
+    assertThat(started("-Xmx1g", "get"))
+        .contains("-XX:+UseSerialGC", "-Xmx1g", "/a jar aitta.Main get");
     assertThat(started("-Xmx1g -XX:+UseZGC", "get")).contains("ZGC").doesNotContain("SerialGC");
+  }
+
+  @Test
+  void verbsThatAreNotClientsAloneGetWhatTheManifestOpens() throws IOException {
+    assertThat(started("", "node")).contains("-jar " + folder + "/a jar node");
+    assertThat(started("", "restore")).contains("-jar " + folder + "/a jar restore");
   }
 
   @Test
@@ -58,6 +65,6 @@ class LauncherTest {
     assertThat(started("", "node")).contains("-XX:AOTCache=" + folder + "/a jar.aot ");
     home = "";
     assertThat(started("", "get"))
-        .contains("-XX:SharedArchiveFile=" + folder + "/a jar.jsa ", "/a jar get");
+        .contains("-XX:SharedArchiveFile=" + folder + "/a jar.jsa ", "/a jar aitta.Main get");
   }
 }
