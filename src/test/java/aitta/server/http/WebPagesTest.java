@@ -69,6 +69,14 @@ class WebPagesTest {
   }
 
   @Test
+  void aNameThatWasLetInLetsInNoOtherPageOrName() throws Exception {
+    assertThat(status("localhost:8080", null)).isEqualTo(204);
+    assertThat(status("localhost:8080", "http://evil.example")).isEqualTo(403);
+    assertThat(status("evil.example", null)).isEqualTo(403);
+    assertThat(status("evil.example", null)).isEqualTo(403);
+  }
+
+  @Test
   void probesAndTheConsolesFilesAnswerToEveryName() throws Exception {
     for (String path : new String[] {"/health/live", "/health/ready", "/"}) {
       try (RawConnection connection = edge.connect()) {

@@ -31,6 +31,7 @@ public final class AccessGuard {
   private final Supplier<TokenTable> tokens; // null while access control is off
   private final AuditSink audit;
   private final ServerNames names;
+  private volatile String knownHost; // last one that was admitted; nearly all requests have it
 
   public AccessGuard(Protection protection, ServerNames names) {
     this.tokens = protection.tokens();
@@ -57,7 +58,7 @@ public final class AccessGuard {
       return;
     }
     if (tokens == null) {
-      names.check(call.host(), call.origin());
+      checkNames(call.host(), call.origin());
       return;
     }
     Principal principal = principal(call);
@@ -81,6 +82,13 @@ public final class AccessGuard {
   public boolean mayStillRead(ApiCall call, String bucket) {
     Principal principal = tokens == null ? Principal.ANYONE : principal(call);
     return principal != null && principal.may(Role.READER, bucket);
+  }
+
+  private void checkNames(String host, String origin) throws Refusal {
+    if (origin != null || host == null || !host.equals(knownHost)) {
+      names.check(host, origin);
+      knownHost = host;
+    }
   }
 
   private Principal principal(ApiCall call) {

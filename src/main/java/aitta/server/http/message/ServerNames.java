@@ -51,7 +51,9 @@ public record ServerNames(Set<String> own, Set<String> added) {
       String used = parts.group(1) == null ? scheme : parts.group(1);
       String port = parts.group(3) == null ? "" : parts.group(3);
       String usual = used.equals("https") ? "443" : "80";
-      return new Server(parts.group(2).replaceFirst("\\.$", ""), port.isEmpty() ? usual : port);
+      String name = parts.group(2);
+      name = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+      return new Server(name, port.isEmpty() ? usual : port);
     }
   }
 

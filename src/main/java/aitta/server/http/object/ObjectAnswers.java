@@ -20,6 +20,7 @@ import aitta.server.http.message.SiblingsJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -68,7 +69,7 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
         return AnswerBuilder.notModified(
             view.currentEtag(), AnswerBuilder.headers(token(seen), quorum));
       default:
-        return shown(view, seen, quorum, SiblingsForm.of(accept), now);
+        return shown(view, seen, quorum, () -> SiblingsForm.of(accept), now);
     }
   }
 
@@ -95,7 +96,7 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
       long now = clock.getAsLong();
       ClientView view = ClientView.of(done.siblings(), latest, now);
       if (view != ClientView.Nothing.INSTANCE) { // else it has already expired or been superseded
-        return shown(view, done.siblings().seen(), quorum, SiblingsForm.orJson(accept), now);
+        return shown(view, done.siblings().seen(), quorum, () -> SiblingsForm.orJson(accept), now);
       }
     }
     List<HttpHeader> headers = AnswerBuilder.headers(token(done.seen()), quorum);
@@ -166,13 +167,13 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
   }
 
   private HttpResponse shown(
-      ClientView view, ClientContext seen, String quorum, SiblingsForm form, long now) {
+      ClientView view, ClientContext seen, String quorum, Supplier<SiblingsForm> form, long now) {
     List<HttpHeader> headers = AnswerBuilder.headers(token(seen), quorum);
     if (view instanceof ClientView.One one) {
       return AnswerBuilder.value(one.version(), headers, now);
     }
     ClientView.Several several = (ClientView.Several) view;
-    switch (form) {
+    switch (form.get()) {
       case JSON:
         return AnswerBuilder.siblings(several, headers, now);
       case MULTIPART:
