@@ -107,6 +107,7 @@ class Benchmark {
           switch (name) {
             case "aitta" -> new Aitta(name, 18080, Path.of("target", "aitta"));
             case "aitta-redis" -> new Aitta(name, 18090, Path.of("target", "aitta"));
+            case "aitta-strong" -> new Aitta(name, 18110, Path.of("target", "aitta"));
             case "aitta-learned" -> new Aitta(name, 18100, Aitta.withArchive());
             case "redis" -> new Redis();
             case "etcd" -> new Etcd();
@@ -310,6 +311,18 @@ class Aitta extends Store {
         Thread.sleep(100);
       }
     }
+    if (name.endsWith("strong")) {
+      run(List.of("target/aitta", "bucket", "set", "load", "consistency=strong", "--url", "http://127.0.0.1:" + port));
+    }
+  }
+
+  /** Runs a verb to its end. */
+  static void run(List<String> command) throws Exception {
+    Path log = Benchmark.WORK.resolve("aitta-verb.log");
+    int code = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor();
+    if (code != 0) {
+      throw new IllegalStateException("aitta " + command.get(1) + " ended with code " + code + "; see " + log);
+    }
   }
 
   @Override
@@ -327,11 +340,7 @@ class Aitta extends Store {
       command.add("--no-fill");
     }
     filled = true;
-    int code = new ProcessBuilder(command).redirectErrorStream(true)
-        .redirectOutput(Benchmark.WORK.resolve("aitta-load.log").toFile()).start().waitFor();
-    if (code != 0) {
-      throw new IllegalStateException("aitta load ended with code " + code + "; see target/benchmarks/aitta-load.log");
-    }
+    run(command);
     String report = Files.readString(json);
     double p99 = 0;
     Matcher latency = Pattern.compile("\"p99\":([0-9.]+)").matcher(report);

@@ -4,8 +4,8 @@
 #
 #   run.sh <stores, as aitta,etcd> <rounds> <seconds a measurement> <seconds of warm-up>
 #
-# Stores: aitta, aitta-redis (by its port for clients of Redis), aitta-learned (on the newest Java, with its class
-# archive), etcd, cassandra, redis (a primary with one replica, WAIT 1 after each write).
+# Stores: aitta, aitta-strong (a strong bucket), aitta-redis (by its port for clients of Redis), aitta-learned (on the
+# newest Java, with its class archive), etcd, cassandra, redis (a primary with one replica, WAIT 1 after each write).
 # Needs target/aitta, and Debian's etcd-server and redis-server; other jars are fetched once. Works in target/benchmarks.
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
