@@ -5,30 +5,62 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteBatchInterface;
 import org.rocksdb.WriteOptions;
 
 /**
  * Writes rows and their table's mark in one batch, without RocksDB's log. The caller keeps the
  * database open and holds the table's lock.
  */
-record BatchWriter(RocksDB rocks, ColumnFamilyHandle family, WriteOptions withoutLog) {
+record BatchWriter(
+    RocksDB rocks, ColumnFamilyHandle family, WriteOptions withoutLog, WriteErrors errors) {
   private static final int BATCH_OVERHEAD_BYTES = 256;
   private static final int ROW_OVERHEAD_BYTES = 32;
 
-  void write(TableId table, TableState state, List<RowChange> changes, TableMark mark)
+  /** Applies an event: holds its rows, or writes them if they are many. All or nothing. */
+  void apply(TableId table, TableState state, List<RowChange> changes, TableMark mark, int tables)
+      throws RocksDBException {
+    HeldRows all = state.held().with(changes);
+    if (all.isTooMuch(tables)) {
+      // Not in one batch with the event: until that returns, a reader would find new values of
+      // some of its rows in RocksDB, and old ones of others among those that are held.
+      writeHeld(table, state);
+      all = HeldRows.NONE.with(changes);
+    }
+    if (all.isTooMuch(tables)) {
+      write(table, state, changes, mark);
+    } else {
+      state.applied(mark, all);
+    }
+  }
+
+  /** Writes the rows that a table holds, if any. */
+  void writeHeld(TableId table, TableState state) throws RocksDBException {
+    if (state.held() != HeldRows.NONE) {
+      write(table, state, state.held().sorted(), state.mark().orElseThrow());
+    }
+  }
+
+  private void write(TableId table, TableState state, List<RowChange> changes, TableMark mark)
       throws RocksDBException {
     try (WriteBatch batch = new WriteBatch(bytes(changes, mark))) {
-      for (RowChange change : changes) {
-        byte[] row = RowKeys.of(table, RowKeys.ROW, change.row());
-        if (change.isDelete()) {
-          batch.delete(row);
-        } else {
-          batch.put(row, change.value());
-        }
-      }
+      add(table, changes, batch);
       batch.put(RowKeys.section(table, RowKeys.MARK), mark.encode());
       rocks.write(withoutLog, batch);
-      state.applied(mark);
+      state.applied(mark, HeldRows.NONE);
+      errors.succeeded();
+    }
+  }
+
+  static void add(TableId table, List<RowChange> changes, WriteBatchInterface batch)
+      throws RocksDBException {
+    for (RowChange change : changes) {
+      byte[] row = RowKeys.of(table, RowKeys.ROW, change.row());
+      if (change.isDelete()) {
+        batch.delete(row);
+      } else {
+        batch.put(row, change.value());
+      }
     }
   }
 

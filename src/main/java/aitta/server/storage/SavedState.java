@@ -120,7 +120,7 @@ public final class SavedState implements TableRows, AutoCloseable {
   public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
     long pass = guard.enter();
     try {
-      return new TableScan(table, fromInclusive, toExclusive, guard, scans, rocks);
+      return new TableScan(table, fromInclusive, toExclusive, HeldRows.NONE, guard, scans, rocks);
     } finally {
       guard.leave(pass);
     }

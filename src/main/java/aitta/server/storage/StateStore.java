@@ -55,8 +55,8 @@ public final class StateStore implements RowStore, AutoCloseable {
     this.rocks = rocks;
     family = rocks.getDefaultColumnFamily();
     reader = new RowReader(rocks, family);
-    writer = new BatchWriter(rocks, family, withoutLog);
     errors = new WriteErrors(rocks);
+    writer = new BatchWriter(rocks, family, withoutLog, errors);
     guard = new NativeGuard("the state in " + directory);
   }
 
@@ -108,7 +108,9 @@ public final class StateStore implements RowStore, AutoCloseable {
     RowChange.checkRow(row);
     long pass = guard.enter();
     try {
-      return reader.get(now, table, row);
+      TableState state = tables.get(table);
+      RowChange held = state == null ? null : state.held().find(row);
+      return held != null ? held.value() : reader.get(now, table, row);
     } catch (RocksDBException e) {
       throw RocksErrors.of(e, "reading a row of " + table, Set.of(table));
     } finally {
@@ -121,7 +123,13 @@ public final class StateStore implements RowStore, AutoCloseable {
   public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
     long pass = guard.enter();
     try {
-      return new TableScan(table, fromInclusive, toExclusive, guard, scans, rocks);
+      TableState state = tables.get(table);
+      if (state == null) {
+        return new TableScan(table, fromInclusive, toExclusive, HeldRows.NONE, guard, scans, rocks);
+      }
+      synchronized (state) { // so that the held rows and RocksDB's are of one moment
+        return new TableScan(table, fromInclusive, toExclusive, state.held(), guard, scans, rocks);
+      }
     } finally {
       guard.leave(pass);
     }
@@ -138,8 +146,8 @@ public final class StateStore implements RowStore, AutoCloseable {
    * @param note see {@link TableMark#note}
    * @throws IllegalArgumentException if {@code seqNr} was applied before
    * @throws IllegalStateException if the table was dropped
-   * @throws DiskFullException if the disk is full; nothing was applied, and the call works again
-   *     some seconds after there is room
+   * @throws DiskFullException if RocksDB takes no rows, as the disk is full; nothing was applied,
+   *     and the call works again some seconds after there is room
    * @throws CorruptionException if compaction found damage: the store must be opened again
    */
   @Override
@@ -150,9 +158,8 @@ public final class StateStore implements RowStore, AutoCloseable {
       TableState state = stateForWriting(table);
       synchronized (state) {
         state.check(table, seqNr);
-        writer.write(table, state, changes, mark);
+        writer.apply(table, state, changes, mark, tables.size());
       }
-      errors.succeeded();
     } catch (RocksDBException e) {
       throw errors.of(e, "writing to " + table, tables.keySet());
     } finally {
@@ -373,7 +380,13 @@ public final class StateStore implements RowStore, AutoCloseable {
 
   private void flushAlone() throws RocksDBException {
     Map<TableState, Long> covered = new HashMap<>();
-    tables.values().forEach(state -> covered.put(state, state.seqNr()));
+    for (Map.Entry<TableId, TableState> table : tables.entrySet()) {
+      TableState state = table.getValue();
+      synchronized (state) {
+        writer.writeHeld(table.getKey(), state);
+        covered.put(state, state.seqNr());
+      }
+    }
     List<TableId> dropped = List.copyOf(droppedUnflushed);
     rocks.flush(waiting);
     covered.forEach(TableState::flushed);

@@ -1,6 +1,7 @@
 package aitta.server.storage;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -8,6 +9,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.WriteBatchWithIndex;
 
 /**
  * Iterates over a table's rows in order, as they were when the scan was opened.
@@ -20,6 +22,8 @@ public final class TableScan implements RowScan {
   private final NativeGuard guard;
   private final Set<TableScan> open;
   private final RocksDB rocks;
+  private final HeldRows held;
+  private final WriteBatchWithIndex heldWithin; // null if none lies within the bounds
   private final Snapshot snapshot;
   private final Slice start;
   private final Slice end;
@@ -32,6 +36,7 @@ public final class TableScan implements RowScan {
       TableId table,
       byte[] from,
       byte[] to,
+      HeldRows held,
       NativeGuard guard,
       Set<TableScan> open,
       RocksDB rocks) {
@@ -39,6 +44,8 @@ public final class TableScan implements RowScan {
     this.guard = guard;
     this.open = open;
     this.rocks = rocks;
+    this.held = held;
+    heldWithin = indexed(held.sorted(from, to));
     snapshot = rocks.getSnapshot();
     start = new Slice(RowKeys.of(table, RowKeys.ROW, from));
     end = new Slice(to == null ? RowKeys.end(table) : RowKeys.of(table, RowKeys.ROW, to));
@@ -49,9 +56,28 @@ public final class TableScan implements RowScan {
             .setIterateLowerBound(start)
             .setIterateUpperBound(end)
             .setFillCache(false);
-    rows = rocks.newIterator(options);
+    RocksIterator stored = rocks.newIterator(options);
+    rows = heldWithin == null ? stored : heldWithin.newIteratorWithBase(stored);
     rows.seek(RowKeys.of(table, RowKeys.ROW, from));
     open.add(this);
+  }
+
+  /**
+   * Prepares held rows to be laid over RocksDB's. A scan does not write them first: it has to work
+   * while the disk is full.
+   */
+  private WriteBatchWithIndex indexed(List<RowChange> changes) {
+    if (changes.isEmpty()) {
+      return null;
+    }
+    WriteBatchWithIndex batch = new WriteBatchWithIndex(true);
+    try {
+      BatchWriter.add(table, changes, batch);
+      return batch;
+    } catch (RocksDBException e) {
+      batch.close();
+      throw error(e);
+    }
   }
 
   /**
@@ -124,7 +150,10 @@ public final class TableScan implements RowScan {
     long pass = guard.enter();
     try {
       checkOpen();
-      return rocks.get(options, RowKeys.of(table, RowKeys.ROW, row));
+      RowChange change = held.find(row);
+      return change != null
+          ? change.value()
+          : rocks.get(options, RowKeys.of(table, RowKeys.ROW, row));
     } catch (RocksDBException e) {
       throw error(e);
     } finally {
@@ -177,6 +206,9 @@ public final class TableScan implements RowScan {
   /** Frees the native memory. The caller makes sure that no thread uses this scan. */
   void free() {
     rows.close();
+    if (heldWithin != null) {
+      heldWithin.close();
+    }
     options.close();
     start.close();
     end.close();

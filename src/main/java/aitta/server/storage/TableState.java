@@ -9,6 +9,7 @@ import java.util.Optional;
  */
 final class TableState {
   private volatile TableMark mark;
+  private volatile HeldRows held = HeldRows.NONE;
   private volatile long flushedSeqNr;
   private volatile boolean dropped;
 
@@ -50,7 +51,16 @@ final class TableState {
     }
   }
 
-  void applied(TableMark now) {
+  /** Rows up to the mark that RocksDB does not have yet. */
+  HeldRows held() {
+    return held;
+  }
+
+  /**
+   * @param unwritten rows up to that mark that RocksDB does not have
+   */
+  void applied(TableMark now, HeldRows unwritten) {
+    held = unwritten;
     mark = now;
   }
 
@@ -61,5 +71,6 @@ final class TableState {
   void drop() {
     dropped = true;
     mark = null;
+    held = HeldRows.NONE;
   }
 }

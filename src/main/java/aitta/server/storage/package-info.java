@@ -13,6 +13,8 @@
  *       exactly as it was after its mark's event, and the journal replays the later ones. Events
  *       may be deleted from the journal only up to {@link
  *       aitta.server.storage.StateStore#flushedSeqNr}.
+ *   <li>Rows of a table's last events wait in memory for the next batch ({@code HeldRows}). Reads
+ *       and scans see them, and a flush writes them first.
  *   <li>Damaged rows cause an error; they are never returned or reported as absent.
  *   <li>Native memory is bounded by the settings, however much is stored.
  *   <li>No native object is used after it was closed: all calls pass a guard.

@@ -35,6 +35,7 @@ class DiskFullIT {
             "full: mark behind by 0",
             "first row kept",
             "flush finds the disk full",
+            "last row kept",
             "recovered true",
             "flush succeeds",
             "kept up to the mark true");

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
@@ -23,13 +24,12 @@ final class FullDiskWriter {
     Path ballast = disk.resolve("ballast");
     Files.write(ballast, new byte[16 << 20]);
     StateSettings small = new StateSettings(2 << 20, 1 << 20, 2, 64, 4096, 4 << 20, true);
-    Random random = new Random(7);
     long applied = 0;
     try (StateStore store = StateStore.open(disk.resolve("state"), small)) {
       boolean full = false;
       while (!full) {
         try {
-          apply(store, random, applied + 1);
+          apply(store, applied + 1);
           applied++;
         } catch (DiskFullException e) {
           full = true;
@@ -38,11 +38,15 @@ final class FullDiskWriter {
       System.out.println("full: mark behind by " + (applied - markOf(store)));
       System.out.println("first row " + (store.get(TABLE, row(1)) == null ? "lost" : "kept"));
       System.out.println("flush " + flush(store));
+      try (TableScan scan = store.scan(TABLE, row(applied % ROWS), null)) {
+        boolean isKept = scan.next() && Arrays.equals(scan.value(), value(applied));
+        System.out.println("last row " + (isKept ? "kept" : "lost"));
+      }
       Files.delete(ballast);
       long until = System.nanoTime() + GIVE_UP_NANOS;
       boolean recovered = false;
       while (!recovered && System.nanoTime() < until) {
-        recovered = retried(store, random, applied + 1);
+        recovered = retried(store, applied + 1);
       }
       System.out.println("recovered " + recovered);
       System.out.println("flush " + flush(store));
@@ -52,9 +56,9 @@ final class FullDiskWriter {
     }
   }
 
-  private static boolean retried(StateStore store, Random random, long seqNr) {
+  private static boolean retried(StateStore store, long seqNr) {
     try {
-      apply(store, random, seqNr);
+      apply(store, seqNr);
       return true;
     } catch (DiskFullException e) {
       Thread.onSpinWait();
@@ -62,10 +66,14 @@ final class FullDiskWriter {
     }
   }
 
-  private static void apply(StateStore store, Random random, long seqNr) {
+  private static void apply(StateStore store, long seqNr) {
+    store.apply(TABLE, seqNr, List.of(RowChange.put(row(seqNr % ROWS), value(seqNr))), new byte[0]);
+  }
+
+  private static byte[] value(long seqNr) {
     byte[] value = new byte[1000];
-    random.nextBytes(value);
-    store.apply(TABLE, seqNr, List.of(RowChange.put(row(seqNr % ROWS), value)), new byte[0]);
+    new Random(seqNr).nextBytes(value);
+    return value;
   }
 
   private static String flush(StateStore store) {

@@ -16,9 +16,13 @@ public final class ScanWalk {
    * @param rows all rows that the scan has, in their order, each named by one byte
    */
   public static void check(RowScan scan, List<Integer> rows, Random random) {
+    check(scan, rows, random, 2000);
+  }
+
+  static void check(RowScan scan, List<Integer> rows, Random random, int steps) {
     int next = 0; // index of the row that next() goes to
     boolean isAtRow = false;
-    for (int i = 0; i < 2000; i++) {
+    for (int i = 0; i < steps; i++) {
       int step = random.nextInt(20);
       if (step == 0) {
         int row = random.nextInt(256);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,33 @@ class TableScanTest {
       ScanWalk.check(all, List.of(1, 2, 3, 5, 90, 91, 200, 254), random);
       ScanWalk.check(some, List.of(3, 5, 90, 91), random);
       ScanWalk.check(none, List.of(), random);
+    }
+  }
+
+  @Test
+  void heldRowsReplaceAndDeleteThoseOfRocksDb() {
+    Random random = new Random(2);
+    TreeSet<Integer> rows = new TreeSet<>();
+    for (int seqNr = 1; seqNr < 600; seqNr += 2) {
+      int row = random.nextInt(32) * 8;
+      boolean isDelete = random.nextInt(3) == 0;
+      store.apply(TABLE, seqNr, List.of(put(row, row + 1)), new byte[0]); // must never show
+      if (random.nextInt(40) == 0) {
+        store.flush();
+      }
+      RowChange last = isDelete ? RowChange.delete(row(row)) : put(row, row);
+      store.apply(TABLE, seqNr + 1, List.of(put(row, row + 2), last), new byte[0]);
+      rows.remove(row);
+      if (!isDelete) {
+        rows.add(row);
+      }
+      int from = random.nextInt(128);
+      int to = from + random.nextInt(128);
+      try (TableScan scan = store.scan(TABLE, row(from), row(to))) {
+        ScanWalk.check(scan, List.copyOf(rows.subSet(from, to)), random, 60);
+        assertThat(scan.get(row(row))).isEqualTo(last.value());
+      }
+      assertThat(store.get(TABLE, row(row))).isEqualTo(last.value());
     }
   }
 
