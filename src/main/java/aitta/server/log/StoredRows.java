@@ -1,5 +1,6 @@
 package aitta.server.log;
 
+import java.util.Arrays;
 import aitta.core.strong.Rows;
 import aitta.server.storage.RowScan;
 import aitta.server.storage.TableId;
@@ -15,6 +16,7 @@ final class StoredRows implements Rows, AutoCloseable {
   private final TableId table;
   private final TableRows store;
   private RowScan scan; // null for none
+  private Row last; // as it was read; null for none
 
   StoredRows(TableId table, TableRows store) {
     this.table = table;
@@ -26,9 +28,13 @@ final class StoredRows implements Rows, AutoCloseable {
     return new StoredRows(table, store);
   }
 
+  /** Most commands ask twice for their object: to judge it, and to replace it. */
   @Override
   public byte[] get(byte[] row) {
-    return store.get(table, row);
+    if (last == null || !Arrays.equals(last.name(), row)) {
+      last = new Row(row, store.get(table, row));
+    }
+    return last.value();
   }
 
   @Override
@@ -52,6 +58,7 @@ final class StoredRows implements Rows, AutoCloseable {
 
   @Override
   public void close() {
+    last = null;
     if (scan != null) {
       scan.close();
       scan = null;
