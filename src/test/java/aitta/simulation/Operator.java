@@ -14,6 +14,7 @@ final class Operator {
 
   private final SimulatedCluster cluster;
   private final SimulatedFaults faults;
+  private SimulatedNode toRemove; // lost, and the operator will try to remove it; null if none
 
   Operator(SimulatedCluster cluster, SimulatedFaults faults) {
     this.cluster = cluster;
@@ -120,11 +121,13 @@ final class Operator {
   }
 
   private void later(SimulatedNode node, SplittableRandom random, int attempt) {
+    toRemove = node;
     cluster
         .timeline()
         .after(
             (attempt == 1 ? 4_500 : 2_000) * MILLI,
             () -> {
+              toRemove = null;
               if (!declareGone(node, random, attempt > 3) && attempt < MAX_ATTEMPTS) {
                 later(node, random, attempt + 1);
               }
@@ -181,6 +184,9 @@ final class Operator {
 
   /** Describes an unfinished change of members or owners; null if there is none. */
   String whatIsOnItsWay() {
+    if (toRemove != null) { // also if it has come back meanwhile
+      return toRemove.id + " is still to be removed";
+    }
     Ring ring = cluster.ring();
     for (SimulatedNode node : cluster.nodes()) {
       boolean member = ring.members().containsKey(node.id);
