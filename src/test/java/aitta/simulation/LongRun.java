@@ -1,71 +1,108 @@
 package aitta.simulation;
 
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs many seeds and prints those that fail. */
 public final class LongRun {
-  private static final int MAX_FAILURES = 20;
+  private static final int MAX_SHRUNK = 20;
 
   /** Distance of the seeds: those of one theme mostly follow at the same distance. */
   private static final long STEP = Long.getLong("aitta.simulation.step", 1);
 
-  private LongRun() {}
+  private final boolean allThemes;
+  private final long first;
+  private final long count;
+  private final boolean tell;
+  private final AtomicLong next = new AtomicLong();
+  private final AtomicInteger done = new AtomicInteger();
+  private final AtomicInteger failures = new AtomicInteger();
+  private final long started = System.nanoTime();
+
+  private LongRun(boolean allThemes, long first, long count, boolean tell) {
+    this.allThemes = allThemes;
+    this.first = first;
+    this.count = count;
+    this.tell = tell;
+  }
 
   /**
    * @param args first seed, number of seeds, number of threads; any fourth argument prints the
-   *     trace of each run
+   *     trace of each run. With {@code all} before them, the first seed counts from each of {@link
+   *     Plan#FIRST_SEEDS} in turns, and findings are neither shrunk nor end the run.
    */
   public static void main(String[] args) throws InterruptedException {
-    long first = Long.parseLong(args[0]);
-    long count = Long.parseLong(args[1]);
-    int threads = Integer.parseInt(args[2]);
-    boolean tell = args.length > 3;
-    long report = Math.max(100, Math.min(10_000, count / 10));
+    boolean allThemes = args[0].equals("all");
+    List<String> rest = List.of(args).subList(allThemes ? 1 : 0, args.length);
     LogSilencer.logs();
-    AtomicLong next = new AtomicLong();
-    AtomicInteger failures = new AtomicInteger();
-    long started = System.nanoTime();
-    Thread[] all = new Thread[threads];
-    for (int i = 0; i < threads; i++) {
-      all[i] =
-          new Thread(
-              () -> {
-                try (World world = new World()) {
-                  long number = next.getAndIncrement();
-                  while (number < count && failures.get() < MAX_FAILURES) {
-                    Plan plan = Plan.of(first + number * STEP);
-                    Simulation.Result result = Simulation.run(world, plan, Flaw.NONE);
-                    if (result.isWrong()) {
-                      failures.incrementAndGet();
-                      System.out.println(plan.seed() + ": " + result.wrong().get(0));
-                      System.out.println(
-                          Shrinker.shrink(world, Flaw.NONE, result).describe() + "\n");
-                    }
-                    if (tell) {
-                      result.trace().forEach(System.out::println);
-                      System.out.println(result.statistics());
-                    }
-                    long done = number + 1;
-                    if (done % report == 0) {
-                      System.out.printf(
-                          "%d seeds, %.1f s, CPU time of this thread %.1f s%n",
-                          done,
-                          (System.nanoTime() - started) / 1e9,
-                          ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9);
-                    }
-                    number = next.getAndIncrement();
-                  }
-                }
-              });
-      all[i].start();
+    LongRun run =
+        new LongRun(
+            allThemes, Long.parseLong(rest.get(0)), Long.parseLong(rest.get(1)), rest.size() > 3);
+    Thread[] threads = new Thread[Integer.parseInt(rest.get(2))];
+    for (int i = 0; i < threads.length; i++) {
+      threads[i] = new Thread(run::work);
+      threads[i].start();
     }
-    for (Thread thread : all) {
+    for (Thread thread : threads) {
       thread.join();
     }
     System.out.printf(
-        "%d seeds, %d of them wrong, %.1f s%n",
-        Math.min(next.get(), count), failures.get(), (System.nanoTime() - started) / 1e9);
+        "%d seeds, %d of them wrong, %.1f s%n", run.done.get(), run.failures.get(), run.seconds());
+  }
+
+  private void work() {
+    World world = new World();
+    long number = next.getAndIncrement();
+    while (number < count && (allThemes || failures.get() < MAX_SHRUNK)) {
+      long seed = seed(number);
+      try {
+        run(world, seed);
+      } catch (RuntimeException | AssertionError e) {
+        failures.incrementAndGet();
+        System.out.println(seed + ": threw " + e);
+        e.printStackTrace();
+        world.close(); // it may hold what the run has left
+        world = new World();
+      }
+      report(done.incrementAndGet());
+      number = next.getAndIncrement();
+    }
+    world.close();
+  }
+
+  private long seed(long number) {
+    int themes = Plan.FIRST_SEEDS.size();
+    return allThemes
+        ? Plan.FIRST_SEEDS.get((int) (number % themes)) + first + number / themes * STEP
+        : first + number * STEP;
+  }
+
+  private void run(World world, long seed) {
+    Simulation.Result result = Simulation.run(world, Plan.of(seed), Flaw.NONE);
+    if (result.isWrong()) {
+      failures.incrementAndGet();
+      System.out.println(seed + ": " + result.wrong().get(0));
+      if (!allThemes) {
+        System.out.println(Shrinker.shrink(world, Flaw.NONE, result).describe() + "\n");
+      }
+    }
+    if (tell) {
+      result.trace().forEach(System.out::println);
+      System.out.println(result.statistics());
+    }
+  }
+
+  private void report(int seeds) {
+    if (seeds % Math.max(100, Math.min(10_000, count / 10)) == 0) {
+      System.out.printf(
+          "%d seeds, %.1f s, CPU time of this thread %.1f s%n",
+          seeds, seconds(), ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9);
+    }
+  }
+
+  private double seconds() {
+    return (System.nanoTime() - started) / 1e9;
   }
 }

@@ -165,6 +165,19 @@ record Plan(
   /** First seed whose runs have clients that wait for jobs. */
   static final long FIRST_SEED_WITH_JOBS = 7_000_000_000L;
 
+  /** First seeds of all themes; each has 500 million seeds or more. */
+  static final List<Long> FIRST_SEEDS =
+      List.of(
+          FIRST_SEED_WITH_ALL,
+          FIRST_SEED_WITH_BACKUPS,
+          FIRST_SEED_WITH_FIELDS,
+          FIRST_SEED_WITH_BURSTS,
+          FIRST_SEED_WITH_LIVES,
+          FIRST_SEED_WITH_RACES,
+          FIRST_SEED_WITH_STRONG,
+          FIRST_SEED_WITH_LOST_LOGS,
+          FIRST_SEED_WITH_JOBS);
+
   /** Base for naming a certain node, see {@link #itself}. */
   static final int NODES = -10;
 
