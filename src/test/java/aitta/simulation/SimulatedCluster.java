@@ -421,7 +421,7 @@ final class SimulatedCluster {
    * @param what evaluated only when the trace is printed
    */
   void tell(Supplier<String> what) {
-    if (trace.size() < 2000) {
+    if (trace.size() < (MESSAGES ? 100_000 : 2_000)) {
       trace.add(new EventTrace.Told(timeline.now(), what));
     }
   }

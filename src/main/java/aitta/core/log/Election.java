@@ -38,11 +38,14 @@ final class Election {
     log.wakeIn(RangeLog.ANSWER_MILLIS + log.random.nextInt(RangeLog.ANSWER_MILLIS));
   }
 
-  /** Tries to lead, if a majority can be reached. An owner without its table looks for a leader. */
+  /**
+   * Tries to lead, if it may vote and a majority can be reached. An owner without its table looks
+   * for a leader.
+   */
   static void stand(RangeLog log, boolean isTrial) {
     Set<NodeId> reachable = log.members.all();
     reachable.removeIf(log::isGone);
-    if (!log.members.canElect(reachable, log.hasBegun())) {
+    if (!reachable.contains(log.self) || !log.members.canElect(reachable, log.hasBegun())) {
       log.become(Follower.OF_NOBODY);
       log.wakeAt = RangeLog.NEVER;
       return;

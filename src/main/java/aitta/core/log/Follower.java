@@ -89,10 +89,12 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
 
   /**
    * Whether the leader has other entries in place of decided ones: an operator has accepted their
-   * loss while this owner was away.
+   * loss while this owner was away, or has forced one of the epochs that it has missed.
    */
   private static boolean isGivenUp(RangeLog log, Message.Body body) {
-    return Recalling.isLossBetween(log.entries.at(log.decided).term(), log.state.term())
+    Position own = log.entries.at(log.decided);
+    boolean hasMissedEpochs = own.epoch() + 1 < log.state.epoch();
+    return (hasMissedEpochs || Recalling.isLossBetween(own.term(), log.state.term()))
         && positionsIn(body).anyMatch(at -> at.index() <= log.decided && !hasUpTo(log, at));
   }
 
@@ -111,7 +113,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
    */
   private static boolean hasUpTo(RangeLog log, Position last) {
     Position base = log.entries.base();
-    return last.index() < base.index() ? last.term() <= base.term() : log.entries.has(last);
+    return last.index() < base.index() ? last.compareTo(base) < 0 : log.entries.has(last);
   }
 
   /** Takes an entry of the leader, in place of others that were never decided. */

@@ -4,6 +4,9 @@ package aitta.core.log;
  * Epoch, term and index of an entry. Of two logs, the one whose last position is greater is newer,
  * and its owner may lead. Raft, section 3.6.1.
  *
+ * <p>The epoch counts first, as terms need not rise with a forced reconfiguration: A is left alone
+ * in term 1, though B and C were in term 5. What A decides then is newer than all that they had.
+ *
  * @param index counts the entries of a range, from 1
  */
 public record Position(int epoch, long term, long index) implements Comparable<Position> {
@@ -12,8 +15,10 @@ public record Position(int epoch, long term, long index) implements Comparable<P
 
   @Override
   public int compareTo(Position other) {
-    int byTerm = Long.compare(term, other.term);
-    return byTerm != 0 ? byTerm : Long.compare(index, other.index);
+    if (epoch != other.epoch) {
+      return Integer.compare(epoch, other.epoch);
+    }
+    return term != other.term ? Long.compare(term, other.term) : Long.compare(index, other.index);
   }
 
   static Position newer(Position one, Position other) {
