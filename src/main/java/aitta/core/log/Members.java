@@ -10,8 +10,12 @@ import java.util.Set;
  * Owners who vote in an epoch.
  *
  * <p>A leader has an entry of its epoch, and so everything decided before. Who has none yet needs
- * votes of two majorities: {A,B,C} becomes {A,B,D}, and the last entry is on A and C. B and D alone
- * would lose it, but B needs A or C too. C may lead until an owner has everything.
+ * also a vote from each majority of the epoch before: {A,B,C} becomes {A,B,D}, and the last entry
+ * is on A and C. B and D alone would lose it, but B needs A or C too. C may lead until an owner has
+ * everything.
+ *
+ * <p>Of an even number, half are enough: when {A,B} becomes {B}, B has all that was decided. As an
+ * epoch takes one owner away at most, those who stay never need the one who goes.
  *
  * @param owners in the order in which they are preferred as leaders
  * @param before owners of the epoch before; empty if this is the first one
@@ -29,6 +33,11 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before) {
     return all;
   }
 
+  /** Whether most owners of the epoch before are still owners. */
+  public boolean keepsMajority() {
+    return before.isEmpty() || isMajority(before, owners);
+  }
+
   boolean hasMajority(Collection<NodeId> nodes) {
     return isMajority(owners, nodes);
   }
@@ -37,7 +46,7 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before) {
    * @param hasBegun whether the candidate has an entry of this epoch
    */
   boolean canElect(Collection<NodeId> voters, boolean hasBegun) {
-    return hasMajority(voters) && (hasBegun || before.isEmpty() || isMajority(before, voters));
+    return hasMajority(voters) && isInAllMajorities(voters, hasBegun);
   }
 
   /**

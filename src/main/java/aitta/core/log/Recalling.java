@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
  * then loses its disk. B has 6. Would C vote at once, B could lead without 7. When A has told C of
  * 7, C votes for A alone.
  *
- * <p>It waits for present owners alone: those of the epoch before may have left for good.
+ * <p>It mostly waits for present owners alone: those of the epoch before may have left for good. A
+ * single owner needs no answer.
  *
  * @param id number drawn at the start, since answers to an earlier one may still come
  * @param told answers so far
@@ -135,16 +136,25 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
       } else if (told.keySet().containsAll(awaited(log)) && isNothingMissing(log)) {
         end(log, log.state.found());
       }
-    } else if (isHeard && !sound().isEmpty()) {
+    } else if (isHeard && (!sound().isEmpty() || isOnlyOwner(log))) {
       boolean isBehind = newestTerm(log) > log.state.term();
       end(log, isBehind ? log.state.vote(newestTerm(log), null) : log.state);
     }
   }
 
-  /** Owners that have to answer, if they can be reached. */
+  /**
+   * Owners that have to answer, if they can be reached. Those of the epoch before too, where they
+   * alone may know: {A,B} becomes {A,C}, and A loses its disk before C has an entry.
+   */
   private static List<NodeId> awaited(RangeLog log) {
-    List<NodeId> owners = log.others().filter(log.members.owners()::contains).toList();
-    return owners.isEmpty() ? log.others().toList() : owners;
+    boolean areOwnersEnough = log.hasBegun() || log.members.keepsMajority();
+    return log.others()
+        .filter(peer -> !areOwnersEnough || log.members.owners().contains(peer))
+        .toList();
+  }
+
+  private static boolean isOnlyOwner(RangeLog log) {
+    return log.members.owners().equals(List.of(log.self));
   }
 
   /** Those who have answered, and have forgotten nothing themselves. */

@@ -59,11 +59,6 @@ public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId>
     return owners.contains(node);
   }
 
-  /** Whether most owners of the epoch before are still owners. */
-  public boolean hasMajorityOfThoseBefore() {
-    return before.isEmpty() || before.stream().filter(this::isOwner).count() > before.size() / 2;
-  }
-
   /**
    * Whether a forced reconfiguration may lie between {@code before} and this replica set, judged by
    * the distance of their epochs.

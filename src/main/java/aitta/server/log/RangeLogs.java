@@ -1,5 +1,6 @@
 package aitta.server.log;
 
+import aitta.core.log.Members;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
@@ -47,14 +48,16 @@ public record RangeLogs(
   }
 
   /**
-   * Tells a log of its range's new owners. Where they need the vote of one who may be about to
-   * leave, the log starts now: later nobody could lead it.
+   * Tells a log of its range's new owners. Where only one of two stays, the log starts now: should
+   * that one lose its disk before it has begun, it would have to ask the other, which is about to
+   * leave.
    */
   public void learn(NodeId self, ReplicaSet replicaSet) {
     Inbox<LogReplica.Command> log = running.get(replicaSet.range());
+    Members members = LogSetup.membersOf(replicaSet);
     if (log != null) {
-      log.tell(new LogReplica.Learn(LogSetup.membersOf(replicaSet)));
-    } else if (replicaSet.isOwner(self) && !replicaSet.hasMajorityOfThoseBefore()) {
+      log.tell(new LogReplica.Learn(members));
+    } else if (replicaSet.isOwner(self) && !members.keepsMajority()) {
       supervisor.tell(new LogSupervisor.Begin(replicaSet.range(), null));
     }
   }

@@ -55,6 +55,13 @@ class LogSearchTest {
     assertThat(result.wrong()).isEmpty();
   }
 
+  /** The other, which is replaced, alone has the entries then. */
+  @Test
+  void theOneOfTwoOwnersThatStaysLosesItsDisk() {
+    assertThat(Walk.of(3261, 300, Flaw.NONE)).isEmpty();
+    assertThat(Walk.of(6321, 300, Flaw.NONE)).isEmpty();
+  }
+
   @Test
   void longStories() {
     for (long seed = 0; seed < WALKS; seed++) {

@@ -30,6 +30,7 @@ import java.util.TreeMap;
  * A copies B          the table of B, as it is now
  * A finds B gone      or back; or silent, if B leads
  * D replaces C        in the next epoch, of which all hear
+ * A leaves            for good, and the others hear of an epoch without it
  * A gives way         wants another leader
  * all settle          all writes and messages, until there are none
  * </pre>
@@ -101,6 +102,7 @@ final class Story {
       case "loses" -> restart(node, StoredLog.LOST);
       case "copies" -> tell(node, new Fact.Copied(logs.get(new NodeId(last)).applied()));
       case "replaces" -> replace(node, new NodeId(last));
+      case "leaves" -> leave(node);
       case "gives" -> tell(node, Fact.Signal.HAND_OVER);
       case "finds" -> tell(node, found(new NodeId(words[2]), last));
       default -> throw new IllegalArgumentException(line);
@@ -115,6 +117,16 @@ final class Story {
     logs.keySet().forEach(one -> lines.addAll(tell(one, new Fact.Reconfigured(members))));
     disks.put(node, StoredLog.EMPTY);
     lines.addAll(start(node));
+    return lines;
+  }
+
+  private List<String> leave(NodeId node) {
+    logs.remove(node);
+    still.add(node);
+    List<NodeId> next = members.owners().stream().filter(logs::containsKey).toList();
+    members = new Members(members.epoch() + 1, next, members.owners());
+    List<String> lines = new ArrayList<>();
+    logs.keySet().forEach(one -> lines.addAll(tell(one, new Fact.Reconfigured(members))));
     return lines;
   }
 

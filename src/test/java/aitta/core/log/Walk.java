@@ -29,14 +29,14 @@ final class Walk {
     favourite = KINDS[random.nextInt(KINDS.length)];
     int number = (int) (seed % 10);
     frozen = number == 4 || number == 6 ? 0 : -1;
-    world = scene(number, flaw);
+    world = scene(number, seed % 20 < 10, flaw);
   }
 
-  private World scene(int number, Flaw flaw) {
+  private World scene(int number, boolean isOther, Flaw flaw) {
     return switch (number) {
       case 0 -> new World(1, 1, flaw, random);
-      case 1 -> new World(2, 2, flaw, random);
-      case 2 -> new World(5, 5, flaw, random);
+      case 1 -> new World(2, isOther ? 4 : 2, flaw, random);
+      case 2 -> new World(isOther ? 4 : 5, 5, flaw, random);
       case 3 -> new World(3, 5, flaw, random);
       case 4 -> Scenes.newOwners(true, flaw, random);
       case 5 -> Scenes.newOwners(false, flaw, random);
