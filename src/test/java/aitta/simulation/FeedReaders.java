@@ -60,6 +60,7 @@ final class FeedReaders {
   private final SplittableRandom random;
   private final List<Reader> readers = new ArrayList<>();
   private boolean isAtRest;
+  private int leader; // counts through the owners of strong objects; stays at one that answers
 
   FeedReaders(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
@@ -232,7 +233,7 @@ final class FeedReaders {
     isAtRest = true;
     for (Reader reader : readers) {
       List<SimulatedNode> owners = cluster.ownersOf(reader.range);
-      for (SimulatedNode owner : reader.isStrong ? leaderOf(reader) : owners) {
+      for (SimulatedNode owner : reader.isStrong ? owners.subList(0, 1) : owners) {
         Map<Key, List<Dot>> all = readAll(owner, reader, Cursor.BEGINNING);
         checkIsWhole(owner, reader, all);
         for (Cursor saved : reader.saved) {
@@ -247,8 +248,9 @@ final class FeedReaders {
           boolean hasEnded = // a time to live, between the two reads
               reader.isStrong && known.equals(readAll(owner, reader, Cursor.BEGINNING));
           if (!known.equals(told) && !hasEnded) {
+            String who = reader.isStrong ? "the leader" : owner.id.toString();
             cluster.wrong(
-                reader + " knows " + known + " from " + saved + " on, " + owner.id + " has " + all);
+                reader + " knows " + known + " from " + saved + " on, " + who + " has " + all);
           }
         }
       }
@@ -265,14 +267,15 @@ final class FeedReaders {
             .noneMatch(owner -> owner.process().state().held(key).context().covers(dot));
   }
 
-  private List<SimulatedNode> leaderOf(Reader reader) {
-    for (SimulatedNode owner : cluster.ownersOf(reader.range)) {
-      if (ask(owner, reader)) {
-        return List.of(owner);
+  /** Asks the owners in turn until one leads: also at rest a better one may take over. */
+  private void askLeader(Reader reader) {
+    List<SimulatedNode> owners = cluster.ownersOf(reader.range);
+    for (int i = 0; i < 2 * owners.size(); i++, leader++) {
+      if (ask(owners.get(leader % owners.size()), reader)) {
+        return;
       }
     }
     cluster.wrong("nobody answers a " + reader);
-    return List.of();
   }
 
   /** Asks an owner, and says whether it has answered. */
@@ -298,7 +301,11 @@ final class FeedReaders {
         return Map.of();
       }
       before = copy.cursor;
-      ask(owner, copy);
+      if (reader.isStrong) {
+        askLeader(copy);
+      } else {
+        ask(owner, copy);
+      }
     }
     Map<Key, List<Dot>> known = new TreeMap<>();
     long now = owner.clock.millis();

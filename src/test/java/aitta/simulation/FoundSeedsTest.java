@@ -13,6 +13,7 @@ class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
     "4010001024, the one owner that was left of two waited for the vote of the other",
+    "6010000630, a reader asked each owner once while the lead went to the first of them",
     "2000777003, a cluster counted as at rest though an operator was about to remove a member by force",
     "5000360016, an object ended between two reads at rest, for which its reader was blamed",
     "2000330003, a reader followed an owner that had compared its data only with an empty disk",
