@@ -221,8 +221,10 @@ final class LifeWrites {
                     && all.stream().noneMatch(end -> hasEnded(end, value, field)));
   }
 
+  /** A value that only fallback nodes took may reach the owners after the delete, and stays. */
   private static boolean hasEnded(Sent end, Sent value, Sent before) {
     return end.kind == Kind.DELETE
+        && !value.wasCutOff
         && end.isSure()
         && end.asked > value.latest()
         && end.done < before.asked;
