@@ -144,10 +144,12 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
 
   /**
    * Owners that have to answer, if they can be reached. Those of the epoch before too, where they
-   * alone may know: {A,B} becomes {A,C}, and A loses its disk before C has an entry.
+   * alone may know of an entry: {A,B} becomes {A,C}, and A loses its disk. Or {A,B,C} becomes
+   * {A,B,D}, and A starts from a copy without an entry that B has missed.
    */
   private static List<NodeId> awaited(RangeLog log) {
-    boolean areOwnersEnough = log.hasBegun() || log.members.keepsMajority();
+    boolean isOlderCopy = log.state.isLost() && !log.newest().equals(Position.START);
+    boolean areOwnersEnough = log.hasBegun() || log.members.keepsMajority() && !isOlderCopy;
     return log.others()
         .filter(peer -> !areOwnersEnough || log.members.owners().contains(peer))
         .toList();
