@@ -174,7 +174,9 @@ final class Waiters {
         () -> {
           long before = objects.changes();
           Outcome outcome = judge.apply(run, objects);
-          if (objects.changes() != before && outcome instanceof Outcome.CommandsDone done) {
+          // Also "nothing" is kept: an earlier question may still be on its way, and take a job.
+          boolean isKept = objects.changes() != before || client.back() == 0 && !run.isRead();
+          if (isKept && outcome instanceof Outcome.CommandsDone done) {
             objects.answers().keep(client.id(), client.number(), done.reply());
           }
           return outcome;

@@ -140,6 +140,19 @@ class WaitersTest {
   }
 
   @Test
+  void aQuestionThatTheLastOneHasOvertakenTakesNothing() throws InterruptedException {
+    log.run(command(null, "DEL", "jobs"));
+    ask(1, SELF, command(waiter(5, 0), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("1 *-1 ");
+    ask(2, SELF, command(null, "RPUSH", "jobs", "a"));
+    assertThat(next()).isEqualTo("2 :1 ");
+    ask(3, SELF, command(waiter(5, 11), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("3 *-1 ");
+    ask(4, SELF, command(null, "LLEN", "jobs"));
+    assertThat(next()).isEqualTo("4 :1 ");
+  }
+
+  @Test
   void nothingIsTakenForANodeThatDoesNotShowThatItIsAlive() throws InterruptedException {
     log.run(command(null, "DEL", "jobs"));
     ask(1, OTHER, command(waiter(5, 11), "BLPOP", "jobs", "0"));
