@@ -232,9 +232,11 @@ final class JobClients {
     Map<String, Set<Turn>> taken = cluster.strongJudge().taken();
     for (String job : acknowledged) {
       boolean isGiven = given.containsKey(job);
-      boolean isOfNobody = taken.getOrDefault(job, Set.of()).stream().allMatch(answered::contains);
+      Set<Turn> turns = taken.getOrDefault(job, Set.of());
+      boolean isOfNobody = turns.stream().allMatch(answered::contains);
       if (isGiven == left.contains(job) && (isGiven || isOfNobody)) {
-        cluster.wrong(job + (isGiven ? " was given, and is there again" : " is lost"));
+        cluster.wrong(
+            job + (isGiven ? " was given, and is there again" : " is lost, taken for " + turns));
       }
     }
   }
