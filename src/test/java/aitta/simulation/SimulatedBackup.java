@@ -76,6 +76,8 @@ final class SimulatedBackup implements AutoCloseable {
               }
               if (random.nextInt(8) == 0 && !isAway(node)) {
                 away.put(node, cluster.timeline().now() + random.nextLong(90 * SECOND));
+                long until = away.get(node);
+                cluster.tell(() -> node.id + " can't save until " + until / SECOND + " s");
               }
               if (!node.isFrozen()) {
                 save(node);
