@@ -12,6 +12,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "7020001160, a job was taken for a client that another leader had told that there was none",
+    "7020000795, a job was taken for a client whose first question came after its last one",
+    "4510001677, a delete was expected to replace a value that was still a hint",
+    "4010001024, the one owner that was left of two waited for the vote of the other",
+    "6010000630, a reader asked each owner once while the lead went to the first of them",
+    "2000777003, a cluster counted as at rest though an operator was about to remove a member by force",
     "5000360016, an object ended between two reads at rest, for which its reader was blamed",
     "2000330003, a reader followed an owner that had compared its data only with an empty disk",
     "7000330061, a job was taken for a client whose question came late and that had an answer",
