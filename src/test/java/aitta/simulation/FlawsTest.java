@@ -13,6 +13,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FlawsTest extends SimulationTestBase {
   private static final int MAX_SEEDS = Integer.getInteger("aitta.simulation.flaw-seeds", 4000);
 
+  /** Seeds that are run in a second or so. */
+  private static final int QUICK_SEARCH = 20;
+
   static List<String> names() {
     return Flaws.names();
   }
@@ -96,6 +99,9 @@ class FlawsTest extends SimulationTestBase {
     long first = Flaws.firstSeed(name);
     for (long seed = first; seed < first + MAX_SEEDS; seed++) {
       if (isFoundBy(seed, flaw)) {
+        if (seed - first > QUICK_SEARCH) {
+          System.out.printf("To spare the search, KNOWN needs: \"%s\", %dL%n", name, seed);
+        }
         return OptionalLong.of(seed);
       }
     }

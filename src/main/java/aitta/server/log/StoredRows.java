@@ -1,10 +1,10 @@
 package aitta.server.log;
 
-import java.util.Arrays;
 import aitta.core.strong.Rows;
 import aitta.server.storage.RowScan;
 import aitta.server.storage.TableId;
 import aitta.server.storage.TableRows;
+import java.util.Arrays;
 
 /**
  * Rows of a table as the log's last event left them. Keeps one scan open: {@link #close} it after
