@@ -87,6 +87,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "2000000115, the log of a range began after a node had left without whose vote nobody could"
         + " lead it",
     "6000000586, a conditional write was dropped as late since its node's clock had stood still",
+    "1530001216, a tombstone stayed as saves of the simulated backup failed until the end of the run",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

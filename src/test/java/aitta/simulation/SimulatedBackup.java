@@ -40,6 +40,13 @@ import java.util.TreeMap;
  */
 final class SimulatedBackup implements AutoCloseable {
   private static final long SECOND = 1_000_000_000;
+
+  /**
+   * Time for which saves still begin to fail when all else has healed, since most tombstones are
+   * collected then. Not for ever: one failure after the other would keep a run from its rest.
+   */
+  private static final long FAILURES_GO_ON = 100 * SECOND;
+
   private static final BackupSchedule SCHEDULE = BackupSchedule.parse("always every 1s keep 7d");
 
   /** What a process has saved. */
@@ -49,6 +56,7 @@ final class SimulatedBackup implements AutoCloseable {
   private final List<Key> keys;
   private final SplittableRandom random;
   private final Path folder;
+  private final long lastFailureNanos;
   private final Map<SimulatedNode, Saving> savings = new HashMap<>(); // of the latest processes
   private final Map<SimulatedNode, Long> away = new HashMap<>(); // until when a node can't save
   private boolean isAtRest;
@@ -56,6 +64,7 @@ final class SimulatedBackup implements AutoCloseable {
   SimulatedBackup(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
     this.keys = plan.keys();
+    this.lastFailureNanos = plan.endMillis() * 1_000_000 + FAILURES_GO_ON;
     this.random = new SplittableRandom(~plan.seed());
     try {
       this.folder = Files.createTempDirectory("aitta-simulated-backup");
@@ -74,7 +83,8 @@ final class SimulatedBackup implements AutoCloseable {
               if (isAtRest) {
                 return;
               }
-              if (random.nextInt(8) == 0 && !isAway(node)) {
+              boolean mayFail = cluster.timeline().now() < lastFailureNanos;
+              if (random.nextInt(8) == 0 && !isAway(node) && mayFail) {
                 away.put(node, cluster.timeline().now() + random.nextLong(90 * SECOND));
                 long until = away.get(node);
                 cluster.tell(() -> node.id + " can't save until " + until / SECOND + " s");
