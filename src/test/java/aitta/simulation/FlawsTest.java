@@ -29,6 +29,11 @@ class FlawsTest extends SimulationTestBase {
   /** Seeds known to find a mistake, tried first: a search takes up to minutes. */
   private static final Map<String, Long> KNOWN =
       Map.ofEntries(
+          Map.entry("a follower applies entries before they are decided", 5000000331L),
+          Map.entry("readers are not told that deletes are forgotten", 1000000114L),
+          Map.entry("a refusal is answered before that on which it rests is decided", 5000000044L),
+          Map.entry("replies come without their context", 1000000022L),
+          Map.entry("a tombstone is collected by its age alone", 1000000040L),
           Map.entry("a job that comes between looking and waiting wakes nobody", 7000000030L),
           Map.entry("a condition does not see the fields of its object", 4000000000L),
           Map.entry(
@@ -55,8 +60,8 @@ class FlawsTest extends SimulationTestBase {
           Map.entry("siblings are refused above the limit of a client", 1000000011L),
           Map.entry("a condition is checked against an older value", 1000000000L),
           Map.entry("a condition is checked against an empty value", 1000000000L),
-          Map.entry("a version that makes a condition fail is not written again", 1000009733L),
-          Map.entry("an owner serves an earlier leader, too", 1000001797L),
+          Map.entry("a version that makes a condition fail is not written again", 1000001601L),
+          Map.entry("an owner serves an earlier leader, too", 1000000098L),
           Map.entry("a leader does not ask back before a conditional write", 1000002616L),
           Map.entry("a replica counts itself as caught up too early", 26L),
           Map.entry("a hint is acknowledged and dropped", 15L),
