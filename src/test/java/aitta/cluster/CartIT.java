@@ -129,11 +129,14 @@ class CartIT {
     return number;
   }
 
-  /** One round of read, merge, write; false where a node on the way was dead or had no quorum. */
+  /**
+   * One round of read, merge, write; false where a node on the way was dead, had no quorum, or
+   * refused what had waited too long, as one does that has just started on a busy machine.
+   */
   private boolean isAdded(String cart, String item, Random random) {
     try {
       Reply found = cluster.client(random.nextInt(3)).trySend("GET", cart, null);
-      if (found.status() == 503) {
+      if (found.status() == 429 || found.status() == 503) {
         return false;
       }
       Set<String> items = new TreeSet<>(items(found));
@@ -143,7 +146,7 @@ class CartIT {
       String context = found.context();
       Reply written =
           cluster.client(random.nextInt(3)).trySend("PUT", cart, body, "Aitta-Context", context);
-      assertThat(written.status()).as("%s", written).isIn(204, 503);
+      assertThat(written.status()).as("%s", written).isIn(204, 429, 503);
       return written.status() == 204;
     } catch (IOException e) {
       return false; // the node was killed; whether the item got in is open

@@ -8,6 +8,7 @@ import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.client.BucketChange;
 import aitta.client.Value;
+import aitta.client.WriteOptions;
 import aitta.client.error.AittaException;
 import aitta.core.model.Key;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -31,6 +32,9 @@ import org.junit.jupiter.api.Test;
 class ContinuousBackupIT {
   private static final int KEYS = 40;
   private static final int MOMENTS = 10;
+
+  /** A write that only a fallback node has is saved later, once an owner has it. */
+  private static final WriteOptions AT_OWNERS = WriteOptions.DEFAULT.strictly();
 
   /**
    * Write of a key.
@@ -177,9 +181,9 @@ class ContinuousBackupIT {
       Instant acknowledged = null;
       try {
         if (value == null) {
-          client.delete(key);
+          client.delete(key, AT_OWNERS);
         } else {
-          client.put(key, Value.text(value));
+          client.put(key, Value.text(value), AT_OWNERS);
         }
         acknowledged = Instant.now();
       } catch (AittaException e) {
