@@ -142,7 +142,7 @@ public final class Examples {
 
     public List<String> find(String word) {
       return texts.stringPropertyNames().stream()
-          .filter(key -> !key.isEmpty() && texts.getProperty(key).contains(word))
+          .filter(key -> !key.isEmpty() && texts.getProperty(key, "").contains(word))
           .sorted()
           .toList();
     }
@@ -154,10 +154,8 @@ public final class Examples {
           FeedEvent event = changes.next();
           if (event instanceof FeedEvent.Change change) {
             String key = change.key().encodedName();
-            texts.remove(key);
-            change
-                .values()
-                .forEach(value -> texts.merge(key, value.asText(), (a, b) -> a + "\n" + b));
+            List<String> values = change.values().stream().map(Value::asText).toList();
+            texts.compute(key, (same, old) -> values.isEmpty() ? null : String.join("\n", values));
           } else if (event instanceof FeedEvent.Mark mark) {
             texts.setProperty("", mark.cursor());
             save();
