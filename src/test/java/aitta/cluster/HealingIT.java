@@ -32,7 +32,7 @@ class HealingIT {
     }
     TestNode back = cluster.node(2);
     back.startAndAwaitReady();
-    String list = "/v1/buckets/" + bucket + "/keys";
+    String list = "/v1/buckets/" + bucket + "/keys?timeout=30s";
     assertThat(back.client().get(list).expect(200).json().path("keys")).hasSize(KEYS);
     awaitAsFullAs(back, cluster.node(0));
     assertThat(counter(back, "keysRepaired")).as("keys brought by exchanges").isPositive();

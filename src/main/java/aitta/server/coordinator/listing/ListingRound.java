@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  * <p>Ranges asked of one node form a portion; a range is in one for each owner that must answer.
  * The page takes the lowest row of all portions, so it waits while one of them has no row yet and
  * may have more.
+ *
+ * <p>Questions are hedged (Dean and Barroso, The Tail at Scale, 2013): if A is slow, B and C are
+ * asked for its ranges too, and whichever side has answered first counts.
  */
 final class ListingRound {
   /** Question to send. */
@@ -56,15 +59,21 @@ final class ListingRound {
   private static final class Portion {
     private final NodeId node;
     private final List<Integer> ranges;
+    private final Portion replaced; // whose ranges it has got; null if it is their first
     private final Deque<ListEntry> rows = new ArrayDeque<>();
     private String from; // start of what is not in rows yet
     private boolean asked;
     private boolean complete;
 
-    Portion(NodeId node, List<Integer> ranges, String from) {
+    Portion(NodeId node, List<Integer> ranges, String from, Portion replaced) {
+      this.replaced = replaced;
       this.node = node;
       this.ranges = new ArrayList<>(ranges);
       this.from = from;
+    }
+
+    boolean replaces(Portion other) {
+      return replaced != null && (replaced == other || replaced.replaces(other));
     }
 
     /** Whether it has no rows now, but may have more. */
@@ -78,6 +87,7 @@ final class ListingRound {
   private final int needed; // the most of any range
   private final Map<Integer, Set<NodeId>> tried = new HashMap<>();
   private final Map<Integer, Portion> portions = new LinkedHashMap<>();
+  private final Map<Integer, Portion> hedged = new HashMap<>(); // replaced, but may still answer
   private final List<ListEntry> entries = new ArrayList<>();
   private final Set<String> disputed = new HashSet<>();
   private int agreeing; // owners that have sent the last entry
@@ -100,12 +110,12 @@ final class ListingRound {
           ranges.add(range);
         }
       }
-      assign(ranges, plan.from());
+      assign(ranges, plan.from(), null);
     }
   }
 
   /** Creates portions for these ranges, each for the first owner that was not asked yet. */
-  private void assign(List<Integer> ranges, String from) {
+  private void assign(List<Integer> ranges, String from, Portion replaced) {
     Map<NodeId, List<Integer>> byNode = new LinkedHashMap<>();
     for (int range : ranges) {
       Optional<NodeId> next = untried(range).findFirst();
@@ -120,7 +130,7 @@ final class ListingRound {
         (node, its) -> {
           for (int at = 0; at < its.size(); at += MAX_RANGES) {
             List<Integer> part = its.subList(at, Math.min(its.size(), at + MAX_RANGES));
-            portions.put(++lastPortion, new Portion(node, part, from));
+            portions.put(++lastPortion, new Portion(node, part, from, replaced));
           }
         });
   }
@@ -176,9 +186,13 @@ final class ListingRound {
   }
 
   void answered(int number, ListingMessage.Rows answer) {
+    Portion slow = hedged.remove(number);
+    if (slow != null && answer.missing().isEmpty()) {
+      reinstate(number, slow);
+    }
     Portion portion = portions.get(number);
     if (portion == null || !portion.asked) {
-      return; // too late, other nodes were asked instead
+      return; // too late: others have answered instead
     }
     boolean complete = answer.reached().isEmpty();
     if (!complete && answer.reached().compareTo(portion.from) <= 0) {
@@ -188,16 +202,30 @@ final class ListingRound {
     portion.asked = false;
     asked--;
     if (!answer.missing().isEmpty()) {
-      reassign(portion, answer.missing());
+      portion.ranges.removeAll(answer.missing());
+      assign(answer.missing(), portion.from, portion);
     }
     portion.rows.addAll(answer.entries());
     portion.from = answer.reached();
     portion.complete = complete;
   }
 
-  private void reassign(Portion portion, List<Integer> ranges) {
-    portion.ranges.removeAll(ranges);
-    assign(ranges, portion.from);
+  /**
+   * Takes a slow portion back, as it has answered while the page still waits for a replacement. No
+   * row from its start on is on the page then, so all its replacements can go.
+   */
+  private void reinstate(int number, Portion slow) {
+    List<Portion> replacements =
+        portions.values().stream().filter(portion -> portion.replaces(slow)).toList();
+    if (replacements.stream().noneMatch(one -> one.isOpen() && one.from.equals(slow.from))) {
+      return;
+    }
+    Stream.concat(replacements.stream(), hedged.values().stream().filter(one -> one.replaces(slow)))
+        .forEach(one -> one.ranges.forEach(range -> tried.get(range).remove(one.node)));
+    asked += 1 - (int) replacements.stream().filter(one -> one.asked).count();
+    portions.values().removeAll(replacements);
+    hedged.values().removeIf(one -> one.replaces(slow));
+    portions.put(number, slow);
   }
 
   /** Records that a node refused or is too slow, and asks others for its ranges. */
@@ -208,11 +236,11 @@ final class ListingRound {
     }
     asked--;
     portions.remove(number);
-    reassign(portion, List.copyOf(portion.ranges));
+    assign(portion.ranges, portion.from, portion);
   }
 
   /**
-   * Gives the ranges of nodes that have not answered to other nodes, if there are any.
+   * Asks other nodes too for the ranges of those that have not answered, if there are any.
    *
    * @return whether other nodes were found
    */
@@ -222,6 +250,7 @@ final class ListingRound {
       Portion portion = portions.get(number);
       if (portion.asked
           && portion.ranges.stream().allMatch(range -> untried(range).findAny().isPresent())) {
+        hedged.put(number, portion);
         failed(number);
         found = true;
       }

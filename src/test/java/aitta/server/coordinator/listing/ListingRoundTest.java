@@ -145,10 +145,62 @@ class ListingRoundTest {
     assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(B);
     assertThat(round.slow()).isFalse();
     assertThat(round.awaited()).containsExactlyInAnyOrder(B, C);
-    round.answered(1, rows("", List.of(), "late")); // late answer of A: not counted twice
     round.answered(3, rows("", List.of(), "k"));
+    round.answered(1, rows("", List.of(), "late")); // late answer of A: not counted twice
     round.answered(2, rows("", List.of()));
     assertThat(names(page(round))).containsExactly("k");
+  }
+
+  @Test
+  void slowNodeCountsIfItAnswersBeforeThoseAskedInItsPlace() {
+    ListingRound round = round(10, List.of(List.of(A, B, C), List.of(A, C, B)));
+    round.asks();
+    round.slow();
+    round.answered(round.asks().get(0).portion(), rows("", List.of(), "k0 of B"));
+    round.slow();
+    ListingRound.Ask last = round.asks().get(0);
+    assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
+
+    round.answered(1, rows("k2", List.of(), "k0", "k1"));
+    round.answered(last.portion(), rows("", List.of(), "k1 of B"));
+    assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
+    assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(A);
+
+    round.failed(1); // B and C are still there for the rest
+    round.asks().forEach(ask -> round.answered(ask.portion(), rows("", List.of(), "k2")));
+    assertThat(names(page(round))).containsExactly("k0", "k1", "k2");
+  }
+
+  /** Answers come in any order and any size, and nodes are taken for slow at any moment. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void hedgingNeitherLosesNorRepeatsARow(int needed) {
+    List<List<NodeId>> owners = List.of(List.of(A, B, C), List.of(A, C, B), List.of(B, C, A));
+    List<String> all = IntStream.range(10, 40).mapToObj(i -> "k" + i).toList();
+    for (int seed = 0; seed < 500; seed++) {
+      Random random = new Random(seed);
+      ListingRound round = round(new ListingRound.Plan("", 100, 1 << 20), needed, owners);
+      List<ListingRound.Ask> open = new ArrayList<>();
+      while (round.step() == ListingRound.Wait.INSTANCE) {
+        open.addAll(round.asks());
+        if (random.nextInt(4) == 0) {
+          round.slow();
+          continue;
+        }
+        ListingRound.Ask ask = open.remove(random.nextInt(open.size()));
+        List<String> its =
+            all.stream()
+                .filter(name -> ask.ranges().contains(all.indexOf(name) % owners.size()))
+                .filter(name -> name.compareTo(ask.from()) >= 0)
+                .toList();
+        int count = Math.min(its.size(), 1 + random.nextInt(5));
+        String reached = count < its.size() ? its.get(count) : "";
+        String[] names = its.subList(0, count).toArray(String[]::new);
+        round.answered(ask.portion(), rows(reached, List.of(), names));
+      }
+      assertThat(names(page(round))).as("seed %d", seed).isEqualTo(all);
+      assertThat(round.disputed()).as("seed %d", seed).isEmpty();
+    }
   }
 
   @Test
