@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "2041000125, an owner on a new disk waited for a node that had left a cluster without logs",
     "7020001160, a job was taken for a client that another leader had told that there was none",
     "7020000795, a job was taken for a client whose first question came after its last one",
     "4510001677, a delete was expected to replace a value that was still a hint",

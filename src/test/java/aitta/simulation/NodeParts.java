@@ -252,7 +252,7 @@ final class NodeParts {
             node.clock,
             peers,
             new SplittableRandom(31 * cluster.seed() + node.id.hashCode() + disk.disk().start),
-            range -> LogSetup.membersOf(owners.replicaSet(range)),
+            range -> LogSetup.membersOf(owners, range),
             cluster.flaw().judge(node, cluster.strongJudge()),
             new LedWrites(SimulatedCluster::isStrong, this::lead),
             lostLogs(),
@@ -430,7 +430,7 @@ final class NodeParts {
     if (!disk.isClosed()) {
       cluster.learned(node, replicaSet);
       replicaSupervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
-      logs.learn(node.id, replicaSet);
+      logs.learn(owners, replicaSet.range());
       node.register().decided(replicaSet);
       if (cluster.flaw().dropsOldReplicas() && !replicaSet.isOwner(node.id)) {
         drop(replicaSet.range());

@@ -27,7 +27,10 @@ public sealed interface Fact {
   /** The table has the state as of a decided entry of the leader. */
   record Copied(Position at) implements Fact {}
 
-  /** The range has a new epoch. Whoever does not know it yet takes no part in it. */
+  /**
+   * The range has a new epoch, or an owner of the one before has departed. Whoever does not know an
+   * epoch yet takes no part in it.
+   */
   record Reconfigured(Members members) implements Fact {}
 
   /** A node cannot be reached. */

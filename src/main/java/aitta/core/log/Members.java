@@ -19,11 +19,19 @@ import java.util.Set;
  *
  * @param owners in the order in which they are preferred as leaders
  * @param before owners of the epoch before; empty if this is the first one
+ * @param departed those of {@code before} that have left the cluster: unlike one that is down, they
+ *     will never say what they had. May change within an epoch.
  */
-public record Members(int epoch, List<NodeId> owners, List<NodeId> before) {
+public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<NodeId> departed) {
   public Members {
     owners = List.copyOf(owners);
     before = List.copyOf(before);
+    departed = Set.copyOf(departed);
+  }
+
+  /** Members of which none has left the cluster. */
+  public Members(int epoch, List<NodeId> owners, List<NodeId> before) {
+    this(epoch, owners, before, Set.of());
   }
 
   /** All who may vote, owners first. */

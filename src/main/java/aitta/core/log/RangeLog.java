@@ -242,6 +242,8 @@ public final class RangeLog {
         become(Follower.OF_NOBODY);
         TableCopy.leave(this);
       }
+    } else if (next.epoch() == state.epoch()) {
+      members = next;
     }
   }
 

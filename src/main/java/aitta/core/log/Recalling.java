@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -145,13 +146,19 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
   /**
    * Owners that have to answer, if they can be reached. Those of the epoch before too, where they
    * alone may know of an entry: {A,B} becomes {A,C}, and A loses its disk. Or {A,B,C} becomes
-   * {A,B,D}, and A starts from a copy without an entry that B has missed.
+   * {A,B,D}, and A has lost an entry that B has missed. But if A is empty and C has left the
+   * cluster, B and D are enough: else a range that never had a log could never begin one.
    */
   private static List<NodeId> awaited(RangeLog log) {
-    boolean isOlderCopy = log.state.isLost() && !log.newest().equals(Position.START);
-    boolean areOwnersEnough = log.hasBegun() || log.members.keepsMajority() && !isOlderCopy;
+    Members members = log.members;
+    boolean isEmpty = log.newest().equals(Position.START);
+    Predicate<NodeId> isNeedless =
+        former ->
+            log.hasBegun()
+                || members.keepsMajority()
+                    && (!log.state.isLost() || isEmpty && members.departed().contains(former));
     return log.others()
-        .filter(peer -> !areOwnersEnough || log.members.owners().contains(peer))
+        .filter(peer -> members.owners().contains(peer) || !isNeedless.test(peer))
         .toList();
   }
 

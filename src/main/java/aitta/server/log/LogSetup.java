@@ -2,6 +2,7 @@ package aitta.server.log;
 
 import aitta.core.log.Members;
 import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.clock.NodeClock;
 import aitta.server.feed.ChangeSignals;
@@ -9,6 +10,8 @@ import aitta.server.peer.Peers;
 import aitta.server.replica.LogStarts;
 import aitta.server.storage.RowStore;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
@@ -43,8 +46,11 @@ public record LogSetup(
     LogStatistics statistics,
     ChangeSignals signals) {
 
-  /** Who votes in the epoch of a replica set. */
-  public static Members membersOf(ReplicaSet set) {
-    return new Members(set.epoch(), set.owners(), set.before());
+  /** Who votes in the newest epoch of a range that this node knows. */
+  public static Members membersOf(Owners owners, int range) {
+    ReplicaSet set = owners.replicaSet(range);
+    Set<NodeId> departed = new HashSet<>(set.before());
+    departed.removeAll(owners.members());
+    return new Members(set.epoch(), set.owners(), set.before(), departed);
   }
 }

@@ -6,7 +6,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Owners;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -52,13 +52,13 @@ public record RangeLogs(
    * that one lose its disk before it has begun, it would have to ask the other, which is about to
    * leave.
    */
-  public void learn(NodeId self, ReplicaSet replicaSet) {
-    Inbox<LogReplica.Command> log = running.get(replicaSet.range());
-    Members members = LogSetup.membersOf(replicaSet);
+  public void learn(Owners owners, int range) {
+    Inbox<LogReplica.Command> log = running.get(range);
+    Members members = LogSetup.membersOf(owners, range);
     if (log != null) {
       log.tell(new LogReplica.Learn(members));
-    } else if (replicaSet.isOwner(self) && !members.keepsMajority()) {
-      supervisor.tell(new LogSupervisor.Begin(replicaSet.range(), null));
+    } else if (owners.owns(range) && !members.keepsMajority()) {
+      supervisor.tell(new LogSupervisor.Begin(range, null));
     }
   }
 

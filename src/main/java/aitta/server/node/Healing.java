@@ -117,7 +117,7 @@ final class Healing {
         .tell(
             replicaSet -> {
               replicaSupervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
-              logs.learn(shared.self(), replicaSet);
+              logs.learn(shared.owners(), replicaSet.range());
               node.keeper().tell(new RingKeeper.Decided(replicaSet));
             });
     guardian.spawn(

@@ -87,7 +87,7 @@ final class LogPlane {
             shared.clock(),
             shared.peers(),
             shared.random(),
-            range -> LogSetup.membersOf(shared.owners().replicaSet(range)),
+            range -> LogSetup.membersOf(shared.owners(), range),
             new ForAll(commands, channels),
             conditions,
             lost,

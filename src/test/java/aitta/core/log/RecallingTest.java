@@ -8,6 +8,7 @@ import aitta.core.log.Message.RequestVote;
 import aitta.core.model.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RecallingTest {
@@ -36,6 +37,42 @@ class RecallingTest {
     log.on(new Fact.Persisted(told.write().number()), 0);
     assertThat(hear(log, B, new RequestVote(six, true)).messages()).isEmpty();
     assertThat(hear(log, C, new RequestVote(seven, true)).messages()).hasSize(1);
+  }
+
+  /** The same, but B was away from the beginning, and A has lost its disk: all three are empty. */
+  @Test
+  void aLostDiskIsNotTakenForANewLogWhileTheOwnerBeforeHasNotAnswered() {
+    RangeLog log = emptyAmongEmptyOwners();
+    long id = ((Recalling) log.phase).id();
+    assertThat(log.isWaiting()).as("an operator can accept the loss").isTrue();
+
+    Position seven = new Position(1, 1, 7);
+    Effects told = hear(log, C, new Recalled(id, seven, seven, true, false));
+    log.on(new Fact.Persisted(told.write().number()), 0);
+    assertThat(hear(log, B, new RequestVote(Position.START, true)).messages()).isEmpty();
+    assertThat(hear(log, C, new RequestVote(seven, true)).messages()).hasSize(1);
+  }
+
+  /** Clusters that use no logs change their owners without one. */
+  @Test
+  void nobodyWaitsForAnOwnerBeforeThatHasLeftTheCluster() {
+    RangeLog log = emptyAmongEmptyOwners();
+    log.on(new Fact.Reconfigured(new Members(2, List.of(A, B, D), List.of(A, B, C), Set.of(C))), 0);
+    assertThat(log.isWaiting()).isFalse();
+  }
+
+  private static RangeLog emptyAmongEmptyOwners() {
+    Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
+    Saved saved = Saved.of(HardState.fresh()).lost();
+    RangeLog log = new RangeLog(A, members, saved, 1 << 20, () -> 1L << 33);
+    Effects started = log.on(Fact.Signal.TICK, 0);
+    log.on(new Fact.Persisted(started.write().number()), 0);
+    long id = ((Recall) started.messages().get(0).message().body()).id();
+    log.on(new Fact.PeerGone(C), 0);
+    hear(log, B, new Recalled(id, Position.START, Position.START, false, false));
+    hear(log, D, new Recalled(id, Position.START, Position.START, false, false));
+    assertThat(log.phase).isInstanceOf(Recalling.class);
+    return log;
   }
 
   private static Effects hear(RangeLog log, NodeId from, Message.Body body) {
