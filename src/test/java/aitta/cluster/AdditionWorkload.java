@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -46,7 +48,7 @@ final class AdditionWorkload {
   private final Map<Access, Long> recovered = new ConcurrentHashMap<>(); // ns
   private final AtomicInteger words = new AtomicInteger((int) Math.pow(36, WORD - 1));
   private final AtomicInteger answered = new AtomicInteger();
-  private final AtomicInteger unclear = new AtomicInteger();
+  private final Queue<String> unclear = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean over = new AtomicBoolean();
   private volatile long faultNanos;
   private volatile boolean isFaulty;
@@ -133,7 +135,6 @@ final class AdditionWorkload {
       answered.incrementAndGet();
     } else if (place == UNKNOWN) {
       ledger.lost(word);
-      unclear.addAndGet(access.port() == Port.HTTP ? 0 : 1);
     }
     if (isAfter && place > 0) {
       recovered.putIfAbsent(access, ended - faultNanos);
@@ -146,9 +147,9 @@ final class AdditionWorkload {
     return answered.get();
   }
 
-  /** Number of clients of Redis that were told that a command may have been done, or not. */
-  int unclearOfRedis() {
-    return unclear.get();
+  /** Replies that told a client of Redis that a command may have been done, or not. */
+  List<String> unclearOfRedis() {
+    return List.copyOf(unclear);
   }
 
   /** Notes that the fault begins now. */
@@ -213,15 +214,21 @@ final class AdditionWorkload {
     void close() throws IOException;
   }
 
-  private record OfRedis(RespClient client) implements Writer {
+  private final class OfRedis implements Writer {
+    private final RespClient client;
+
     OfRedis(TestNode node, Port port) {
-      this(port == Port.REDIS ? node.redis() : node.redisCluster());
+      client = port == Port.REDIS ? node.redis() : node.redisCluster();
     }
 
     @Override
     public int add(String key, String word) {
       String reply = client.ask("APPEND", key, word);
-      return reply.matches("[0-9]+") ? Integer.parseInt(reply) / WORD : refusal(reply);
+      int place = reply.matches("[0-9]+") ? Integer.parseInt(reply) / WORD : refusal(reply);
+      if (place == UNKNOWN) {
+        unclear.add(reply);
+      }
+      return place;
     }
 
     @Override

@@ -29,12 +29,15 @@ class FailoverIT {
   private static final Map<Port, Integer> OBJECTS =
       Map.of(Port.REDIS, 4, Port.REDIS_CLUSTER, 160, Port.HTTP, 32);
 
+  /** Where time is not what is tested: else a busy machine alone makes answers unclear. */
+  private static final String PATIENT = "aitta.request.timeout = 30s";
+
   @Test
-  @FaultyCluster(nodes = NODES, separate = true)
+  @FaultyCluster(nodes = NODES, config = PATIENT)
   void othersTakeOverAfterAKill(Faults faults) {
     AdditionWorkload work = workload(faults);
     takeOver(faults, work, Duration.ofSeconds(2), TestNode::kill);
-    assertThat(work.unclearOfRedis()).isZero(); // the next leader knows what was done
+    assertThat(work.unclearOfRedis()).isEmpty(); // the next leader knows what was done
   }
 
   @Test
@@ -62,8 +65,25 @@ class FailoverIT {
   }
 
   @Test
+  @FaultyCluster(nodes = NODES, config = PATIENT)
+  void workersAtOtherNodesHaveJobsAgainAndNoneIsLost(Faults faults) {
+    workWhileTheLeaderIsKilled(faults);
+  }
+
+  @Test
+  @Tag("endurance")
   @FaultyCluster(nodes = NODES, separate = true)
-  void workersAtOtherNodesSoonHaveJobsAgainAndNoneIsLost(Faults faults) {
+  void workersAtOtherNodesHaveJobsWithinTwoSecondsOfAKill(Faults faults) {
+    assertThat(workWhileTheLeaderIsKilled(faults))
+        .isLessThan(Duration.ofSeconds(2).plus(SLACK).toMillis());
+  }
+
+  /**
+   * Checks that no job is lost.
+   *
+   * @return longest time in ms for which workers had none
+   */
+  private static long workWhileTheLeaderIsKilled(Faults faults) {
     TestNode leader = leaderOfPlainPort(faults.cluster());
     List<TestNode> others =
         faults.cluster().nodes().stream().filter(node -> node != leader).limit(2).toList();
@@ -76,7 +96,7 @@ class FailoverIT {
       work.finish(running);
     }
     System.out.println("workers had no job for " + work.longestMillis() + " ms");
-    assertThat(work.longestMillis()).isLessThan(Duration.ofSeconds(2).plus(SLACK).toMillis());
+    return work.longestMillis();
   }
 
   private static void expectTakenOver(Faults faults, Duration limit, Consumer<TestNode> fault) {
