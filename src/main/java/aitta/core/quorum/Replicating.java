@@ -42,7 +42,7 @@ final class Replicating extends WritePhase {
     if (write.isSlow) {
       write.send(round.slow());
     }
-    settle();
+    answerIfDecided();
   }
 
   @Override
@@ -65,7 +65,7 @@ final class Replicating extends WritePhase {
     } else if (isOutdated) {
       replaceNewer(((WriteRound.Stored) reply).newestTimestamp());
     } else {
-      settle();
+      answerIfDecided();
     }
   }
 
@@ -90,7 +90,7 @@ final class Replicating extends WritePhase {
     } else if (write.isStrictQuorum() || write.request.adds()) {
       fail();
     } else {
-      settle();
+      answerIfDecided();
     }
   }
 
@@ -122,7 +122,7 @@ final class Replicating extends WritePhase {
       readContext();
     } else {
       write.replaceSilent(round);
-      settle();
+      answerIfDecided();
     }
   }
 
@@ -140,7 +140,7 @@ final class Replicating extends WritePhase {
     write.wakeAfterPatience();
     if (isSame) {
       write.send(round.again());
-      settle();
+      answerIfDecided();
     } else {
       newer = new NewerVersions();
       round = write.round();
@@ -148,7 +148,11 @@ final class Replicating extends WritePhase {
     }
   }
 
-  private void settle() {
+  /**
+   * The one place where a plain write succeeds: w nodes have its version on disk, and it has
+   * replaced what it had to. It fails as soon as w can no longer be reached.
+   */
+  private void answerIfDecided() {
     if (next == Next.VERSION || !check.isPassed()) {
       return; // this version may not be the last one
     }
@@ -167,7 +171,8 @@ final class Replicating extends WritePhase {
   }
 
   private void fail() {
-    int count = Math.min(round.count(), write.w() - 1); // others count, but not for this version
+    // w nodes may have a version that has not replaced enough; a failure must not report w.
+    int count = Math.min(round.count(), write.w() - 1);
     write.add(new WriteStep.Fail(count, round.catchingUp()));
     write.become(new Answered(write, round)).settle();
   }
@@ -248,7 +253,7 @@ final class Replicating extends WritePhase {
       if (!(reply instanceof WriteRound.Stored stored)) {
         waiting.remove(reply.from());
       } else if (wanted == 0 && stored.concurrent()) {
-        wanted = 1;
+        wanted = 1; // a latecomer has a sibling; nobody is awaited, so the check has failed
       } else if (waiting.remove(stored.from()) && stored.caughtUp() && !stored.concurrent()) {
         agreeing++;
       }

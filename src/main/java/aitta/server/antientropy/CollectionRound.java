@@ -13,8 +13,9 @@ import java.util.stream.IntStream;
  * Decides the steps of one tombstone garbage collection in a range. All owners take the decision
  * together, when nothing on its way could bring back what was deleted: every owner has caught up
  * and holds exactly the same; then, after the settle time, no member of the ring keeps a hint of
- * the key, and every owner still holds the same. Any failure leaves everything as it was, and a
- * later round tries again. Used by one thread.
+ * the key, and every owner still holds the same. A failure before {@link Apply} changes nothing,
+ * and a later round tries again; an owner that misses it learns of it in its next exchange. Used by
+ * one thread.
  */
 final class CollectionRound {
   sealed interface Step {}
@@ -22,7 +23,7 @@ final class CollectionRound {
   /** Ask every owner which of these keys it holds in exactly this state. */
   record Approve(long number, long proposal, List<DeadKey> keys) implements Step {}
 
-  /** Wait until everything sent before now has arrived. */
+  /** Wait for the settle time: what was sent before now is assumed to have arrived by then. */
   enum Settle implements Step {
     INSTANCE
   }
@@ -67,7 +68,7 @@ final class CollectionRound {
   private final Set<NodeId> awaited = new HashSet<>();
   private Phase phase = Phase.FIRST;
   private List<DeadKey> keys;
-  private BitSet left = new BitSet();
+  private BitSet candidates = new BitSet(); // indexes of the keys to which nobody has objected
   private long proposal;
   private int approvals;
 
@@ -108,8 +109,8 @@ final class CollectionRound {
   private void expect(Set<NodeId> nodes) {
     awaited.clear();
     awaited.addAll(nodes);
-    left = new BitSet();
-    left.set(0, keys.size());
+    candidates = new BitSet();
+    candidates.set(0, keys.size());
   }
 
   /**
@@ -125,13 +126,13 @@ final class CollectionRound {
     }
     BitSet these = new BitSet();
     IntStream.of(held).forEach(these::set);
-    left.and(these);
+    candidates.and(these);
     return awaited.isEmpty() ? allApproved() : WAIT;
   }
 
   private Step allApproved() {
-    boolean all = left.cardinality() == keys.size();
-    keep();
+    boolean all = candidates.cardinality() == keys.size();
+    narrowToCandidates();
     if (keys.isEmpty()) {
       return end("no key is dead everywhere");
     }
@@ -147,8 +148,8 @@ final class CollectionRound {
     return new Apply(number, proposal, keys);
   }
 
-  private void keep() {
-    keys = IntStream.range(0, keys.size()).filter(left::get).mapToObj(keys::get).toList();
+  private void narrowToCandidates() {
+    keys = IntStream.range(0, keys.size()).filter(candidates::get).mapToObj(keys::get).toList();
   }
 
   Step settled() {
@@ -169,11 +170,11 @@ final class CollectionRound {
     if (phase != Phase.HINTS || !awaited.remove(from)) {
       return WAIT;
     }
-    IntStream.of(held).forEach(left::clear);
+    IntStream.of(held).forEach(candidates::clear);
     if (!awaited.isEmpty()) {
       return WAIT;
     }
-    keep();
+    narrowToCandidates();
     phase = Phase.SECOND;
     return approve();
   }

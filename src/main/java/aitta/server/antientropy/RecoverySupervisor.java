@@ -34,7 +34,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Brings this node's replicas to the state caught up: has restarted ones verified by the other
- * owners, and lets those that lost something catch up. One a node.
+ * owners, and lets those that lost something catch up. Each node has one.
  */
 public final class RecoverySupervisor extends AbstractBehavior<RecoverySupervisor.Command> {
   public sealed interface Command {}

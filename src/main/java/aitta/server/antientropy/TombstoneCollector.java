@@ -32,7 +32,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Frees the space of deleted and expired keys in the ranges whose first owner is this node, by a
- * {@link CollectionRound} for each. One a node.
+ * {@link CollectionRound} for each. Starts none while a member of the ring cannot be reached, as
+ * any may keep a hint. A range has no second round within the settle time, since a replica that
+ * misses two is dropped and rebuilt. Each node has one.
  */
 public final class TombstoneCollector extends AbstractBehavior<TombstoneCollector.Command> {
   public sealed interface Command {}
@@ -64,10 +66,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     }
   }
 
-  /**
-   * Keys of one round. Each owner looks them up in one go while requests wait. A range has no
-   * second round within the settle time, since a replica that misses two is dropped and rebuilt.
-   */
+  /** Keys of one round. Each owner looks them up in one go while requests wait. */
   private static final int MAX_KEYS = 1024;
 
   /** Rounds at once; bounds memory, as a full round takes some 300 KB. */

@@ -36,8 +36,8 @@
  *       confirm that one. An owner that took the place of one of two may catch up with that former
  *       owner alone, which had everything.
  *   <li>A key is forgotten by one decision of all owners, each of them caught up and holding
- *       exactly the same, after everything on its way has arrived and no member of the ring keeps a
- *       hint; never by age alone, never by a read.
+ *       exactly the same, after the settle time has passed and no member of the ring keeps a hint;
+ *       never by age alone, never by a read.
  *   <li>Requests wait for none of this. A steward only proposes: without one the owners go on alone
  *       after three intervals, and two of them do no harm.
  * </ul>

@@ -33,8 +33,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * Moves ranges to where the ring wants them, those whose first reachable owner is this node: asks
  * the owners and the new owner for their state, and has the next replica set decided when {@link
  * HandoffReadiness} allows it. Works on a bounded number at a time; one that is held up makes way
- * for others. One a node. Keeps nothing on disk: the next owner takes over from where the range
- * stands.
+ * for others. Each node has one. Keeps nothing on disk: the next owner takes over from where the
+ * range stands.
  */
 public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   public sealed interface Command {}

@@ -41,7 +41,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Starts and stops this node's replicas as owners change, tells them of new replica sets, and takes
- * care of the {@link NonOwnerReplica}s. One a node.
+ * care of the {@link NonOwnerReplica}s. Each node has one.
  */
 public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command> {
   public sealed interface Command {}

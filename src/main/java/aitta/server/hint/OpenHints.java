@@ -213,8 +213,8 @@ final class OpenHints {
   }
 
   /**
-   * Deletes a hint, as its target or owners in its place have these siblings. One that has grown
-   * since stays.
+   * Deletes a hint unless it has gained versions beyond {@code acknowledged}, which its target, or
+   * others in its place, have on disk.
    *
    * @return whether it was deleted
    */
