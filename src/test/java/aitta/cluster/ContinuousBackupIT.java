@@ -33,9 +33,6 @@ class ContinuousBackupIT {
   private static final int KEYS = 40;
   private static final int MOMENTS = 10;
 
-  /** A write that only a fallback node has is saved later, once an owner has it. */
-  private static final WriteOptions AT_OWNERS = WriteOptions.DEFAULT.strictly();
-
   /**
    * Write of a key.
    *
@@ -60,7 +57,7 @@ class ContinuousBackupIT {
         .isZero();
     Instant begun = Instant.now();
     try (AittaClient client = AittaClient.of(urls)) {
-      Runnable stop = beginWriting(client);
+      Runnable stop = beginWriting(client, WriteOptions.DEFAULT);
       awaitSaves(aitta, 3);
       cluster.node(2).kill();
       awaitSaves(aitta, 3);
@@ -102,7 +99,8 @@ class ContinuousBackupIT {
     assertThat(aitta.run("backup grows --every 2s --progress none")).as(aitta.err()).isZero();
     turn = "-2";
     try (AittaClient client = AittaClient.of(cluster.node(0).url())) {
-      Runnable stop = beginWriting(client);
+      // The newcomer is a fallback node at first; what it alone has is saved once an owner has it.
+      Runnable stop = beginWriting(client, WriteOptions.DEFAULT.strictly());
       awaitSaves(aitta, 1);
       Instant before = Instant.now();
       TestNode second = cluster.addNode("n2");
@@ -132,13 +130,13 @@ class ContinuousBackupIT {
   }
 
   /** Has clients write into an eventual and a strong bucket until the result is run. */
-  private Runnable beginWriting(AittaClient client) {
+  private Runnable beginWriting(AittaClient client, WriteOptions options) {
     client.buckets().change(bucketOf(1), BucketChange.nothing().with("consistency", "strong"));
     ledger = Stream.generate(() -> (List<Written>) new ArrayList<Written>()).limit(KEYS).toList();
     AtomicBoolean stop = new AtomicBoolean();
     List<CompletableFuture<Void>> writers =
         Stream.of(0, 1)
-            .map(first -> CompletableFuture.runAsync(() -> write(client, first, stop)))
+            .map(first -> CompletableFuture.runAsync(() -> write(client, options, first, stop)))
             .toList();
     return () -> {
       stop.set(true);
@@ -171,7 +169,7 @@ class ContinuousBackupIT {
     return (number % 2 == 0 ? "ledger" : "decided") + turn; // the second is strong
   }
 
-  private void write(AittaClient client, int first, AtomicBoolean stop) {
+  private void write(AittaClient client, WriteOptions options, int first, AtomicBoolean stop) {
     Random random = new Random(first);
     for (int n = 0; !stop.get(); n++) {
       int number = first + 2 * random.nextInt(KEYS / 2);
@@ -181,9 +179,9 @@ class ContinuousBackupIT {
       Instant acknowledged = null;
       try {
         if (value == null) {
-          client.delete(key, AT_OWNERS);
+          client.delete(key, options);
         } else {
-          client.put(key, Value.text(value), AT_OWNERS);
+          client.put(key, Value.text(value), options);
         }
         acknowledged = Instant.now();
       } catch (AittaException e) {
