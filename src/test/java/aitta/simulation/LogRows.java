@@ -5,6 +5,7 @@ import aitta.core.strong.Rows;
 import aitta.server.storage.RowScan;
 import aitta.server.storage.TableId;
 import java.util.Arrays;
+import java.util.HexFormat;
 
 /** Rows of strong objects as an owner has them on disk, with all decided entries applied. */
 final class LogRows implements Rows {
@@ -24,25 +25,39 @@ final class LogRows implements Rows {
     return disk.mark(table).map(mark -> new Input(mark.note()).getVarint()).orElse(0L);
   }
 
-  /** Whether the other owner has applied the same entries, and has equal rows. */
-  boolean isSameAs(LogRows other) {
+  /**
+   * Describes how another owner differs; null if it has the same entries applied, and equal rows.
+   */
+  String differenceTo(LogRows other) {
     if (applied() != other.applied()) {
-      return false;
+      return this + " instead of " + other;
     }
     try (RowScan one = disk.scan(table, FIRST, END);
         RowScan two = other.disk.scan(table, FIRST, END)) {
-      boolean isThere = one.next();
-      while (isThere == two.next()) {
-        if (!isThere) {
-          return true;
+      while (true) {
+        boolean isThere = one.next();
+        boolean isOtherThere = two.next();
+        if (!isThere && !isOtherThere) {
+          return null;
         }
-        if (!Arrays.equals(one.row(), two.row()) || !Arrays.equals(one.value(), two.value())) {
-          return false;
+        if (isThere != isOtherThere
+            || !Arrays.equals(one.row(), two.row())
+            || !Arrays.equals(one.value(), two.value())) {
+          return describe(one, isThere)
+              + " instead of "
+              + describe(two, isOtherThere)
+              + ", after "
+              + this;
         }
-        isThere = one.next();
       }
-      return false;
     }
+  }
+
+  private static String describe(RowScan scan, boolean isThere) {
+    HexFormat hex = HexFormat.of();
+    return isThere
+        ? "row " + hex.formatHex(scan.row()) + " = " + hex.formatHex(scan.value())
+        : "no more rows";
   }
 
   @Override

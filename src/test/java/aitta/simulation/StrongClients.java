@@ -199,8 +199,12 @@ final class StrongClients {
       LogRows rows = rowsOf(owner);
       String writes = judge.historyIn(new ObjectStore(new Transaction(rows, 1L << 40, 0)));
       history.check(writes);
-      if (!rows.isSameAs(first) || history.hasMoreThan(writes)) {
-        return owner.id + " has " + rows + " and " + writes + ", " + owners.get(0).id + " " + first;
+      String difference = rows.differenceTo(first);
+      if (difference != null) {
+        return owner.id + " has " + difference + " of " + owners.get(0).id;
+      }
+      if (history.hasMoreThan(writes)) {
+        return owner.id + " has " + rows + ", and of all writes only " + writes;
       }
     }
     return null;

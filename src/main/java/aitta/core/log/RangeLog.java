@@ -371,7 +371,8 @@ public final class RangeLog {
     return gone.contains(peer);
   }
 
-  boolean isWhole() {
+  /** Whether the table is as of {@link #applied}: not being copied, nor given up. */
+  public boolean isWhole() {
     return state.table() == HardState.Table.WHOLE;
   }
 

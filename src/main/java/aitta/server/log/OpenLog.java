@@ -315,9 +315,15 @@ final class OpenLog {
     decided.rest();
   }
 
-  /** Answers questions for a copy as soon as the table has everything that is decided. */
+  /**
+   * Answers questions for a copy as soon as the table has everything that is decided. One that is
+   * not whole any more refuses: A led and was asked by the new owner D, but has left the range
+   * since and deletes its rows. D would take what is left for everything.
+   */
   private void serve() {
-    if (served.isAsked() && !writes.isWriting() && writes.applied() == decided.decided()) {
+    if (!log.isWhole()) {
+      served.refuse();
+    } else if (served.isAsked() && !writes.isWriting() && writes.applied() == decided.decided()) {
       served.answer(log.applied());
       timers.startSingleTimer(LogReplica.Due.REST, COPY_LIFE);
     }

@@ -48,6 +48,17 @@ final class ServedCopies {
     asked.clear();
   }
 
+  /** Refuses all questions. */
+  void refuse() {
+    for (LogReplica.Serve one : asked) {
+      one.reply()
+          .accept(
+              new PeerMessage.Refused(
+                  one.question().id(), PeerMessage.Reason.NOT_CAUGHT_UP, "its table is not whole"));
+    }
+    asked.clear();
+  }
+
   private PeerMessage.Reply part(NodeId to, PeerMessage.FetchObjects question, Position at) {
     if (question.from().length == 0) {
       end(to);
