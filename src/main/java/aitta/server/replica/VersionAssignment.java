@@ -131,6 +131,10 @@ public final class VersionAssignment {
   public static AssignedVersion conditional(
       Siblings current, Request.Write write, Dot dot, long above, long nowMillis) {
     long floor = Math.max(above, current.highestTimestamp());
+    Siblings object = current.related().object();
+    if (object != null) { // a later write of its object ends such a field, see ObjectEnd
+      floor = Math.max(floor, object.highestTimestamp());
+    }
     Context superseded = current.context().join(current.related().fields());
     Request.Write present = write.over(current, nowMillis);
     Version version =
