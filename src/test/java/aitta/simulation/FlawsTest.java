@@ -40,7 +40,7 @@ class FlawsTest extends SimulationTestBase {
               "conditional writes of an object and its field take turns of their own", 4500000049L),
           Map.entry(
               "a field is refused for a value that one owner has not seen deleted", 4000004737L),
-          Map.entry("a time to live outlives the delete of its object", 4000002502L),
+          Map.entry("a time to live outlives the delete of its object", 4000003456L),
           Map.entry("an addition brings no time to live", 4000000096L),
           Map.entry("an addition brings back what has expired", 4000000078L),
           Map.entry("the end of an object is forgotten before its fields", 4000000000L),

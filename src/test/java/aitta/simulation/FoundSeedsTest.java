@@ -12,6 +12,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "4050024967, a conditional field was older by its leader's clock than the delete before it",
+    "4050003649, a reader was not told when a field ends whose time to live a delete had missed",
+    "5042005594, a new owner copied strong objects from a former one that was deleting them",
+    "4050005104, a conditional write was expected to replace what its node kept as a hint",
+    "4050000634, a row was expected to go while it ended one of two versions of a field",
+    "4042003144, fields came back as an end that was prolonged elsewhere passed for a delete",
+    "4042002310, a new object ended by a time to live that the delete of the last one had missed",
     "2041000125, an owner on a new disk waited for a node that had left a cluster without logs",
     "7020001160, a job was taken for a client that another leader had told that there was none",
     "7020000795, a job was taken for a client whose first question came after its last one",

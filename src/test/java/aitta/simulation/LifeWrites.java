@@ -164,7 +164,11 @@ final class LifeWrites {
 
   /** Whether one node did both while it reached no owner, which happens once in a plan. */
   private boolean isSameSide(Sent field, Sent other) {
-    return hasMostNodes && field.wasCutOff && other.wasCutOff && field.node == other.node;
+    return hasMostNodes
+        && !other.isConditional // that waits for the owners, who know no hints
+        && field.wasCutOff
+        && other.wasCutOff
+        && field.node == other.node;
   }
 
   private boolean mustEnd(Sent life, Sent field, long now) {

@@ -24,6 +24,9 @@ import java.util.List;
  *       B deletes the object at 9:30, and begins another one. C has missed that, and ends the first
  *       one at 10:00. So an end also records since when there was to be one: a write or delete of
  *       the object between the two times has ended that life, and the end is for nothing later.
+ *   <li>The same holds before the end: a time to live beside a later write or delete of the object,
+ *       which has missed it, is <em>stale</em>. It ends what is older than that write, and is not
+ *       that of the next object. An end by expiry makes none stale.
  *   <li>A value and fields can begin at once. A time to live that the fields get later is that of
  *       the value, too, or it would show again once they have ended.
  * </ul>
@@ -56,7 +59,8 @@ public final class ObjectEnd {
     long replacedAt = object.newest().timestamp();
     long expires = 0;
     for (Version version : object.versions()) {
-      expires = Math.max(expires, version.expiresAtMillis());
+      boolean isStale = isStale(object.versions(), version);
+      expires = isStale ? expires : Math.max(expires, version.expiresAtMillis());
       replacedAt = isTimeToLive(version) ? replacedAt : Math.max(replacedAt, version.timestamp());
     }
     return new ObjectEnd(object, replacedAt, expires);
@@ -65,6 +69,22 @@ public final class ObjectEnd {
   /** Whether a version only says when the fields of an object end. */
   static boolean isTimeToLive(Version version) {
     return version.deleted() && version.expiresAtMillis() != 0;
+  }
+
+  /** Whether a version is a time to live whose object was written or deleted before its end. */
+  static boolean isStale(List<Version> versions, Version version) {
+    long expires = version.expiresAtMillis();
+    return isTimeToLive(version) && cutShort(versions, askedMillis(version), expires) < expires;
+  }
+
+  /**
+   * When a client asked for an expiry. The moment that the store adds for a write, see {@link
+   * ObjectLife#updated}, is nobody's wish: it is as old as the life that it prolongs.
+   */
+  private static long askedMillis(Version version) {
+    long written = HybridTime.millis(version.timestamp());
+    boolean isMoment = version.expiresAtMillis() <= written + ObjectLife.MOMENT_MILLIS;
+    return isTimeToLive(version) && isMoment ? version.sinceMillis() : written;
   }
 
   /** When the object ends or ended, ms since 1970; 0 for never. */
@@ -100,25 +120,33 @@ public final class ObjectEnd {
       }
       long expires = version.expiresAtMillis();
       if (expires != 0 && expires <= nowMillis) {
-        long since = isTimeToLive ? version.sinceMillis() : HybridTime.millis(version.timestamp());
-        last = later(versions, last, expires, since);
+        last = later(versions, last, expires, askedMillis(version));
       }
     }
     return last;
   }
 
   private static Ended later(List<Version> versions, Ended last, long end, long since) {
-    long ended = isProlonged(versions, end) ? 0 : end;
+    long ended = cutShort(versions, since, end);
+    return ended > last.millis() && !isProlonged(versions, ended) ? new Ended(ended, since) : last;
+  }
+
+  /** End of a life that was to last from one time to another: the first write or delete between. */
+  private static long cutShort(List<Version> versions, long since, long end) {
+    long ended = end;
     for (Version version : versions) {
       long at = HybridTime.millis(version.timestamp());
       boolean isBetween = since != 0 && since < at && at < ended;
       ended = isBetween && endsLife(version) ? at : ended;
     }
-    return ended > last.millis() ? new Ended(ended, since) : last;
+    return ended;
   }
 
-  private static boolean endsLife(Version version) {
-    return !isTimeToLive(version) && !(version.additions() instanceof Total);
+  /** Whether a version is a client's write or delete of the object. */
+  static boolean endsLife(Version version) {
+    boolean isExpiry =
+        version.deleted() && HybridTime.millis(version.timestamp()) <= version.sinceMillis();
+    return !isTimeToLive(version) && !isExpiry && !(version.additions() instanceof Total);
   }
 
   private static boolean isProlonged(List<Version> versions, long end) {
@@ -127,7 +155,8 @@ public final class ObjectEnd {
             version ->
                 isTimeToLive(version)
                     && version.sinceMillis() < end
-                    && end < version.expiresAtMillis());
+                    && end < version.expiresAtMillis()
+                    && !isStale(versions, version));
   }
 
   /**
@@ -233,9 +262,22 @@ public final class ObjectEnd {
       if (Numbers.isReplacement(version)) {
         kept.add(version); // its totals may go on
       } else if (!isReplaced(version) && !isBefore(version, ended)) {
-        kept.add(version.expiringAt(isBefore(version, expiresAtMillis) ? expiresAtMillis : 0));
+        kept.add(version.expiringAt(expiryOf(version)));
       }
     }
     return new Siblings(field.context(), kept, field.newest());
+  }
+
+  /** When a version of a field ends, ms since 1970; 0 for never. */
+  private long expiryOf(Version field) {
+    long expires = isBefore(field, expiresAtMillis) ? expiresAtMillis : 0;
+    for (Version version : object.versions()) {
+      long end = version.expiresAtMillis();
+      boolean isEarlier = expires == 0 || end < expires;
+      if (isEarlier && isStale(object.versions(), version) && isBefore(field, endedMillis(end))) {
+        expires = end;
+      }
+    }
+    return expires;
   }
 }

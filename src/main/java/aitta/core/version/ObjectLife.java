@@ -1,5 +1,6 @@
 package aitta.core.version;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -8,6 +9,9 @@ import java.util.function.Supplier;
  * lives. See {@link ObjectEnd}.
  */
 public final class ObjectLife {
+  /** Time by which an object that has a time to live outlives a write at least. */
+  static final long MOMENT_MILLIS = 2;
+
   private ObjectLife() {}
 
   /**
@@ -39,7 +43,7 @@ public final class ObjectLife {
       return row;
     }
     long timestamp = HybridTime.next(Math.max(above, row.highestTimestamp()), nowMillis);
-    long least = HybridTime.millis(timestamp) + 2;
+    long least = HybridTime.millis(timestamp) + MOMENT_MILLIS;
     if (expires >= Math.max(least, untilMillis - Math.max(0, untilMillis - nowMillis) / 100)) {
       return row;
     }
@@ -63,19 +67,42 @@ public final class ObjectLife {
    */
   public static Version timeToLive(Siblings object, Dot dot, long timestamp, long untilMillis) {
     long since = HybridTime.millis(timestamp);
-    for (Version version : object.versions()) {
-      if (ObjectEnd.isTimeToLive(version) && version.expiresAtMillis() > since) {
+    if (ObjectEnd.of(object).expiresAtMillis() > since) {
+      for (Version version : ofLastLife(object)) {
         since = Math.min(since, version.sinceMillis());
+      }
+    }
+    for (Version version : object.versions()) {
+      if (ObjectEnd.endsLife(version)) { // the present life began no earlier
+        since = Math.max(since, HybridTime.millis(version.timestamp()));
       }
     }
     return Version.tombstone(dot, timestamp, false).expiringAt(untilMillis).since(since);
   }
 
-  /** Context of the times to live that an object's fields have, and of nothing else. */
+  /** Context of the times to live that a new one replaces, and of nothing else. */
   public static ClientContext timesToLive(Siblings object) {
     return new ClientContext(
-        Context.ofDots(
-            object.versions().stream().filter(ObjectEnd::isTimeToLive).map(Version::dot).toList()),
+        Context.ofDots(ofLastLife(object).stream().map(Version::dot).toList()),
         object.highestTimestamp());
+  }
+
+  /**
+   * Times to live that overlap with the one that lasts longest. Others stay until a write records
+   * what they have ended: A gives the object 10:00, and B, who has missed that, gives it 12:00 at
+   * 11:00. Without the one of A, fields from before 10:00 would be back.
+   */
+  private static List<Version> ofLastLife(Siblings object) {
+    List<Version> all =
+        object.versions().stream()
+            .filter(
+                one -> ObjectEnd.isTimeToLive(one) && !ObjectEnd.isStale(object.versions(), one))
+            .toList();
+    long since =
+        all.stream()
+            .max(Comparator.comparingLong(Version::expiresAtMillis))
+            .map(Version::sinceMillis)
+            .orElse(0L);
+    return all.stream().filter(one -> one.expiresAtMillis() > since).toList();
   }
 }

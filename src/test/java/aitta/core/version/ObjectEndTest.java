@@ -140,6 +140,70 @@ class ObjectEndTest {
     assertThat(ObjectEnd.of(a.row).expiresAtMillis()).isZero();
   }
 
+  @Test
+  void anEndThatWasProlongedElsewhereDoesNotCutTheLongerLifeShort() {
+    b.row = a.live(1000, 900).row;
+    b.live(2000, 950);
+    a.live(1500, 1100); // writes the end at 1000 down
+    a.row = a.row.join(b.row);
+    assertThat(isShown(a.row, 1100, 1999)).isTrue();
+    assertThat(isShown(a.row, 1100, 2000)).isFalse();
+    assertThat(isShown(a.live(0, 3000).row, 1100, 3000)).isFalse();
+  }
+
+  @Test
+  void aTimeToLiveThatADeleteHasMissedIsNotThatOfTheNextObject() {
+    a.live(2000, 900);
+    b.row = b.delete(950).row.join(a.row);
+    assertThat(isShown(b.row, 1000, 9000)).isTrue();
+    assertThat(isShown(b.row, 920, 1999)).isTrue();
+    assertThat(isShown(b.row, 920, 2000)).isFalse();
+    assertThat(isShown(b.live(1500, 1100).row, 1000, 1500)).isFalse();
+  }
+
+  @Test
+  void aTimeToLiveCountsThatIsSetAfterADeleteByAnOwnerThatHasMissedIt() {
+    b.row = a.live(1000, 900).row;
+    b.delete(920);
+    a.live(2000, 950);
+    a.row = a.row.join(b.row);
+    assertThat(isShown(a.row, 950, 1999)).isTrue();
+    assertThat(isShown(a.row, 950, 2000)).isFalse();
+    assertThat(isShown(a.live(0, 1999).live(0, 3000).row, 950, 3000)).isFalse();
+  }
+
+  /** Only news from another owner can show that an end was none. */
+  @Test
+  void neitherTimeNorAWriteBringsBackWhatHasEndedAndATimeToLiveIsKept() {
+    for (long seed = SEED; seed != SEED + 2_000; seed++) {
+      Random random = new Random(seed);
+      List<Owner> owners = List.of(new Owner(1), new Owner(2), new Owner(3));
+      for (long now = 10; now < 300; now += 1 + random.nextInt(10)) {
+        Owner owner = owners.get(random.nextInt(3));
+        if (random.nextInt(3) == 0) {
+          owner.row = owner.row.join(owners.get(random.nextInt(3)).row);
+          continue;
+        }
+        Siblings before = owner.row;
+        long until = random.nextBoolean() ? now + 5 + random.nextInt(60) : 0;
+        if (random.nextInt(5) == 0) {
+          owner.delete(now);
+        } else if (until == 0) {
+          owner.live(0, now);
+        } else {
+          owner.live(until, now);
+          assertThat(isShown(owner.row, now, 9000)).as("seed %d at %d", seed, now).isFalse();
+        }
+        for (long written = 10; written < now; written += 3) {
+          boolean isBack =
+              !isShown(before, written, now)
+                  && (isShown(owner.row, written, now) || isShown(before, written, now + 7));
+          assertThat(isBack).as("seed %d at %d: what is from %d", seed, now, written).isFalse();
+        }
+      }
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
   void theOrderInWhichRowsComeTogetherDoesNotMatter(int number) {
