@@ -59,7 +59,7 @@ final class ListingRound {
   private static final class Portion {
     private final NodeId node;
     private final List<Integer> ranges;
-    private final Portion replaced; // whose ranges it has got; null if it is their first
+    private final Portion replaced; // the failed or slow one that it stands in for; null for none
     private final Deque<ListEntry> rows = new ArrayDeque<>();
     private String from; // start of what is not in rows yet
     private boolean asked;
@@ -203,7 +203,7 @@ final class ListingRound {
     asked--;
     if (!answer.missing().isEmpty()) {
       portion.ranges.removeAll(answer.missing());
-      assign(answer.missing(), portion.from, portion);
+      assign(answer.missing(), portion.from, portion.replaced); // beside it, not in its place
     }
     portion.rows.addAll(answer.entries());
     portion.from = answer.reached();

@@ -20,6 +20,7 @@ class ListingRoundTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
+  private static final NodeId D = new NodeId("d");
 
   private static ListingRound round(int limit, List<List<NodeId>> owners) {
     return round(new ListingRound.Plan("", limit, 1 << 20), 1, owners);
@@ -171,15 +172,32 @@ class ListingRoundTest {
     assertThat(names(page(round))).containsExactly("k0", "k1", "k2");
   }
 
-  /** Answers come in any order and any size, and nodes are taken for slow at any moment. */
+  @Test
+  void slowNodeTakesBackNoRangeThatItHadReportedMissing() {
+    ListingRound round = round(10, List.of(List.of(A, B), List.of(A, C)));
+    round.asks();
+    round.answered(1, rows("k2", List.of(1), "k0"));
+    round.answered(round.asks().get(0).portion(), rows("", List.of(), "k1", "k3"));
+    assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
+    assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(A);
+    assertThat(round.slow()).isTrue();
+    round.answered(1, rows("", List.of(), "k2"));
+    assertThat(names(page(round))).containsExactly("k0", "k1", "k2", "k3");
+  }
+
+  /**
+   * Answers come in any order and any size, nodes are taken for slow at any moment, and A may lack
+   * a range.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void hedgingNeitherLosesNorRepeatsARow(int needed) {
-    List<List<NodeId>> owners = List.of(List.of(A, B, C), List.of(A, C, B), List.of(B, C, A));
+    List<List<NodeId>> owners = List.of(List.of(A, B, C, D), List.of(A, C, B), List.of(B, C, A));
     List<String> all = IntStream.range(10, 40).mapToObj(i -> "k" + i).toList();
     for (int seed = 0; seed < 500; seed++) {
       Random random = new Random(seed);
       ListingRound round = round(new ListingRound.Plan("", 100, 1 << 20), needed, owners);
+      boolean isLacking = random.nextBoolean();
       List<ListingRound.Ask> open = new ArrayList<>();
       while (round.step() == ListingRound.Wait.INSTANCE) {
         open.addAll(round.asks());
@@ -188,15 +206,18 @@ class ListingRoundTest {
           continue;
         }
         ListingRound.Ask ask = open.remove(random.nextInt(open.size()));
+        List<Integer> missing =
+            isLacking && ask.node().equals(A) && ask.ranges().contains(0) ? List.of(0) : List.of();
         List<String> its =
             all.stream()
                 .filter(name -> ask.ranges().contains(all.indexOf(name) % owners.size()))
+                .filter(name -> !missing.contains(all.indexOf(name) % owners.size()))
                 .filter(name -> name.compareTo(ask.from()) >= 0)
                 .toList();
         int count = Math.min(its.size(), 1 + random.nextInt(5));
         String reached = count < its.size() ? its.get(count) : "";
         String[] names = its.subList(0, count).toArray(String[]::new);
-        round.answered(ask.portion(), rows(reached, List.of(), names));
+        round.answered(ask.portion(), rows(reached, missing, names));
       }
       assertThat(names(page(round))).as("seed %d", seed).isEqualTo(all);
       assertThat(round.disputed()).as("seed %d", seed).isEmpty();
