@@ -245,6 +245,12 @@ final class FeedReaders {
               told.remove(key);
             }
           }
+          for (Key key : keysOf(reader)) { // its re-import, which would be told, is not simulated
+            if (cluster.ledger().onRemovedNode(key).stream().anyMatch(dot -> isUnknown(key, dot))) {
+              known.remove(key);
+              told.remove(key);
+            }
+          }
           boolean hasEnded = // a time to live, between the two reads
               reader.isStrong && known.equals(readAll(owner, reader, Cursor.BEGINNING));
           if (!known.equals(told) && !hasEnded) {
@@ -262,9 +268,12 @@ final class FeedReaders {
    * owner can tell those who know it.
    */
   private boolean isLost(Key key, Dot dot) {
-    return cluster.ledger().mayBeLost(key, dot)
-        && cluster.ownersOf(key).stream()
-            .noneMatch(owner -> owner.process().state().held(key).context().covers(dot));
+    return cluster.ledger().mayBeLost(key, dot) && isUnknown(key, dot);
+  }
+
+  private boolean isUnknown(Key key, Dot dot) {
+    return cluster.ownersOf(key).stream()
+        .noneMatch(owner -> owner.process().state().held(key).context().covers(dot));
   }
 
   /** Asks the owners in turn until one leads: also at rest a better one may take over. */

@@ -12,11 +12,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "3042003928, a total was replaced while the delete of its object was on its way",
+    "4060023322, an addition carried a total past a time to live that a delete had missed",
+    "4060049413, a number changed unannounced as one of its totals ended",
+    "4050060370, a value showed again when the fields that had hidden it expired",
+    "4060002754, fields ended with one of two values and the other showed again",
+    "2051000725, a leader gave up a conditional write that only seemed late",
+    "4060051129, a leader was expected before a node had noticed that the others were back",
+    "2042006069, a reader was blamed for a delete that only a removed node had",
+    "1542005880, a restore was expected to have a collected tombstone",
     "4050024967, a conditional field was older by its leader's clock than the delete before it",
     "4050003649, a reader was not told when a field ends whose time to live a delete had missed",
     "5042005594, a new owner copied strong objects from a former one that was deleting them",
     "4050005104, a conditional write was expected to replace what its node kept as a hint",
-    "4050000634, a row was expected to go while it ended one of two versions of a field",
+    "4050000634, a row stayed for ever as it ended one of two versions of a field",
     "4042003144, fields came back as an end that was prolonged elsewhere passed for a delete",
     "4042002310, a new object ended by a time to live that the delete of the last one had missed",
     "2041000125, an owner on a new disk waited for a node that had left a cluster without logs",

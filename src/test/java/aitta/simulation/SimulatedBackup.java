@@ -194,7 +194,7 @@ final class SimulatedBackup implements AutoCloseable {
     boolean isRight =
         mayHaveMore
             ? held.versions().stream().allMatch(one -> restored.context().covers(one.dot()))
-            : live(restored).equals(live(held));
+            : live(key, restored).equals(live(key, held));
     if (!isRight) {
       String one = WriteLedger.describe(restored);
       String other = WriteLedger.describe(held);
@@ -202,8 +202,12 @@ final class SimulatedBackup implements AutoCloseable {
     }
   }
 
-  private static List<Version> live(Siblings held) {
-    return held.hasLive(0) ? held.versions() : List.of();
+  /** Leaves out collected tombstones: owners keep one beside a write that came in between. */
+  private List<Version> live(Key key, Siblings held) {
+    return held.versions().stream()
+        .filter(one -> held.hasLive(0))
+        .filter(one -> !one.deleted() || !cluster.ledger().wasCollected(key, one.dot()))
+        .toList();
   }
 
   @Override

@@ -39,6 +39,9 @@ final class SimulatedCluster {
   private static final NodeId NOBODY = new NodeId("nobody");
 
   /** Whether traces include each message sent. */
+  /** Longest time until a node notices whether another one can be reached. */
+  static final long DETECTION_NANOS = 4_000_000_000L;
+
   private static final boolean MESSAGES = Boolean.getBoolean("aitta.simulation.messages");
 
   private static final Map<List<Integer>, Ring> RINGS = new ConcurrentHashMap<>();
@@ -292,7 +295,9 @@ final class SimulatedCluster {
   }
 
   List<SimulatedNode> ownersOf(int range) {
-    return decidedSets.newest(range).owners().stream().map(byId::get).toList();
+    List<SimulatedNode> owners = new ArrayList<>();
+    decidedSets.newest(range).owners().forEach(id -> owners.add(byId.get(id)));
+    return owners;
   }
 
   /** Number that changes with each delivered hint, and when a node starts or stops. */
@@ -395,7 +400,7 @@ final class SimulatedCluster {
       for (SimulatedNode other : nodes) {
         if (node != other) {
           timeline.after(
-              random.nextLong(200_000_000, 4_000_000_000L),
+              random.nextLong(200_000_000, DETECTION_NANOS),
               () -> node.sees(other.id, isReachable(node, other)));
         }
       }

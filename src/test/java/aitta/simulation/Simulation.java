@@ -1,7 +1,6 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
-import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.List;
@@ -161,24 +160,6 @@ final class Simulation {
     }
   }
 
-  /**
-   * Whether an object's row is still needed: its expiry, which no write has recorded, ends one
-   * version of a field, and another one lives on. It goes once the field or the object is replaced.
-   */
-  private static boolean endsPartOfAField(Siblings object, Map<Key, Siblings> fields) {
-    ObjectEnd end = ObjectEnd.of(object);
-    return fields.values().stream()
-        .map(
-            field ->
-                field.versions().stream()
-                    .filter(one -> !one.deleted() && !end.hasEnded(one, 0))
-                    .toList())
-        .anyMatch(
-            values ->
-                values.stream().anyMatch(one -> end.hasEnded(one, Long.MAX_VALUE))
-                    && values.stream().anyMatch(one -> !end.hasEnded(one, Long.MAX_VALUE)));
-  }
-
   private List<SimulatedNode> present() {
     return cluster.nodes().stream().filter(node -> !node.isAbsent()).toList();
   }
@@ -218,7 +199,7 @@ final class Simulation {
           return owners.get(0).id + " and " + owner.id + " have other parts of " + key;
         }
       }
-      if (plan.waitsForCollections() && isDead(first) && !endsPartOfAField(first, parts)) {
+      if (plan.waitsForCollections() && isDead(first)) {
         return "the tombstone of " + key + " is not collected: " + WriteLedger.describe(first);
       }
     }
@@ -247,6 +228,9 @@ final class Simulation {
     }
     if (backup != null && cluster.wrong().isEmpty()) {
       backup.checkAtRest();
+    }
+    if (!cluster.isWhole()) { // a node that believes itself alone finds no leader
+      world.timeline().runUntil(world.timeline().now() + SimulatedCluster.DETECTION_NANOS);
     }
     if (cluster.wrong().isEmpty() && plan.mayNeedOperator()) {
       clients.askLeaders(present());

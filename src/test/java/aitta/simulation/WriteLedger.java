@@ -68,6 +68,7 @@ final class WriteLedger {
     final Map<Dot, Acknowledged> acknowledged = new LinkedHashMap<>();
     final Set<Dot> collected = new HashSet<>();
     final Set<Dot> orphaned = new HashSet<>(); // on a removed node that will re-import them
+    final Set<Dot> removed = new HashSet<>(); // all that such a node had, acknowledged or not
     final Map<Request.Supersedes, Set<Dot>> contexts = new HashMap<>();
     final Map<String, Precondition> conditions = new HashMap<>(); // by the value to write
     final Set<String> refused = new HashSet<>(); // values of writes whose precondition failed
@@ -118,6 +119,7 @@ final class WriteLedger {
     accounts.forEach(
         (key, account) -> {
           Context all = has.apply(key).context();
+          has.apply(key).versions().forEach(one -> account.removed.add(one.dot()));
           account.acknowledged.values().stream()
               .filter(one -> one.at() >= since && all.covers(one.dot()))
               .forEach(one -> account.orphaned.add(one.dot()));
@@ -355,6 +357,15 @@ final class WriteLedger {
     Account account = of(key);
     return account.acknowledged.values().stream().anyMatch(one -> isSure(one) && one.at() < at)
         && account.assigned.values().stream().noneMatch(one -> one.value == null);
+  }
+
+  /** Versions that a removed node had, unless a collection hides what has become of them. */
+  Set<Dot> onRemovedNode(Key key) {
+    return of(key).collected.isEmpty() ? of(key).removed : Set.of();
+  }
+
+  boolean wasCollected(Key key, Dot dot) {
+    return of(key).collected.contains(dot);
   }
 
   /** Whether a version may have been lost with a disk, as nobody was promised it. */

@@ -25,6 +25,9 @@ record HeldReplies(List<Held> held) {
   }
 
   HeldReplies with(long write, List<Sending> replies) {
+    if (replies.isEmpty()) {
+      return this;
+    }
     List<Held> more = new ArrayList<>(held);
     for (Sending reply : replies) {
       more.removeIf(one -> one.isReplacedBy(reply));
@@ -33,13 +36,16 @@ record HeldReplies(List<Held> held) {
     return new HeldReplies(more);
   }
 
-  /** Returns those that may be sent after a write. */
-  List<Sending> upTo(long write) {
-    return held.stream().filter(one -> one.write() <= write).map(Held::sending).toList();
-  }
-
-  /** Returns those that still wait after it. */
-  HeldReplies after(long write) {
-    return new HeldReplies(held.stream().filter(one -> one.write() > write).toList());
+  /** Adds those that may be sent after a write to {@code sent}, and returns those that wait on. */
+  HeldReplies release(long write, List<Sending> sent) {
+    List<Held> left = new ArrayList<>();
+    for (Held one : held) {
+      if (one.write() <= write) {
+        sent.add(one.sending());
+      } else {
+        left.add(one);
+      }
+    }
+    return new HeldReplies(left);
   }
 }

@@ -9,6 +9,7 @@ import aitta.core.log.Message.Decided;
 import aitta.core.log.Message.Lacks;
 import aitta.core.log.Message.Signal;
 import aitta.core.model.NodeId;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -147,11 +148,12 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
    * this term: Raft, figure 3.7.
    */
   private void decide(RangeLog log) {
-    long[] has =
-        log.members.owners().stream()
-            .mapToLong(id -> id.equals(log.self) ? log.disk.safe() : peers.get(id).has())
-            .sorted()
-            .toArray();
+    List<NodeId> owners = log.members.owners();
+    long[] has = new long[owners.size()];
+    Arrays.setAll(
+        has,
+        i -> owners.get(i).equals(log.self) ? log.disk.safe() : peers.get(owners.get(i)).has());
+    Arrays.sort(has);
     long byMajority = has[(has.length - 1) / 2];
     if (byMajority >= first) {
       log.decided = Math.max(log.decided, byMajority);
@@ -233,7 +235,10 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   }
 
   private void setTimer(RangeLog log) {
-    boolean isAwaiting = heir != null || peers.keySet().stream().anyMatch(id -> awaits(log, id));
+    boolean isAwaiting = heir != null;
+    for (NodeId id : peers.keySet()) {
+      isAwaiting |= awaits(log, id);
+    }
     if (!isAwaiting && told == log.delivered) {
       log.wakeAt = RangeLog.NEVER;
     } else if (log.wakeAt == RangeLog.NEVER) {

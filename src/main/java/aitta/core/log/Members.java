@@ -69,6 +69,10 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<N
   }
 
   private static boolean isMajority(List<NodeId> of, Collection<NodeId> nodes) {
-    return of.stream().filter(nodes::contains).count() > of.size() / 2;
+    int count = 0;
+    for (NodeId node : of) {
+      count += nodes.contains(node) ? 1 : 0;
+    }
+    return count > of.size() / 2;
   }
 }

@@ -156,8 +156,7 @@ public final class RangeLog {
       receive(received.from(), received.message());
     } else if (fact instanceof Fact.Persisted persisted) {
       disk = disk.persisted(persisted.number());
-      reaction.messages.addAll(held.upTo(disk.number()));
-      held = held.after(disk.number());
+      held = held.release(disk.number(), reaction.messages);
     } else if (fact instanceof Fact.Propose propose) {
       propose(propose);
     } else if (fact instanceof Fact.Read read) {
@@ -256,7 +255,7 @@ public final class RangeLog {
   }
 
   private void reachable(NodeId peer, boolean isReachable) {
-    if (others().noneMatch(peer::equals)) {
+    if (!isOther(peer)) {
       return;
     }
     Set<NodeId> changed = new HashSet<>(gone);
@@ -272,7 +271,7 @@ public final class RangeLog {
   // ---- messages
 
   private void receive(NodeId from, Message message) {
-    if (others().noneMatch(from::equals) || message.epoch() != state.epoch()) {
+    if (!isOther(from) || message.epoch() != state.epoch()) {
       return;
     }
     if (isGone(from)) {
@@ -365,6 +364,11 @@ public final class RangeLog {
   /** All others who may vote. */
   Stream<NodeId> others() {
     return members.all().stream().filter(owner -> !owner.equals(self));
+  }
+
+  private boolean isOther(NodeId node) {
+    return !node.equals(self)
+        && (members.owners().contains(node) || members.before().contains(node));
   }
 
   boolean isGone(NodeId peer) {

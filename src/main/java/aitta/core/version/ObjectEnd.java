@@ -2,7 +2,11 @@ package aitta.core.version;
 
 import aitta.core.version.Additions.Total;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
 
 /**
  * What the row of an object says of its fields: which have ended with it, and when the others will.
@@ -42,6 +46,8 @@ public final class ObjectEnd {
     static final Ended NOTHING = new Ended(0, 0);
   }
 
+  private static final Comparator<Version> BY_DOT = Comparator.comparing(Version::dot);
+
   private final Siblings object;
   private final long replacedAt; // timestamp of the last write or delete of the object
   private final long expiresAtMillis;
@@ -60,10 +66,20 @@ public final class ObjectEnd {
     long expires = 0;
     for (Version version : object.versions()) {
       boolean isStale = isStale(object.versions(), version);
-      expires = isStale ? expires : Math.max(expires, version.expiresAtMillis());
+      expires = isStale ? expires : Math.max(expires, expiryBy(object.versions(), version));
       replacedAt = isTimeToLive(version) ? replacedAt : Math.max(replacedAt, version.timestamp());
     }
     return new ObjectEnd(object, replacedAt, expires);
+  }
+
+  /** When a version has its object end; 0 for never. A value beside an endless one does not. */
+  private static long expiryBy(List<Version> versions, Version version) {
+    boolean isOutlived =
+        version.expiresAtMillis() != 0
+            && !version.deleted()
+            && versions.stream()
+                .anyMatch(one -> !one.deleted() && one.expiresAtMillis() == 0 && endsLife(one));
+    return isOutlived ? 0 : version.expiresAtMillis();
   }
 
   /** Whether a version only says when the fields of an object end. */
@@ -118,7 +134,7 @@ public final class ObjectEnd {
       if (!isTimeToLive && version.sinceMillis() != 0) {
         last = later(versions, last, version.sinceMillis(), version.endedSinceMillis());
       }
-      long expires = version.expiresAtMillis();
+      long expires = expiryBy(versions, version);
       if (expires != 0 && expires <= nowMillis) {
         last = later(versions, last, expires, askedMillis(version));
       }
@@ -205,7 +221,7 @@ public final class ObjectEnd {
     long written = HybridTime.millis(value.timestamp());
     long expires = value.expiresAtMillis();
     for (Version other : beside) {
-      boolean isOfAll = !value.deleted() && isTimeToLive(other) && written < other.sinceMillis();
+      boolean isOfAll = !value.deleted() && isTimeToLive(other) && written <= askedMillis(other);
       expires = isOfAll ? Math.max(expires, other.expiresAtMillis()) : expires;
     }
     return value.expiringAt(expires);
@@ -226,24 +242,64 @@ public final class ObjectEnd {
   }
 
   /**
+   * Returns up to when the versions of one field have ended. A field has one life at a time: what a
+   * stale time to live is to end goes as soon as the field is written for the next object. Else
+   * time alone would change its value, and nobody would be told.
+   *
+   * @param writtenAt timestamp of the field's newest value
+   */
+  private long endedMillis(long writtenAt, long nowMillis) {
+    List<Version> versions = object.versions();
+    long ended = endedMillis(nowMillis);
+    for (Version version : versions) {
+      if (isStale(versions, version)) {
+        long cut = cutShort(versions, askedMillis(version), version.expiresAtMillis());
+        boolean isNext = HybridTime.ofMillis(cut) <= writtenAt && !isProlonged(versions, cut);
+        ended = isNext ? Math.max(ended, cut) : ended;
+      }
+    }
+    return ended;
+  }
+
+  /** Timestamp of the newest value of a field that has not been replaced; 0 for none. */
+  long writtenAt(Siblings field) {
+    long newest = 0;
+    for (Version version : field.versions()) {
+      boolean counts = !version.deleted() && !isReplaced(version);
+      newest = counts ? Math.max(newest, version.timestamp()) : newest;
+    }
+    return newest;
+  }
+
+  /**
    * Makes markers of how much of a field's totals has ended with the object. Say A has added 5 to
    * the field, and B deletes the object. A misses that and adds 2, so its total is 7. The marker
    * says 5, so the field reads 2.
    *
-   * @param others siblings that come, or stay, beside those of the field
+   * @param earlier totals that the field has had, as far as they are known
+   * @return empty unless a total goes on
    */
-  public Siblings endedTotals(Siblings field, Siblings others) {
-    long millis = HybridTime.millis(others.highestTimestamp()); // the time of what goes on
-    List<Version> totals =
-        others.versions().stream()
-            .filter(one -> one.additions() instanceof Total && !hasEnded(one, millis))
-            .toList();
+  public Siblings endedTotals(Siblings field, List<Version> earlier) {
+    long writtenAt = writtenAt(field);
+    long ended = endedMillis(writtenAt, HybridTime.millis(writtenAt));
+    List<Version> goOn = new ArrayList<>();
+    Map<Long, Version> lastEnded = new HashMap<>(); // by writer
+    for (List<Version> versions : List.of(earlier, field.versions())) {
+      for (Version version : versions) {
+        if (!(version.additions() instanceof Total)) {
+          continue;
+        }
+        if (isReplaced(version) || isBefore(version, ended)) {
+          lastEnded.merge(version.dot().writer(), version, BinaryOperator.maxBy(BY_DOT));
+        } else if (field.has(version.dot())) {
+          goOn.add(version);
+        }
+      }
+    }
     Siblings markers = Siblings.EMPTY;
-    for (Version version : totals.isEmpty() ? List.<Version>of() : field.versions()) {
-      if (version.additions() instanceof Total total
-          && hasEnded(version, millis)
-          && totals.stream().noneMatch(other -> Numbers.isNextOf(other, total))) {
-        markers = markers.join(Numbers.markerOf(version));
+    for (Version last : goOn.isEmpty() ? List.<Version>of() : lastEnded.values()) {
+      if (goOn.stream().noneMatch(next -> Numbers.isNextOf(next, (Total) last.additions()))) {
+        markers = markers.join(Numbers.markerOf(last));
       }
     }
     return markers;
@@ -253,10 +309,11 @@ public final class ObjectEnd {
    * Leaves out the versions of a field that have ended with their object, and gives the others its
    * expiry.
    *
+   * @param writtenAt timestamp of its newest value, or of one that is about to be written
    * @param nowMillis wall clock; 0 for only what a write has recorded
    */
-  Siblings of(Siblings field, long nowMillis) {
-    long ended = endedMillis(nowMillis);
+  Siblings of(Siblings field, long writtenAt, long nowMillis) {
+    long ended = endedMillis(writtenAt, nowMillis);
     List<Version> kept = new ArrayList<>(field.versions().size());
     for (Version version : field.versions()) {
       if (Numbers.isReplacement(version)) {

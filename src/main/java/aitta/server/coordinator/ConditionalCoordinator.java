@@ -27,7 +27,7 @@ import java.util.Set;
  * and gets the write, unless a version was sent already.
  */
 final class ConditionalCoordinator implements Coordinator {
-  /** Outcome of a write for which nothing was done, as this node leads no more. */
+  /** Outcome of a write for which nothing was done, and which its node may send again. */
   static final Outcome FOR_NEXT_LEADER = null;
 
   /** Time between two checks whether the client's node can still say that it goes on. */
@@ -40,6 +40,13 @@ final class ConditionalCoordinator implements Coordinator {
   private final RunningRequest running;
   private final ConditionalRound read;
   private final long id; // of the questions before the version is sent
+
+  /**
+   * Whether it came from another node with hardly any time left. That node knows better: its
+   * messages seem late for a moment after its clock has stood still.
+   */
+  private final boolean cameLate;
+
   private boolean isLed = true; // as far as the owners say
   private AssignedVersion version; // null before there is one
   private SentVersion sent; // null before that is on its way
@@ -57,6 +64,8 @@ final class ConditionalCoordinator implements Coordinator {
     this.running = running;
     this.read = new ConditionalRound(route.owners());
     this.id = running.open(shared);
+    long leftNanos = running.deadlineNanos() - shared.clock().nanos();
+    this.cameLate = lead.request().from() != null && leftNanos < write.timeout().toNanos() / 8;
   }
 
   /**
@@ -241,7 +250,7 @@ final class ConditionalCoordinator implements Coordinator {
       return this;
     }
     if (sent == null) {
-      return end(notMet());
+      return end(isLate() && cameLate ? FOR_NEXT_LEADER : notMet());
     }
     round.slow().forEach(sent::send);
     long next = running.deadlineNanos();

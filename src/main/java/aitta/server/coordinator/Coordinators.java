@@ -351,7 +351,13 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
 
   private Behavior<Command> onSweep() {
     long now = shared.clock().nanos();
-    for (RunningRequest one : running.stream().filter(each -> each.isDue(now)).toList()) {
+    List<RunningRequest> due = new ArrayList<>();
+    for (RunningRequest one : running) {
+      if (one.isDue(now)) {
+        due.add(one);
+      }
+    }
+    for (RunningRequest one : due) {
       run(one, () -> one.on(Coordinator.Wake.INSTANCE));
     }
     if (answerTurns(turn -> turn.request().isLate(now))) {

@@ -40,7 +40,11 @@ final class PendingAnswers {
   }
 
   int count() {
-    return decided.size() + reading.stream().mapToInt(one -> one.answers().size()).sum();
+    int count = decided.size();
+    for (Reading one : reading) {
+      count += one.answers().size();
+    }
+    return count;
   }
 
   /** Adds answers of requests that have changed nothing; returns the number of the read. */

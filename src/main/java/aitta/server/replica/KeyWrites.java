@@ -69,10 +69,13 @@ final class KeyWrites {
       if (isCaughtUp.getAsBoolean()) { // its coordinator may have missed that the object expired
         updateExpiry(key.object(), 0, 0);
       }
-      current = parts.keepReplacedTotals(key, current, incoming);
+      current = siblings.newest(key);
     }
     Siblings joined = state.join(key, current, incoming);
-    boolean hasFields = parts.dropReplacedFields(key, shared.clock().millis()) && !key.isPart();
+    if (key.isPart()) {
+      parts.fieldChanged(key, current, shared.clock().millis());
+    }
+    boolean hasFields = !key.isPart() && parts.dropReplacedFields(key, shared.clock().millis());
     if (hasFields) {
       besideFields.add(key);
     }
@@ -138,7 +141,7 @@ final class KeyWrites {
       keepSent(key, assigned.siblings());
       shared.clock().observe(assigned.timestamp());
       if (key.isPart()) {
-        parts.keepReplacedTotals(key, current, assigned.siblings());
+        parts.fieldChanged(key, current, now);
       }
       pending.waitFor(
           key,

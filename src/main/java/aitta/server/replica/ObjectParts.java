@@ -21,9 +21,12 @@ final class ObjectParts {
   private final RowStore store;
   private final ReplicaState state;
   private final ReplicaSiblings siblings;
+  private final RecentTotals recent;
   private boolean hasRows;
 
-  ObjectParts(TableId table, RowStore store, ReplicaState state, ReplicaSiblings siblings) {
+  ObjectParts(
+      TableId table, RowStore store, ReplicaState state, ReplicaSiblings siblings, int ranges) {
+    this.recent = new RecentTotals(ranges);
     this.table = table;
     this.store = store;
     this.state = state;
@@ -87,25 +90,21 @@ final class ObjectParts {
    * Drops versions of fields that were replaced with their object, where others stay beside them.
    * Whole fields are collected with the delete of the object; it would not wait for these.
    *
-   * @param changed the object, or one of its parts
    * @return whether the object has live fields beside its newest versions
    */
-  boolean dropReplacedFields(Key changed, long nowMillis) {
-    if (changed.isPart()) {
-      return dropReplaced(changed, siblings.newest(changed), nowMillis);
-    }
-    if (!has(changed)) {
+  boolean dropReplacedFields(Key object, long nowMillis) {
+    if (!has(object)) {
       return false;
     }
     Map<Key, Siblings> fields = new HashMap<>();
     boolean hasLive = false;
-    for (Key pending : state.pendingParts(changed)) {
+    for (Key pending : state.pendingParts(object)) {
       fields.put(pending, state.pending(pending));
     }
     for (Map.Entry<Key, Siblings> field : fields.entrySet()) {
       hasLive |= dropReplaced(field.getKey(), field.getValue(), nowMillis);
     }
-    byte[] from = RowNames.parts(changed, null);
+    byte[] from = RowNames.parts(object, null);
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
       while (scan.next()) {
         Key part = RowNames.keyOf(scan.row());
@@ -118,23 +117,29 @@ final class ObjectParts {
   }
 
   /**
-   * Stores the markers that {@link ObjectEnd#endedTotals} makes for a field.
+   * Drops what has ended of a field that has just changed, as {@link #dropReplacedFields} does.
    *
-   * @param before siblings of the field before others come, or came, beside them
-   * @return its newest siblings
+   * @param before its siblings before the change
    */
-  Siblings keepReplacedTotals(Key field, Siblings before, Siblings others) {
-    ObjectEnd end = ObjectEnd.of(siblings.newest(field.object()));
-    Siblings markers = end.endedTotals(before, others);
-    return state.join(field, siblings.newest(field), markers);
+  void fieldChanged(Key field, Siblings before, long nowMillis) {
+    Siblings after = siblings.newest(field);
+    recent.changed(field, before, after);
+    dropReplaced(field, after, nowMillis);
   }
 
-  /** Drops replaced versions of a field unless none is left; returns whether a live one is. */
+  /**
+   * Drops replaced versions of a field unless none is left, and stores the markers of {@link
+   * ObjectEnd#endedTotals}; returns whether a live version is left.
+   */
   private boolean dropReplaced(Key part, Siblings held, long nowMillis) {
     Siblings object = siblings.newest(part.object());
     Siblings left = held.withObject(object).shown(0);
-    if (left.hasMoreThanMarkers() && left.versions().size() < held.versions().size()) {
-      state.join(part, held, left.join(ObjectEnd.of(object).endedTotals(held, left)));
+    if (left.hasMoreThanMarkers() && !object.isEmpty()) {
+      Siblings markers =
+          held.isNumber()
+              ? ObjectEnd.of(object).endedTotals(held, recent.of(part))
+              : Siblings.EMPTY;
+      recent.changed(part, held, state.join(part, held, left.join(markers)));
     }
     return left.hasLive(nowMillis);
   }

@@ -66,7 +66,7 @@ final class OpenReplica {
     this.siblings =
         new ReplicaSiblings(
             table, shared.store(), state, shared.published().cache().ofReplica(range));
-    this.parts = new ObjectParts(table, shared.store(), state, siblings);
+    this.parts = new ObjectParts(table, shared.store(), state, siblings, shared.ranges());
     this.reads =
         new KeyAnswers(table, shared.store(), shared.clock(), siblings, parts, new LargeRows());
     KeyIndex keyIndex = new KeyIndex(shared.ranges());

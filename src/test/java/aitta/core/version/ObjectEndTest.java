@@ -85,6 +85,31 @@ class ObjectEndTest {
     assertThat(value.join(a.row).hasLive(999)).isTrue();
     assertThat(value.join(a.row).hasLive(1000)).isFalse();
     assertThat(later.join(a.row).hasLive(1000)).isTrue();
+    a.live(2000, 960); // has missed the later value
+    assertThat(later.join(a.row).hasLive(1999)).isTrue();
+    assertThat(later.join(a.row).hasLive(2000)).isFalse();
+  }
+
+  private static Siblings written(int writer, long at, long until) {
+    Dot dot = new Dot(writer, 1);
+    return Siblings.of(Life.version(dot, HybridTime.ofMillis(at), false, "x").expiringAt(until));
+  }
+
+  @Test
+  void fieldsDoNotEndBeforeTheValuesThatTheyHide() {
+    assertThat(isShown(written(97, 800, 1000), 900, 1000)).isFalse();
+    assertThat(isShown(written(97, 800, 1000).join(written(98, 800, 0)), 900, 1000)).isTrue();
+  }
+
+  @Test
+  void aFieldHasOneLifeAtATime() {
+    Siblings row = b.delete(950).row.join(a.live(2000, 900).row);
+    Siblings old = written(97, 920, 0).withObject(row);
+    Siblings next = written(98, 960, 0).withObject(row);
+
+    assertThat(old.hasLive(1000)).isTrue();
+    assertThat(old.withoutEnded(1000).versions()).isEmpty();
+    assertThat(old.join(next).shown(1000).versions()).isEqualTo(next.versions());
   }
 
   @Test

@@ -12,8 +12,10 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
+import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage.DeadKey;
 import java.nio.charset.StandardCharsets;
@@ -109,6 +111,21 @@ class ObjectPartsTest {
     get(replica.store(field("apples"), added(first, "2", now)));
     assertThat(shown(field("apples"))).isEqualTo("2");
     get(replica.store(field("apples"), added(added(first, "2", now), "1", now)));
+    assertThat(shown(field("apples"))).isEqualTo("3");
+  }
+
+  @Test
+  void aDeleteThatComesLateTakesOffWhatItHasSeenOfATotal() {
+    long now = replica.clock.millis();
+    Siblings seen = added(Siblings.EMPTY, "5", now);
+    Siblings next = added(seen, "2", now);
+    for (Siblings total : List.of(seen, next, added(next, "1", now))) {
+      get(replica.store(field("apples"), total));
+    }
+    Version end = Version.tombstone(new Dot(PEER + 7, 1), next.highestTimestamp(), false);
+
+    get(replica.store(OBJECT, Siblings.EMPTY.write(seen.context(), end)));
+
     assertThat(shown(field("apples"))).isEqualTo("3");
   }
 
