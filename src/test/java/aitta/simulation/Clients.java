@@ -284,7 +284,8 @@ final class Clients {
     // A former owner may have dropped its replica since.
     int wanted = Math.min(write.w().of(done.n()), cluster.ownersOf(write.key()).size());
     for (SimulatedNode node : cluster.nodes()) {
-      boolean known = node.isUp() && node.process().state().isReady();
+      boolean known =
+          node.isUp() && node.process().hasStarted() && node.process().state().isReady();
       holders +=
           !known || node.process().state().holds(write.key(), done.dot(), write.strict()) ? 1 : 0;
     }

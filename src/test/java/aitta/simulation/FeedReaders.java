@@ -264,8 +264,8 @@ final class FeedReaders {
   }
 
   /**
-   * Whether a version was lost with the only disk that ever had it, before it was acknowledged: no
-   * owner can tell those who know it.
+   * Whether a version was lost with the only disk that ever had it: no owner can tell those who
+   * know it.
    */
   private boolean isLost(Key key, Dot dot) {
     return cluster.ledger().mayBeLost(key, dot) && isUnknown(key, dot);

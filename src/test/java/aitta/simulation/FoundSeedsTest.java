@@ -12,6 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "4070019176, a node was expected to show a version in the moment in which it started",
+    "4070029529, a reader was blamed for a write with w=one whose only disk was lost",
     "3042003928, a total was replaced while the delete of its object was on its way",
     "4060023322, an addition carried a total past a time to live that a delete had missed",
     "4060049413, a number changed unannounced as one of its totals ended",

@@ -58,7 +58,7 @@ final class QuorumWatch {
         new HashMap<>(); // by the replica set in whose epoch they answer
     int unknown = 0;
     for (SimulatedNode node : cluster.nodes()) {
-      NodeState state = node.isUp() ? node.process().state() : null;
+      NodeState state = node.isUp() && node.process().hasStarted() ? node.process().state() : null;
       if (state != null && state.statistics().of(range).isPresent()) {
         known.put(node.id, state.held(key).context());
         ReplicaSet replicaSet = state.replicaSetOfReplica(range);

@@ -90,6 +90,11 @@ final class SimulatedProcess {
     }
   }
 
+  /** Whether its actors exist. Before that, nothing says what its disk has. */
+  boolean hasStarted() {
+    return root != null;
+  }
+
   private void awaitReady() {
     cluster
         .timeline()

@@ -368,10 +368,11 @@ final class WriteLedger {
     return of(key).collected.contains(dot);
   }
 
-  /** Whether a version may have been lost with a disk, as nobody was promised it. */
+  /** Whether a version may have been lost with a disk, as nobody was promised a second copy. */
   boolean mayBeLost(Key key, Dot dot) {
     Account account = of(key);
-    return diskIsLost && !account.acknowledged.containsKey(dot) && account.collected.isEmpty();
+    Acknowledged one = account.acknowledged.get(dot);
+    return diskIsLost && (one == null || one.replicas() < 2) && account.collected.isEmpty();
   }
 
   /** Whether every quorum has known this version since before {@code at}. */
