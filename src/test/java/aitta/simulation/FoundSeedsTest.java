@@ -12,6 +12,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "4070000707, a new object ended with a value that the delete of the last one had missed",
+    "4070039101, a conditional field was lost to an expiry that a delete had called off",
+    "4070077633, an addition that one owner had refused was called invalid by the next",
+    "4070007880, a conditional write that failed gave a value another dot while it was deleted",
+    "4070009695, clocks were expected to order a number and a value that no owner knew",
+    "4070041831, clocks were expected to order a delete and a time to live that no owner knew",
     "4070019176, a node was expected to show a version in the moment in which it started",
     "4070029529, a reader was blamed for a write with w=one whose only disk was lost",
     "3042003928, a total was replaced while the delete of its object was on its way",

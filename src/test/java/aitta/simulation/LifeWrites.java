@@ -124,8 +124,13 @@ final class LifeWrites {
                 end ->
                     end.endsAll()
                         && end.isSure()
-                        && end.asked > life.latest()
+                        && end.asked > life.latest() + skewOf(life)
                         && end.done < field.asked);
+  }
+
+  /** Time by which only clocks say what is before a write, as no owner knew of it. */
+  private static long skewOf(Sent sent) {
+    return sent.wasCutOff ? SKEW : 0;
   }
 
   /** Whether a write of a field must have been replaced, or have ended with its object. */
@@ -185,7 +190,9 @@ final class LifeWrites {
       if (other.ttl != 0 && !isBefore) {
         return false; // the object may have lived longer, or ended earlier
       }
-      if (other.endsAll() && other.latest() >= life.asked && other.asked <= field.latest()) {
+      if (other.endsAll()
+          && other.latest() >= life.asked
+          && other.asked <= field.latest() + skewOf(other)) {
         return false; // the field may belong to the next object
       }
     }

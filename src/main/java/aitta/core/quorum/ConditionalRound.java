@@ -2,6 +2,7 @@ package aitta.core.quorum;
 
 import aitta.core.model.NodeId;
 import aitta.core.version.ClientView;
+import aitta.core.version.Dot;
 import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import java.util.HashSet;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decision on the precondition of a conditional write, by the leader of its range, against what a
@@ -27,6 +29,13 @@ public final class ConditionalRound {
    * failed halfway, unread by this round, would still replace it.
    */
   public record Renew(Siblings current) implements Step {}
+
+  /**
+   * The precondition does not hold, and too few owners have the plain writes that say so: bring
+   * them to a strict quorum. A conditional version beside them keeps its dot, or it would escape a
+   * delete that is on its way.
+   */
+  public record Spread(Siblings current) implements Step {}
 
   /** The precondition holds: write to a strict quorum. */
   public record Write(Siblings current) implements Step {}
@@ -112,7 +121,16 @@ public final class ConditionalRound {
     if (precondition.holds(ClientView.of(current, latest, nowMillis))) {
       return new Write(current);
     }
-    long have = read.values().stream().filter(siblings -> siblings.includes(current)).count();
-    return have >= quorum ? new Fail(current) : new Renew(current);
+    if (isAtQuorum(siblings -> siblings.includes(current))) {
+      return new Fail(current);
+    }
+    long decided = current.context().highestOf(Dot.CONDITIONAL);
+    return isAtQuorum(siblings -> siblings.context().highestOf(Dot.CONDITIONAL) == decided)
+        ? new Spread(current)
+        : new Renew(current);
+  }
+
+  private boolean isAtQuorum(Predicate<Siblings> has) {
+    return read.values().stream().filter(has).count() >= quorum;
   }
 }

@@ -87,10 +87,18 @@ public final class ObjectEnd {
     return version.deleted() && version.expiresAtMillis() != 0;
   }
 
-  /** Whether a version is a time to live whose object was written or deleted before its end. */
+  /**
+   * Whether the expiry of a version is not that of the object any more: the object was deleted
+   * before it, or, for a time to live of fields, written.
+   */
   static boolean isStale(List<Version> versions, Version version) {
     long expires = version.expiresAtMillis();
-    return isTimeToLive(version) && cutShort(versions, askedMillis(version), expires) < expires;
+    if (expires == 0 || versions.size() == 1 || version.additions() instanceof Total) {
+      return false;
+    }
+    List<Version> ends =
+        version.deleted() ? versions : versions.stream().filter(Version::deleted).toList();
+    return cutShort(ends, askedMillis(version), expires) < expires;
   }
 
   /**
@@ -160,9 +168,12 @@ public final class ObjectEnd {
 
   /** Whether a version is a client's write or delete of the object. */
   static boolean endsLife(Version version) {
-    boolean isExpiry =
-        version.deleted() && HybridTime.millis(version.timestamp()) <= version.sinceMillis();
-    return !isTimeToLive(version) && !isExpiry && !(version.additions() instanceof Total);
+    return !isTimeToLive(version) && !isExpiry(version) && !(version.additions() instanceof Total);
+  }
+
+  /** Whether a version is the tombstone by which the store has written an expiry down. */
+  private static boolean isExpiry(Version version) {
+    return version.deleted() && HybridTime.millis(version.timestamp()) <= version.sinceMillis();
   }
 
   private static boolean isProlonged(List<Version> versions, long end) {
@@ -185,9 +196,17 @@ public final class ObjectEnd {
   }
 
   private boolean isReplaced(Version field) {
-    return field.dot().writer() == Dot.CONDITIONAL
-        ? replacedAt > field.timestamp()
-        : object.context().covers(field.dot());
+    if (field.dot().writer() != Dot.CONDITIONAL) {
+      return object.context().covers(field.dot());
+    }
+    long replaced = object.newest().timestamp();
+    for (Version version : object.versions()) {
+      // An expiry may turn out to be none: it stands only for the writes before its time to live.
+      boolean isOfLife = isExpiry(version) && version.endedSinceMillis() != 0;
+      long at = isOfLife ? HybridTime.ofMillis(version.endedSinceMillis()) : version.timestamp();
+      replaced = isTimeToLive(version) ? replaced : Math.max(replaced, at);
+    }
+    return replaced > field.timestamp();
   }
 
   private static boolean isBefore(Version version, long millis) {

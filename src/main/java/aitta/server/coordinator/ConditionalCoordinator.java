@@ -133,10 +133,9 @@ final class ConditionalCoordinator implements Coordinator {
       awaitGoOn();
     } else if (step instanceof ConditionalRound.Renew renew) {
       Dot dot = dot(renew.current());
-      Siblings renewed = renew.current().renewed(dot.counter());
-      version = new AssignedVersion(renewed, dot, renewed.context(), renewed.highestTimestamp());
-      fails = true;
-      return send();
+      return failWith(renew.current().renewed(dot.counter()), dot);
+    } else if (step instanceof ConditionalRound.Spread spread) {
+      return failWith(spread.current(), dot(spread.current()));
     } else if (step instanceof ConditionalRound.Fail fail) {
       return end(new Outcome.PreconditionFailed(fail.current()));
     } else if (step == ConditionalRound.WrongKind.INSTANCE) {
@@ -145,6 +144,13 @@ final class ConditionalCoordinator implements Coordinator {
       return end(isLed ? notMet() : FOR_NEXT_LEADER);
     }
     return this;
+  }
+
+  /** Brings what makes the precondition fail to a strict quorum, before the client hears of it. */
+  private Coordinator failWith(Siblings current, Dot dot) {
+    version = new AssignedVersion(current, dot, current.context(), current.highestTimestamp());
+    fails = true;
+    return send();
   }
 
   /** The dot of this turn, or a later one: a range that has lost most owners may repeat numbers. */

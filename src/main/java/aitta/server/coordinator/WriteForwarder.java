@@ -249,8 +249,9 @@ final class WriteForwarder implements Coordinator {
       }
       if (write.adds()) {
         asked = asked.until(deadlineNanos); // another owner would add a second time
+      } else {
+        earlierAttempts = earlierAttempts.join(underway.made());
       }
-      earlierAttempts = earlierAttempts.join(underway.made());
       shared.peers().tell(asked.owner(), new PeerMessage.GoOn(underway.back()));
     }
     wakeBy(asked.untilNanos());

@@ -6,8 +6,10 @@ import static aitta.core.quorum.SiblingsSamples.overwritten;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.version.Dot;
 import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,10 @@ class ConditionalRoundTest {
   private static final List<NodeId> OWNERS = nodes("a", "b", "c");
   private static final Precondition NEW_ONLY = Precondition.NothingLive.INSTANCE;
   private static final Siblings CURRENT = overwritten(Siblings.EMPTY, 101, 1);
+  private static final Siblings DECIDED =
+      Siblings.of(
+          new Version(
+              new Dot(Dot.CONDITIONAL, 1), 1, false, false, 0, "text/plain", "", new byte[1]));
 
   private final ConditionalRound round = new ConditionalRound(OWNERS);
 
@@ -39,7 +45,21 @@ class ConditionalRoundTest {
   void stateThatFailsThePreconditionIsWrittenToAQuorumFirst() {
     round.read(node("a"), Siblings.EMPTY, true);
     round.read(node("b"), CURRENT, true);
-    assertThat(step()).isEqualTo(new ConditionalRound.Renew(CURRENT));
+    assertThat(step()).isEqualTo(new ConditionalRound.Spread(CURRENT));
+  }
+
+  @Test
+  void aConditionalVersionThatTooFewHaveIsRenewed() {
+    round.read(node("a"), Siblings.EMPTY, true);
+    round.read(node("b"), DECIDED, true);
+    assertThat(step()).isEqualTo(new ConditionalRound.Renew(DECIDED));
+  }
+
+  @Test
+  void aConditionalVersionThatAQuorumHasKeepsItsDot() {
+    round.read(node("a"), DECIDED, true);
+    round.read(node("b"), DECIDED.join(CURRENT), true);
+    assertThat(step()).isEqualTo(new ConditionalRound.Spread(DECIDED.join(CURRENT)));
   }
 
   @Test

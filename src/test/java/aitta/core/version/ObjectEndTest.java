@@ -90,7 +90,7 @@ class ObjectEndTest {
     assertThat(later.join(a.row).hasLive(2000)).isFalse();
   }
 
-  private static Siblings written(int writer, long at, long until) {
+  private static Siblings written(long writer, long at, long until) {
     Dot dot = new Dot(writer, 1);
     return Siblings.of(Life.version(dot, HybridTime.ofMillis(at), false, "x").expiringAt(until));
   }
@@ -99,6 +99,23 @@ class ObjectEndTest {
   void fieldsDoNotEndBeforeTheValuesThatTheyHide() {
     assertThat(isShown(written(97, 800, 1000), 900, 1000)).isFalse();
     assertThat(isShown(written(97, 800, 1000).join(written(98, 800, 0)), 900, 1000)).isTrue();
+  }
+
+  @Test
+  void theExpiryOfAValueThatADeleteHasMissedIsNotThatOfTheNextObject() {
+    Siblings row = written(97, 800, 1000).join(b.delete(900).row);
+
+    assertThat(isShown(row, 950, 5000)).isTrue();
+    assertThat(isShown(row, 850, 1000)).isFalse();
+  }
+
+  @Test
+  void anEndThatIsWrittenDownInErrorSparesConditionalFieldsToo() {
+    b.row = a.live(1000, 900).row;
+    Siblings row = b.delete(940).row.join(a.live(0, 1100).row);
+
+    assertThat(written(Dot.CONDITIONAL, 960, 0).withObject(row).hasLive(1200)).isTrue();
+    assertThat(written(Dot.CONDITIONAL, 930, 0).withObject(row).hasLive(1200)).isFalse();
   }
 
   @Test
