@@ -245,10 +245,14 @@ final class FeedReaders {
               told.remove(key);
             }
           }
-          for (Key key : keysOf(reader)) { // its re-import, which would be told, is not simulated
-            if (cluster.ledger().onRemovedNode(key).stream().anyMatch(dot -> isUnknown(key, dot))) {
+          for (Key key : keysOf(reader)) { // the reader may have been told of a delete
+            if (cluster.ledger().mayBeLost(key).stream().anyMatch(dot -> isUnknown(key, dot))) {
               known.remove(key);
               told.remove(key);
+            }
+            for (Key field : partlyExpired(owner, key)) {
+              known.remove(field);
+              told.remove(field);
             }
           }
           boolean hasEnded = // a time to live, between the two reads
@@ -269,6 +273,29 @@ final class FeedReaders {
    */
   private boolean isLost(Key key, Dot dot) {
     return cluster.ledger().mayBeLost(key, dot) && isUnknown(key, dot);
+  }
+
+  /**
+   * Fields of which one version has expired, and another one lives on. That is announced when the
+   * store writes it down, which runs that wait for collections demand.
+   */
+  private static List<Key> partlyExpired(SimulatedNode owner, Key key) {
+    Siblings object = owner.process().state().held(key);
+    long now = owner.clock.millis();
+    List<Key> fields = new ArrayList<>();
+    owner
+        .process()
+        .state()
+        .parts(key)
+        .forEach(
+            (part, held) -> {
+              Siblings field = held.withObject(object);
+              int left = field.shown(now).versions().size();
+              if (field.hasLive(now) && left < field.shown(0).versions().size()) {
+                fields.add(part);
+              }
+            });
+    return fields;
   }
 
   private boolean isUnknown(Key key, Dot dot) {

@@ -12,6 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "1080001469, simulated owners changed twice before their log had begun, which real ones do not",
+    "4580002769, a reader was blamed for a delete whose only disk was lost",
     "4070000707, a new object ended with a value that the delete of the last one had missed",
     "4070039101, a conditional field was lost to an expiry that a delete had called off",
     "4070077633, an addition that one owner had refused was called invalid by the next",
@@ -21,8 +23,8 @@ class FoundSeedsTest extends SimulationTestBase {
     "4070019176, a node was expected to show a version in the moment in which it started",
     "4070029529, a reader was blamed for a write with w=one whose only disk was lost",
     "3042003928, a total was replaced while the delete of its object was on its way",
-    "4060023322, an addition carried a total past a time to live that a delete had missed",
-    "4060049413, a number changed unannounced as one of its totals ended",
+    "4060023322, an addition was not expected to take a total into the next object",
+    "4060049413, a reader was expected to know of an expiry that was not written down yet",
     "4050060370, a value showed again when the fields that had hidden it expired",
     "4060002754, fields ended with one of two values and the other showed again",
     "2051000725, a leader gave up a conditional write that only seemed late",

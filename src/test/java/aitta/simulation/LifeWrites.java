@@ -176,6 +176,15 @@ final class LifeWrites {
         && field.node == other.node;
   }
 
+  /** Latest time at which a field was written within a life: an addition writes all of a total. */
+  private long lastWritten(Sent field, Sent life) {
+    return all.stream()
+        .filter(one -> one.kind == Kind.NUMBER && field.kind == Kind.NUMBER && !one.isRefused)
+        .filter(one -> one.asked <= life.last())
+        .mapToLong(Sent::latest)
+        .reduce(field.latest(), Math::max);
+  }
+
   private boolean mustEnd(Sent life, Sent field, long now) {
     long latest = life.latest() + life.ttl + SKEW;
     if (latest >= now || field.done >= life.asked + life.ttl - SKEW) {
@@ -192,7 +201,7 @@ final class LifeWrites {
       }
       if (other.endsAll()
           && other.latest() >= life.asked
-          && other.asked <= field.latest() + skewOf(other)) {
+          && other.asked <= lastWritten(field, life) + skewOf(other)) {
         return false; // the field may belong to the next object
       }
     }

@@ -211,7 +211,7 @@ final class NodeParts {
         SimulatedCluster.GRACE,
         new ReplicaSetup.Ownership(
             owners,
-            range -> !cluster.isStrong() || logs != null && logs.isSettled(range),
+            range -> !haveLogs() || logs != null && logs.isSettled(range),
             range -> RangeSteward.compareNow(shared(null), range)),
         new ReplicaSetup.Published(
             local.statistics(), local.peerPositions(), rowCache, new ChangeSignals()),
@@ -447,6 +447,12 @@ final class NodeParts {
   }
 
   // Accessors
+
+  /** Whether any node runs a log, as their reports would say. */
+  private boolean haveLogs() {
+    return cluster.isStrong()
+        || cluster.nodes().stream().anyMatch(one -> one.isUp() && one.process().runsLogs());
+  }
 
   Map<Integer, Inbox<RangeReplica.Command>> replicas() {
     return local.replicas();

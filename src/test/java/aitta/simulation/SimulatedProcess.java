@@ -95,6 +95,10 @@ final class SimulatedProcess {
     return root != null;
   }
 
+  boolean runsLogs() {
+    return hasStarted() && !parts.logs().running().isEmpty();
+  }
+
   private void awaitReady() {
     cluster
         .timeline()

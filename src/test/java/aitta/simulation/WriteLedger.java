@@ -359,9 +359,14 @@ final class WriteLedger {
         && account.assigned.values().stream().noneMatch(one -> one.value == null);
   }
 
-  /** Versions that a removed node had, unless a collection hides what has become of them. */
-  Set<Dot> onRemovedNode(Key key) {
-    return of(key).collected.isEmpty() ? of(key).removed : Set.of();
+  /** All such versions of a key, and those of a removed node, whose re-import is not simulated. */
+  List<Dot> mayBeLost(Key key) {
+    Account account = of(key);
+    return account.assigned.keySet().stream()
+        .filter(
+            dot ->
+                mayBeLost(key, dot) || account.removed.contains(dot) && account.collected.isEmpty())
+        .toList();
   }
 
   boolean wasCollected(Key key, Dot dot) {
@@ -372,7 +377,7 @@ final class WriteLedger {
   boolean mayBeLost(Key key, Dot dot) {
     Account account = of(key);
     Acknowledged one = account.acknowledged.get(dot);
-    return diskIsLost && (one == null || one.replicas() < 2) && account.collected.isEmpty();
+    return diskIsLost && (one == null || one.replicas() < 2) && !account.collected.contains(dot);
   }
 
   /** Whether every quorum has known this version since before {@code at}. */

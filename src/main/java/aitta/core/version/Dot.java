@@ -59,12 +59,12 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
   }
 
   /**
-   * Dot of a version that every replica derives from the one with this dot. A later version of the
-   * same writer does not replace it.
+   * Dot of a version that every replica derives from the one with this dot. All that are derived
+   * from one writer's have one writer, too, so that the last replaces the others.
    */
   public Dot ofDerived() {
-    long bits = (writer ^ counter * 0x9e3779b97f4a7c15L) * 0xbf58476d1ce4e5b9L;
-    return new Dot(bits ^ bits >>> 31 | Long.MIN_VALUE, 1);
+    long bits = writer * 0xbf58476d1ce4e5b9L;
+    return new Dot(bits ^ bits >>> 31 | Long.MIN_VALUE, counter);
   }
 
   public void writeTo(Output out) {

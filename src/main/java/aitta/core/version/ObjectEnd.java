@@ -261,58 +261,30 @@ public final class ObjectEnd {
   }
 
   /**
-   * Returns up to when the versions of one field have ended. A field has one life at a time: what a
-   * stale time to live is to end goes as soon as the field is written for the next object. Else
-   * time alone would change its value, and nobody would be told.
-   *
-   * @param writtenAt timestamp of the field's newest value
-   */
-  private long endedMillis(long writtenAt, long nowMillis) {
-    List<Version> versions = object.versions();
-    long ended = endedMillis(nowMillis);
-    for (Version version : versions) {
-      if (isStale(versions, version)) {
-        long cut = cutShort(versions, askedMillis(version), version.expiresAtMillis());
-        boolean isNext = HybridTime.ofMillis(cut) <= writtenAt && !isProlonged(versions, cut);
-        ended = isNext ? Math.max(ended, cut) : ended;
-      }
-    }
-    return ended;
-  }
-
-  /** Timestamp of the newest value of a field that has not been replaced; 0 for none. */
-  long writtenAt(Siblings field) {
-    long newest = 0;
-    for (Version version : field.versions()) {
-      boolean counts = !version.deleted() && !isReplaced(version);
-      newest = counts ? Math.max(newest, version.timestamp()) : newest;
-    }
-    return newest;
-  }
-
-  /**
    * Makes markers of how much of a field's totals has ended with the object. Say A has added 5 to
    * the field, and B deletes the object. A misses that and adds 2, so its total is 7. The marker
    * says 5, so the field reads 2.
    *
-   * @param earlier totals that the field has had, as far as they are known
+   * @param before siblings of the field before its last change
+   * @param earlier totals that it had before that, as far as they are known. They count only where
+   *     a write or delete names them: what an expiry has left of a number stays as it is
    * @return empty unless a total goes on
    */
-  public Siblings endedTotals(Siblings field, List<Version> earlier) {
-    long writtenAt = writtenAt(field);
-    long ended = endedMillis(writtenAt, HybridTime.millis(writtenAt));
+  public Siblings endedTotals(Siblings field, Siblings before, List<Version> earlier) {
+    long ended = endedMillis(HybridTime.millis(field.highestTimestamp()));
+    List<Version> all = new ArrayList<>(field.versions());
+    all.addAll(before.versions());
+    earlier.stream().filter(this::isReplaced).forEach(all::add);
     List<Version> goOn = new ArrayList<>();
     Map<Long, Version> lastEnded = new HashMap<>(); // by writer
-    for (List<Version> versions : List.of(earlier, field.versions())) {
-      for (Version version : versions) {
-        if (!(version.additions() instanceof Total)) {
-          continue;
-        }
-        if (isReplaced(version) || isBefore(version, ended)) {
-          lastEnded.merge(version.dot().writer(), version, BinaryOperator.maxBy(BY_DOT));
-        } else if (field.has(version.dot())) {
-          goOn.add(version);
-        }
+    for (Version version : all) {
+      if (!(version.additions() instanceof Total)) {
+        continue;
+      }
+      if (isReplaced(version) || isBefore(version, ended)) {
+        lastEnded.merge(version.dot().writer(), version, BinaryOperator.maxBy(BY_DOT));
+      } else if (field.has(version.dot())) {
+        goOn.add(version);
       }
     }
     Siblings markers = Siblings.EMPTY;
@@ -328,11 +300,10 @@ public final class ObjectEnd {
    * Leaves out the versions of a field that have ended with their object, and gives the others its
    * expiry.
    *
-   * @param writtenAt timestamp of its newest value, or of one that is about to be written
    * @param nowMillis wall clock; 0 for only what a write has recorded
    */
-  Siblings of(Siblings field, long writtenAt, long nowMillis) {
-    long ended = endedMillis(writtenAt, nowMillis);
+  Siblings of(Siblings field, long nowMillis) {
+    long ended = endedMillis(nowMillis);
     List<Version> kept = new ArrayList<>(field.versions().size());
     for (Version version : field.versions()) {
       if (Numbers.isReplacement(version)) {

@@ -55,7 +55,9 @@ public final class ObjectLife {
   /** Whether nothing of the object's row is live any more, since it has expired. */
   private static boolean isOver(Siblings object, long nowMillis) {
     long expires = ObjectEnd.of(object).expiresAtMillis();
-    return expires != 0
+    boolean hasStaleValue = // it has expired, too, though a delete has missed it
+        object.versions().stream().anyMatch(one -> !one.deleted()) && !object.hasLive(nowMillis);
+    return (expires != 0 || hasStaleValue)
         && expires <= nowMillis
         && ClientView.of(object, true, nowMillis) == ClientView.Nothing.INSTANCE;
   }

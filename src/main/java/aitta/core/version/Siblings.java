@@ -190,11 +190,9 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
    * @param nowMillis wall clock; 0 to leave out only what a write has ended
    */
   public Siblings shown(long nowMillis) {
-    if (related.object() == null) {
-      return ObjectEnd.ofValues(this);
-    }
-    ObjectEnd end = ObjectEnd.of(related.object());
-    return end.of(this, end.writtenAt(this), nowMillis);
+    return related.object() == null
+        ? ObjectEnd.ofValues(this)
+        : ObjectEnd.of(related.object()).of(this, nowMillis);
   }
 
   public boolean has(Dot dot) {
@@ -266,12 +264,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
 
   /** Returns what is left of a field, still with its object: new versions build on it. */
   public Siblings withoutEnded(long nowMillis) {
-    return related.object() == null
-        ? withoutObject()
-        : ObjectEnd.of(related.object())
-            .of(this, HybridTime.ofMillis(nowMillis), nowMillis)
-            .withoutObject()
-            .with(related);
+    return shown(nowMillis).withoutObject().with(related);
   }
 
   public boolean hasLive(long nowMillis) {

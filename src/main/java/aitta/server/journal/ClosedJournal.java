@@ -5,9 +5,9 @@ import aitta.server.journal.index.JournalIndex;
 import aitta.server.journal.index.JournalRecords;
 import aitta.server.journal.index.Recovery;
 import aitta.server.journal.segment.Disk;
+import aitta.server.journal.segment.FileDisk;
 import aitta.server.journal.segment.JournalException;
 import aitta.server.journal.segment.JournalFiles;
-import aitta.server.journal.segment.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class ClosedJournal {
    */
   public static ClosedJournal open(Path dir, ClassicActorSystemProvider system) {
     JournalFiles files = new JournalFiles(dir);
-    Disk disk = new LocalDisk();
+    Disk disk = new FileDisk();
     try {
       JournalIndex index = new Recovery(files, disk).run().index();
       return new ClosedJournal(

@@ -1,9 +1,9 @@
 package aitta.server.journal;
 
 import aitta.server.journal.index.JournalExpectation;
+import aitta.server.journal.segment.FileDisk;
 import aitta.server.journal.segment.JournalException;
 import aitta.server.journal.segment.JournalPluginSettings;
-import aitta.server.journal.segment.LocalDisk;
 import aitta.server.journal.segment.RecordHeader;
 import com.typesafe.config.Config;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
   public void preStart() throws Exception {
     super.preStart();
     try {
-      store = blocking(() -> JournalStore.open(settings, new LocalDisk(), context().dispatcher()));
+      store = blocking(() -> JournalStore.open(settings, new FileDisk(), context().dispatcher()));
       boolean isEndLost =
           context()
               .system()

@@ -73,7 +73,7 @@ final class KeyWrites {
     }
     Siblings joined = state.join(key, current, incoming);
     if (key.isPart()) {
-      parts.fieldChanged(key, current, shared.clock().millis());
+      parts.fieldChanged(key, current);
     }
     boolean hasFields = !key.isPart() && parts.dropReplacedFields(key, shared.clock().millis());
     if (hasFields) {
@@ -103,6 +103,15 @@ final class KeyWrites {
     if (!ObjectEnd.of(before).endsSame(ObjectEnd.of(after))) {
       parts.dropReplacedFields(object, shared.clock().millis());
     }
+  }
+
+  /**
+   * Drops versions of an object's fields that expired a grace period ago beside others that live
+   * on. No write has done that, and the object's row cannot be collected before them.
+   */
+  void dropExpiredFields(Key object) {
+    long now = shared.clock().millis();
+    parts.dropEndedFields(object, Math.max(0, now - shared.grace().toMillis()), now);
   }
 
   /** Assigns the next version of a key, if its client still waits. */
@@ -141,7 +150,9 @@ final class KeyWrites {
       keepSent(key, assigned.siblings());
       shared.clock().observe(assigned.timestamp());
       if (key.isPart()) {
-        parts.fieldChanged(key, current, now);
+        parts.fieldChanged(key, current);
+      } else if (parts.exist()) {
+        dropFieldsIfEnded(key, current, siblings.newest(key));
       }
       pending.waitFor(
           key,

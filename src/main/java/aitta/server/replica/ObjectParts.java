@@ -93,24 +93,33 @@ final class ObjectParts {
    * @return whether the object has live fields beside its newest versions
    */
   boolean dropReplacedFields(Key object, long nowMillis) {
+    return dropEndedFields(object, 0, nowMillis);
+  }
+
+  /**
+   * Does the same, and also drops what had expired by some time without a write that says so.
+   *
+   * @param expiredMillis that time; 0 for none
+   */
+  boolean dropEndedFields(Key object, long expiredMillis, long nowMillis) {
     if (!has(object)) {
       return false;
     }
-    Map<Key, Siblings> fields = new HashMap<>();
+    Map<Key, Siblings> pending = new HashMap<>();
+    state.pendingParts(object).forEach(part -> pending.put(part, state.pending(part)));
     boolean hasLive = false;
-    for (Key pending : state.pendingParts(object)) {
-      fields.put(pending, state.pending(pending));
-    }
-    for (Map.Entry<Key, Siblings> field : fields.entrySet()) {
-      hasLive |= dropReplaced(field.getKey(), field.getValue(), nowMillis);
+    for (Map.Entry<Key, Siblings> field : pending.entrySet()) {
+      Siblings held = field.getValue();
+      hasLive |= dropEnded(field.getKey(), held, held, expiredMillis).hasLive(nowMillis);
     }
     byte[] from = RowNames.parts(object, null);
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
       while (scan.next()) {
         Key part = RowNames.keyOf(scan.row());
-        hasLive |=
-            !fields.containsKey(part)
-                && dropReplaced(part, SiblingsFormat.decode(scan.value()), nowMillis);
+        if (!pending.containsKey(part)) {
+          Siblings held = SiblingsFormat.decode(scan.value());
+          hasLive |= dropEnded(part, held, held, expiredMillis).hasLive(nowMillis);
+        }
       }
     }
     return hasLive;
@@ -121,27 +130,27 @@ final class ObjectParts {
    *
    * @param before its siblings before the change
    */
-  void fieldChanged(Key field, Siblings before, long nowMillis) {
+  void fieldChanged(Key field, Siblings before) {
     Siblings after = siblings.newest(field);
     recent.changed(field, before, after);
-    dropReplaced(field, after, nowMillis);
+    dropEnded(field, before, after, 0);
   }
 
   /**
-   * Drops replaced versions of a field unless none is left, and stores the markers of {@link
-   * ObjectEnd#endedTotals}; returns whether a live version is left.
+   * Drops ended versions of a field unless none is left, and stores the markers of {@link
+   * ObjectEnd#endedTotals}; returns what is left.
    */
-  private boolean dropReplaced(Key part, Siblings held, long nowMillis) {
+  private Siblings dropEnded(Key part, Siblings before, Siblings held, long expiredMillis) {
     Siblings object = siblings.newest(part.object());
-    Siblings left = held.withObject(object).shown(0);
+    Siblings left = held.withObject(object).shown(expiredMillis);
     if (left.hasMoreThanMarkers() && !object.isEmpty()) {
       Siblings markers =
           held.isNumber()
-              ? ObjectEnd.of(object).endedTotals(held, recent.of(part))
+              ? ObjectEnd.of(object).endedTotals(held, before, recent.of(part))
               : Siblings.EMPTY;
       recent.changed(part, held, state.join(part, held, left.join(markers)));
     }
-    return left.hasLive(nowMillis);
+    return left;
   }
 
   /**

@@ -4,6 +4,7 @@ import aitta.core.feed.Place;
 import aitta.core.model.NodeId;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
+import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.peer.ReplicaStatus;
 import aitta.server.storage.RowChange;
 import java.util.function.Consumer;
@@ -114,7 +115,15 @@ record RangeRequests(
     }
     // A pending replica may have its data already, and is not asked.
     PeerMessage.Reply refusal = epoch.refusal(approve.id(), epoch.replicaSet().epoch());
-    return refusal != null ? refusal : collections.approve(approve);
+    if (refusal != null) {
+      return refusal;
+    }
+    approve.keys().stream()
+        .map(DeadKey::key)
+        .filter(key -> !key.isPart())
+        .forEach(writes::dropExpiredFields);
+    events.next();
+    return collections.approve(approve);
   }
 
   private void applyCollection(

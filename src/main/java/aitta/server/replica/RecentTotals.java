@@ -5,9 +5,10 @@ import aitta.core.version.Additions;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Running totals of fields that a replica has replaced last; in memory only. A delete of an object
@@ -15,15 +16,14 @@ import java.util.List;
  * with 7. When the delete arrives, only this says that 2 are left. Used by one thread.
  */
 final class RecentTotals {
-  /** Of a node: about 16 MiB. */
+  /** Of a node: some 20 MiB. */
   private static final int MAX_OF_NODE = 65_536;
 
-  /** Of a replica, where each change of a number looks at all. */
+  /** Of a replica, as each change of a number looks at all of its own. */
   private static final int MAX_OF_REPLICA = 512;
 
-  private record Replaced(Key field, Version total) {}
-
-  private final Deque<Replaced> replaced = new ArrayDeque<>(0);
+  private final Deque<Key> order = new ArrayDeque<>(0); // the field of each total, oldest first
+  private final Map<Key, Deque<Version>> totals = new HashMap<>();
   private final int max;
 
   /**
@@ -37,22 +37,27 @@ final class RecentTotals {
   void changed(Key field, Siblings before, Siblings after) {
     for (Version version : before.versions()) {
       if (version.additions() instanceof Additions.Total && !after.has(version.dot())) {
-        if (replaced.size() == max) {
-          replaced.removeFirst();
+        if (order.size() == max) {
+          forgetOldest();
         }
-        replaced.addLast(new Replaced(field, version));
+        order.addLast(field);
+        totals.computeIfAbsent(field, key -> new ArrayDeque<>(1)).addLast(version);
       }
+    }
+  }
+
+  private void forgetOldest() {
+    Key field = order.removeFirst();
+    Deque<Version> kept = totals.get(field);
+    kept.removeFirst();
+    if (kept.isEmpty()) {
+      totals.remove(field);
     }
   }
 
   /** Returns what is kept of a field, oldest first. */
   List<Version> of(Key field) {
-    List<Version> totals = new ArrayList<>();
-    for (Replaced one : replaced) {
-      if (one.field().equals(field)) {
-        totals.add(one.total());
-      }
-    }
-    return totals;
+    Deque<Version> kept = totals.get(field);
+    return kept == null ? List.of() : List.copyOf(kept);
   }
 }

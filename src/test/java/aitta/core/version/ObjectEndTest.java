@@ -119,14 +119,13 @@ class ObjectEndTest {
   }
 
   @Test
-  void aFieldHasOneLifeAtATime() {
-    Siblings row = b.delete(950).row.join(a.live(2000, 900).row);
-    Siblings old = written(97, 920, 0).withObject(row);
-    Siblings next = written(98, 960, 0).withObject(row);
+  void aValueThatADeleteHasMissedIsNoPartOfTheNextNumberOnceItHasExpired() {
+    Version ten = Life.version(new Dot(97, 1), HybridTime.ofMillis(800), false, "10");
+    a.row = Siblings.of(ten.expiringAt(1000)).join(b.delete(900).row);
 
-    assertThat(old.hasLive(1000)).isTrue();
-    assertThat(old.withoutEnded(1000).versions()).isEmpty();
-    assertThat(old.join(next).shown(1000).versions()).isEqualTo(next.versions());
+    ClientView shown = ClientView.of(a.live(0, 1100).add("1", 1100, 5000).row, true, 1200);
+
+    assertThat(((ClientView.One) shown).version().value()).asString().isEqualTo("1");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package aitta.server.journal;
 
 import aitta.server.journal.segment.Disk;
-import aitta.server.journal.segment.LocalDisk;
+import aitta.server.journal.segment.FileDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Disk that fails, fills up or stalls on request. */
 final class FaultyDisk implements Disk {
-  private final Disk disk = new LocalDisk();
+  private final Disk disk = new FileDisk();
   final AtomicInteger forces = new AtomicInteger();
   volatile IOException writeFailure;
   volatile IOException forceFailure;

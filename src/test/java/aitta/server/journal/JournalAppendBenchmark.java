@@ -1,6 +1,6 @@
 package aitta.server.journal;
 
-import aitta.server.journal.segment.LocalDisk;
+import aitta.server.journal.segment.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ public class JournalAppendBenchmark {
   @Setup(Level.Trial)
   public void open() throws IOException {
     directory = Files.createTempDirectory("aitta-bench");
-    journal = new OpenJournal(OpenJournal.settings(directory, SEGMENT_BYTES), new LocalDisk());
+    journal = new OpenJournal(OpenJournal.settings(directory, SEGMENT_BYTES), new FileDisk());
   }
 
   @TearDown(Level.Trial)

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import aitta.server.journal.segment.FileDisk;
 import aitta.server.journal.segment.JournalPluginSettings;
-import aitta.server.journal.segment.LocalDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ class JournalStoreTest {
   void thousandsOfIdsReplayTheirOwnEvents() {
     int ids = 3000;
     JournalPluginSettings settings = OpenJournal.settings(dir, 1 << 20);
-    try (OpenJournal journal = new OpenJournal(settings, new LocalDisk())) {
+    try (OpenJournal journal = new OpenJournal(settings, new FileDisk())) {
       for (int round = 1; round <= 3; round++) {
         List<CompletableFuture<Void>> waiting = new ArrayList<>();
         for (int i = 0; i < ids; i++) {
@@ -137,7 +137,7 @@ class JournalStoreTest {
         }
       }
     }
-    try (OpenJournal journal = new OpenJournal(settings, new LocalDisk())) {
+    try (OpenJournal journal = new OpenJournal(settings, new FileDisk())) {
       for (int i = 0; i < ids; i++) {
         assertThat(journal.replay("id-" + i))
             .containsExactly("1=" + i + ".1", "2=" + i + ".2", "3=" + i + ".3");

@@ -3,9 +3,9 @@ package aitta.server.journal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import aitta.server.journal.segment.Disk;
+import aitta.server.journal.segment.FileDisk;
 import aitta.server.journal.segment.JournalException;
 import aitta.server.journal.segment.JournalPluginSettings;
-import aitta.server.journal.segment.LocalDisk;
 import aitta.server.journal.segment.RecordCodec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +28,7 @@ final class OpenJournal implements AutoCloseable {
   }
 
   static OpenJournal in(Path dir) {
-    return new OpenJournal(settings(dir), new LocalDisk());
+    return new OpenJournal(settings(dir), new FileDisk());
   }
 
   static OpenJournal in(Path dir, Disk disk) {

@@ -130,6 +130,30 @@ class ObjectPartsTest {
   }
 
   @Test
+  void aDeleteWithAContextLeavesWhatWasAddedSince() {
+    write(Writes.addition(field("apples"), "5"));
+    ClientContext seen = replica.fetch(field("apples")).seen();
+    write(Writes.addition(field("apples"), "2"));
+
+    write(Writes.delete(OBJECT, new ClientContext(seen.context(), seen.timestamp())));
+
+    assertThat(shown(field("apples"))).isEqualTo("2");
+  }
+
+  @Test
+  void aNumberDoesNotGrowLongerWithEachDeleteOfItsObject() {
+    Siblings total = Siblings.EMPTY;
+    for (int i = 0; i < 20; i++) {
+      write(Writes.delete(OBJECT));
+      total = added(total, "1", replica.clock.millis());
+      get(replica.store(field("apples"), total));
+      assertThat(shown(field("apples"))).isEqualTo("1");
+    }
+
+    assertThat(replica.fetch(field("apples")).versions()).hasSize(2);
+  }
+
+  @Test
   void aValueReplacesAllFields() {
     write(Writes.put(field("apples"), "2"));
     write(Writes.put(OBJECT, "sold"));

@@ -50,6 +50,11 @@ public final class Writes {
     return write(key, null, Request.Supersedes.AllKnown.INSTANCE);
   }
 
+  /** Creates a delete that supersedes a client's context. */
+  static Request.Write delete(Key key, ClientContext seen) {
+    return write(key, null, new Request.Supersedes.Exactly(seen));
+  }
+
   /** The same write to a bucket where the latest version wins. */
   static Request.Write latest(Request.Write write) {
     return new Request.Write(

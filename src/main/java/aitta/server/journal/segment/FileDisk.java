@@ -10,7 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** Files of the local disk. */
-public final class LocalDisk implements Disk {
+public final class FileDisk implements Disk {
   @Override
   public Handle read(Path file) throws IOException {
     return new ChannelHandle(FileChannel.open(file, StandardOpenOption.READ));
