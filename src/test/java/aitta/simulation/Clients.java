@@ -360,7 +360,7 @@ final class Clients {
       submit(
           read,
           random,
-          new Request.Read(key, ConsistencyLevel.ALL, true, TIMEOUT),
+          new Request.Read(key, ConsistencyLevel.ALL, false, TIMEOUT), // one may be catching up
           () -> "read of the siblings of " + key,
           outcome -> {
             if (outcome instanceof Outcome.ReadDone done) {

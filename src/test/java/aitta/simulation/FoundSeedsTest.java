@@ -12,6 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "4581002198, owners that had all forgotten a decision could not vote again as their logs knew it",
+    "6081010752, a follower that got two messages in the wrong order never applied the last entry",
+    "4071097174, a conditional write failed as the questions of a leader that had stood still seemed late",
+    "4081004622, too many siblings were not merged as the read for that needed an owner that waited for it",
     "1080001469, simulated owners changed twice before their log had begun, which real ones do not",
     "4580002769, a reader was blamed for a delete whose only disk was lost",
     "4070000707, a new object ended with a value that the delete of the last one had missed",

@@ -211,7 +211,7 @@ final class NodeParts {
         SimulatedCluster.GRACE,
         new ReplicaSetup.Ownership(
             owners,
-            range -> !haveLogs() || logs != null && logs.isSettled(range),
+            range -> !haveLogs() || logs != null && logs.isSettled(owners, range),
             range -> RangeSteward.compareNow(shared(null), range)),
         new ReplicaSetup.Published(
             local.statistics(), local.peerPositions(), rowCache, new ChangeSignals()),

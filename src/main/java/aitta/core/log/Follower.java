@@ -41,6 +41,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
       log.send(from, new Confirmed(confirm.read()));
     } else if (body instanceof CopyNeeded needed && log.isWhole()) {
       if (hasUpTo(log, needed.base())) {
+        log.decided = Math.max(log.decided, needed.base().index()); // it may not be told again
         log.reply(from, new Appended(needed.base().index())); // a late message
       } else {
         TableCopy.begin(log);

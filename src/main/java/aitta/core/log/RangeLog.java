@@ -100,6 +100,11 @@ public final class RangeLog {
         : Optional.empty();
   }
 
+  /** Newest epoch that this owner knows. */
+  public int epoch() {
+    return state.epoch();
+  }
+
   /** Owner that leads as far as this one knows, perhaps itself. */
   public Optional<NodeId> leader() {
     return phase instanceof Leader

@@ -115,7 +115,9 @@ final class ConditionalCoordinator implements Coordinator {
         read.read(from, data.siblings(), data.caughtUp());
       }
     } else {
-      isLed &= !(reply instanceof PeerMessage.LeaderIs) && !Retry.isDue(shared, reply);
+      boolean seemsLate = isRefusedAsLate(reply); // after this node's clock has stood still
+      isLed &=
+          !(reply instanceof PeerMessage.LeaderIs) && !Retry.isDue(shared, reply) && !seemsLate;
       read.failed(from);
     }
     return follow();
@@ -175,11 +177,14 @@ final class ConditionalCoordinator implements Coordinator {
 
   /** Owners refuse nothing as late before the deadline: only the client's node does. */
   private Coordinator onGoOn(PeerMessage.Reply reply) {
-    boolean isUnwanted =
-        reply instanceof PeerMessage.Refused refused && refused.reason() == PeerMessage.Reason.LATE;
-    return isUnwanted
+    return isRefusedAsLate(reply)
         ? end(WriteOutcomes.UNWANTED)
         : reply instanceof PeerMessage.GoOn ? send() : this;
+  }
+
+  private static boolean isRefusedAsLate(PeerMessage.Reply reply) {
+    return reply instanceof PeerMessage.Refused refused
+        && refused.reason() == PeerMessage.Reason.LATE;
   }
 
   /** Sends to the owners that were read, too, whatever other nodes say of their reachability. */

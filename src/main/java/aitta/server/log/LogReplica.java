@@ -221,7 +221,10 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     Saved saved = rows.read(mark);
     Members members = shared.members().apply(table.range());
     if (members.epoch() < saved.state().epoch()) {
-      // The node has restarted, and will hear from others who the owners are now.
+      // The node has restarted, and will hear from others who the owners are now. If all have
+      // forgotten that, they vote again, and come to the same: so this must not keep it from
+      // voting.
+      shared.states().note(table.range(), saved.state().epoch() - 1, false);
       timers.startSingleTimer(Due.START, RESTART_DELAY);
       return;
     }

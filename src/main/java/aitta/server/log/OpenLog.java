@@ -280,7 +280,7 @@ final class OpenLog {
     } else if (leader != null) { // until then, those that wait here can be sent nowhere
       shared.statistics().leadsNot(table.range());
     }
-    shared.states().note(table.range(), log.canReconfigure(), log.isWaiting());
+    shared.states().note(table.range(), log.canReconfigure() ? log.epoch() : 0, log.isWaiting());
   }
 
   /**

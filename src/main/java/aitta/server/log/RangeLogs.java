@@ -40,11 +40,11 @@ public record RangeLogs(
    * Whether this node may vote for the next replica set of a range: its log has begun the present
    * epoch. Starts the log if need be, so that it soon has.
    */
-  public boolean isSettled(int range) {
+  public boolean isSettled(Owners owners, int range) {
     if (!running.containsKey(range)) {
       supervisor.tell(new LogSupervisor.Begin(range, null));
     }
-    return states.isSettled(range);
+    return states.isSettled(range, owners.replicaSet(range).epoch());
   }
 
   /**

@@ -178,7 +178,7 @@ final class DataActors {
   /** Two changes of owners in a row could lose what a log decided before the first. */
   private boolean mayVote(int range) {
     boolean haveLogs = logs != null && !logs.running().isEmpty() || reports.haveLogs();
-    return !haveLogs || logs != null && logs.isSettled(range);
+    return !haveLogs || logs != null && logs.isSettled(shared.owners(), range);
   }
 
   private static Ring ringOf(Supplier<ClusterView> views) {
