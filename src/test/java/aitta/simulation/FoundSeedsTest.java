@@ -12,6 +12,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "7081001613, after one dead node each living one passed for dead as its questions were held",
+    "4581003089, the last of two owners went on alone before it had what only the other had",
+    "1581006339, a save was expected though the clock had been set back to before it was due",
     "4581002198, owners that had all forgotten a decision could not vote again as their logs knew it",
     "6081010752, a follower that got two messages in the wrong order never applied the last entry",
     "4071097174, a conditional write failed as the questions of a leader that had stood still seemed late",

@@ -148,6 +148,11 @@ final class SimulatedBackup implements AutoCloseable {
         if (node != late) {
           away.remove(node);
           save(node);
+          if (of(node).report(SCHEDULE.name()).detail()
+              != null) { // its clock may have been set back
+            cluster.timeline().runUntil(cluster.timeline().now() + SECOND);
+            save(node);
+          }
           String failure = of(node).report(SCHEDULE.name()).detail();
           if (failure != null) {
             cluster.wrong(node.id + " can't save: " + failure);

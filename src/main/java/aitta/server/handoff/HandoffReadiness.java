@@ -56,9 +56,14 @@ final class HandoffReadiness {
         next -> replicaSet.owners().stream().filter(node -> !next.isOwner(node)).findFirst());
   }
 
-  /** Owners that have to answer. */
+  /**
+   * Owners that have to answer. Of two both, as both have to vote: after {A,B,C} has become {A,B},
+   * B may be the only one with what it acknowledged together with C.
+   */
   List<NodeId> owners() {
-    return replicaSet.owners().stream().filter(owner -> !gone.contains(owner)).toList();
+    return replicaSet.owners().stream()
+        .filter(owner -> !gone.contains(owner) || replicaSet.n() == 2)
+        .toList();
   }
 
   /** Nodes without which the change cannot go on. */

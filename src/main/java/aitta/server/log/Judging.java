@@ -56,6 +56,7 @@ final class Judging {
     INSTANCE
   }
 
+  private final NodeId self;
   private final Judge judge;
   private final PendingAnswers pending;
   private final ConditionalWrites conditions;
@@ -90,6 +91,7 @@ final class Judging {
       LongConsumer silence,
       Consumer<LogReplica.Command> log) {
     this.once = new AtMostOnce(shared.judge(), n);
+    this.self = shared.self();
     this.log = log;
     this.cleaning = cleaning;
     this.statistics = shared.statistics();
@@ -124,6 +126,18 @@ final class Judging {
   void silent() {
     waiters.silent();
     goOn();
+  }
+
+  /**
+   * Keeps a request until a node has shown that it is alive. That node's own ones are sent again:
+   * while they are open it would send nothing, and pass for dead.
+   */
+  private void hold(LogRequest request) {
+    if (request.id() != 0 && waiters.isAsked(request.from())) { // one without is never sent again
+      request.refer(self);
+    } else {
+      held.add(request);
+    }
   }
 
   private void goOn() {
@@ -289,7 +303,7 @@ final class Judging {
       boolean mayWait =
           request.request() instanceof Request.RunCommands run && run.waiter() != null;
       if (mayWait && waiters.isHeld()) {
-        held.add(waiting.remove());
+        hold(waiting.remove());
         continue;
       }
       Outcome outcome;

@@ -94,6 +94,11 @@ final class Waiters {
     return !asked.isEmpty();
   }
 
+  /** Whether a node has to show that it is alive; null stands for this one. */
+  boolean isAsked(NodeId node) {
+    return asked.contains(node);
+  }
+
   /** Notes that a node is alive. */
   void heard(NodeId node) {
     heardNanos.put(node, clock.nanos());
