@@ -55,7 +55,8 @@ final class IncrementSaver {
   private final Clock clock;
   private long number; // of the last save that has a file
   private Map<Integer, SavedPlace> places = Map.of(); // by part
-  private Instant savedUntil; // the files have everything from before, if there are any
+  private Instant savedUntil; // time of the last save: the files have nothing later
+  private Instant lookedAt; // when that began: they have everything from before
   private boolean hasBase; // else the next save has everything
   private long bytes; // of the last save
   private Increment mark; // says that nothing has changed since; null for none
@@ -70,6 +71,7 @@ final class IncrementSaver {
     this.source = source;
     this.clock = clock;
     this.savedUntil = clock.instant();
+    this.lookedAt = savedUntil;
     folder.create();
     if (Files.exists(folder.path().resolve(Manifest.FILE))) {
       throw new IOException(folder.path() + " has another backup: take another name");
@@ -100,6 +102,7 @@ final class IncrementSaver {
       }
       places = byPart(reader.header().places());
       savedUntil = last.until();
+      lookedAt = savedUntil;
       hasBase = true;
     } catch (BackupDamagedException e) {
       LOG.error("the next save has everything, as the last one is of no use: {}", e.getMessage());
@@ -112,7 +115,7 @@ final class IncrementSaver {
     return places;
   }
 
-  /** Time up to which everything is saved; null before the first save. */
+  /** Time of the last save; null before the first save. */
   Instant savedUntil() {
     return hasBase ? savedUntil : null;
   }
@@ -142,6 +145,7 @@ final class IncrementSaver {
     // Where the clock was set back, a base is found by its own time alone.
     hasBase &= !clock.instant().isBefore(savedUntil);
     Map<Integer, SavedPlace> before = hasBase ? places : Map.of();
+    Instant begun = clock.instant(); // all from before is in them, however long opening takes
     List<LiveReplica> replicas = source.changed(before);
     try {
       Instant now = clock.instant(); // nothing that was written later is in the replicas
@@ -157,7 +161,7 @@ final class IncrementSaver {
         }
       }
       if (changes.isEmpty() && hasBase) {
-        mark(now);
+        mark(begun);
         bytes = 0;
       } else {
         write(changes, next, now);
@@ -165,6 +169,7 @@ final class IncrementSaver {
       }
       places = next;
       savedUntil = now;
+      lookedAt = begun;
       hasBase = true;
     } finally {
       replicas.forEach(LiveReplica::close);
@@ -206,7 +211,7 @@ final class IncrementSaver {
     Increment file = new Increment(hasBase ? number : 0, number + 1, now);
     IncrementHeader header =
         new IncrementHeader(
-            source.manifest(file.fileName(), savedUntil),
+            source.manifest(file.fileName(), lookedAt),
             source.secrets(),
             List.copyOf(next.values()));
     try (IncrementWriter writer = new IncrementWriter(folder.file(file), header)) {

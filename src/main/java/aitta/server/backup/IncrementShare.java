@@ -63,22 +63,25 @@ final class IncrementShare implements NodeShare {
     return null;
   }
 
-  /** Finds out how long there was nothing to save after a file. */
+  /**
+   * Finds out up to when a file has everything. Its name says when the replicas were all open; what
+   * follows it says when the node began to look, that time or a later one that found nothing.
+   */
   private static Instant savedUntil(IncrementFolder folder, List<Increment> all, Increment last)
       throws IOException {
-    Instant until = last.until();
+    Instant until = null;
     for (Increment next : Increment.byStart(all).getOrDefault(last.to(), List.of())) {
       Instant looked = next.until();
       if (!next.isMark()) {
         try (IncrementReader reader = new IncrementReader(folder.file(next))) {
           looked = Instant.parse(reader.header().manifest().started());
         } catch (BackupDamagedException e) {
-          looked = until; // it is not needed
+          continue; // it is not needed
         }
       }
-      until = looked.isAfter(until) ? looked : until;
+      until = until == null || looked.isAfter(until) ? looked : until;
     }
-    return until.minus(DELAY);
+    return (until == null ? last.until() : until).minus(DELAY);
   }
 
   @Override

@@ -119,6 +119,23 @@ class IncrementTest {
     }
   }
 
+  @Test
+  void aSaveThatIsSlowToBeginClaimsNothingOfThatTime() throws IOException {
+    IncrementSaver saver = owners.get(0).saver(home, time);
+    Instant begun = time.now;
+    owners.get(0).whileOpening = () -> time.now = time.now.plusSeconds(5);
+    saver.save();
+    Instant at = saver.savedUntil();
+    time.now = time.now.plusSeconds(60);
+    RandomGenerator random = new SplittableRandom(1);
+    IntStream.range(0, KEYS).forEach(i -> change(random));
+    saver.save();
+
+    try (SavedCluster cluster = SavedCluster.open(List.of(home), at)) {
+      assertThat(Instant.parse(cluster.savedUntil().get("n0"))).isBefore(begun);
+    }
+  }
+
   private void change(RandomGenerator random) {
     Key key = Key.of("barn", "key-" + random.nextInt(KEYS));
     SavedOwner owner = owners.get(random.nextInt(3));

@@ -18,6 +18,8 @@ import java.util.TreeMap;
 
 /** Owner of one range in memory, which is saved again and again. */
 final class SavedOwner implements IncrementSaver.Source {
+  Runnable whileOpening = () -> {};
+
   private record Row(Siblings siblings, long change) {}
 
   static final int RANGE = 3;
@@ -85,6 +87,7 @@ final class SavedOwner implements IncrementSaver.Source {
 
   @Override
   public List<LiveReplica> changed(Map<Integer, SavedPlace> saved) {
+    whileOpening.run();
     return List.of(new Live());
   }
 
