@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -105,6 +106,7 @@ class ContinuousBackupIT {
       Instant before = Instant.now();
       TestNode second = cluster.addNode("n2");
       second.startAndAwaitReady();
+      RingChecks.awaitAtTarget(second, Set.of("n1", "n2")); // it has a replica of every range
       cluster.awaitWhole();
       Instant joined = Instant.now();
       awaitSaves(aitta, 2);

@@ -22,6 +22,7 @@ final class RingChecks {
 
   /** Waits until the ring has these members and every range is where it should be. */
   static void awaitAtTarget(TestNode observer, Set<String> members) {
+    int replicas = Math.min(REPLICAS, members.size());
     await("the ring of " + members + ", as " + observer.id() + " sees it")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(250))
@@ -33,11 +34,11 @@ final class RingChecks {
               for (JsonNode range :
                   observer.client().get("/v1/cluster/ring").expect(200).json().path("ranges")) {
                 assertThat(range.path("pending")).isEmpty();
-                assertThat(range.path("owners")).hasSize(REPLICAS);
+                assertThat(range.path("owners")).hasSize(replicas);
                 range.path("owners").forEach(one -> shares.merge(one.asText(), 1, Integer::sum));
               }
               assertThat(shares.keySet()).isEqualTo(members);
-              double fair = (double) RANGES * REPLICAS / members.size();
+              double fair = (double) RANGES * replicas / members.size();
               int bound = (int) Math.max(Math.ceil(fair), Math.floor(1.05 * fair));
               assertThat(shares.values()).allSatisfy(n -> assertThat(n).isLessThanOrEqualTo(bound));
             });
