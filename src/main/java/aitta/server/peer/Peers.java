@@ -257,7 +257,14 @@ public final class Peers {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - startNanos);
   }
 
+  /**
+   * A question from before this node's start is too late whatever its budget: it says nothing of
+   * what happened while the node was down.
+   */
   private long deadline(int budgetMillis, long lateMillis) {
+    if (lateMillis > upMillis()) {
+      return startNanos - 1;
+    }
     long budget = budgetMillis == 0 ? NO_DEADLINE_MILLIS : budgetMillis;
     return clock.nanos() + TimeUnit.MILLISECONDS.toNanos(budget - lateMillis);
   }

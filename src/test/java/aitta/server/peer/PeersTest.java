@@ -201,6 +201,16 @@ class PeersTest {
     assertThat(deadlines.get(2)).isGreaterThan(nanos);
   }
 
+  @Test
+  void aQuestionFromBeforeTheStartIsLateWhateverItsBudget() {
+    nanos += TimeUnit.SECONDS.toNanos(1);
+    peers.received(new Envelope(B, 7, 0, 60_000, question(1)));
+    peers.received(new Envelope(B, 7, 4_500, 60_000, question(2)));
+    peers.received(new Envelope(B, 7, 5_000, 0, new PeerMessage.GoOn(sent.get(0).message().id())));
+    assertThat(deadlines.get(0)).as("sent 5 s ago").isLessThan(nanos);
+    assertThat(deadlines.get(1)).as("sent 0.5 s ago").isGreaterThan(nanos);
+  }
+
   /** B was a virtual machine that its host had paused. */
   @Test
   void aPeerWhoseClockStoodStillIsJudgedLateForOneRoundTripOnly() {
