@@ -12,6 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "4582008614, a range without a log could not begin one after one owner had left and another was lost",
+    "7082009869, a comparison from before a crash made an owner count as compared after it",
     "7081001613, after one dead node each living one passed for dead as its questions were held",
     "4581003089, the last of two owners went on alone before it had what only the other had",
     "1581006339, a save was expected though the clock had been set back to before it was due",

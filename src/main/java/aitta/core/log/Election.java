@@ -45,7 +45,7 @@ final class Election {
   static void stand(RangeLog log, boolean isTrial) {
     Set<NodeId> reachable = log.members.all();
     reachable.removeIf(log::isGone);
-    if (!reachable.contains(log.self) || !log.members.canElect(reachable, log.hasBegun())) {
+    if (!reachable.contains(log.self) || !canWin(log, reachable)) {
       log.become(Follower.OF_NOBODY);
       log.wakeAt = RangeLog.NEVER;
       return;
@@ -63,6 +63,21 @@ final class Election {
     }
     log.become(new Candidate(isTrial, Set.of(log.self)));
     log.others().forEach(peer -> log.reply(peer, new RequestVote(log.entries.last(), isTrial)));
+  }
+
+  /**
+   * Whether the votes of these nodes make this owner the leader. Owners of the epoch before that
+   * have left the cluster are not waited for where the range never had a log, or an operator has
+   * accepted the loss of what only they had.
+   */
+  static boolean canWin(RangeLog log, Set<NodeId> voters) {
+    Members members = log.members;
+    Set<NodeId> heard = new HashSet<>(voters);
+    if (log.isEmpty() && members.keepsMajority()
+        || Recalling.isLossBetween(log.entries.last().term(), log.state.term())) {
+      heard.addAll(members.departed());
+    }
+    return members.hasMajority(voters) && members.isInAllMajorities(heard, log.hasBegun());
   }
 
   static void vote(RangeLog log, NodeId from, RequestVote request) {
@@ -134,7 +149,7 @@ final class Election {
     /** Begins a term, or leads, once it has a majority. Its own vote counts when it is on disk. */
     @Override
     public void settle(RangeLog log) {
-      if (!log.members.canElect(votes, log.hasBegun())) {
+      if (!canWin(log, votes)) {
         return;
       }
       if (isTrial) {

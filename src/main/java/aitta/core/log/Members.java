@@ -50,11 +50,11 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<N
     return isMajority(owners, nodes);
   }
 
-  /**
-   * @param hasBegun whether the candidate has an entry of this epoch
-   */
-  boolean canElect(Collection<NodeId> voters, boolean hasBegun) {
-    return hasMajority(voters) && isInAllMajorities(voters, hasBegun);
+  /** All who may vote and have not left the cluster. */
+  Set<NodeId> remaining() {
+    Set<NodeId> remaining = all();
+    remaining.removeAll(departed);
+    return remaining;
   }
 
   /**

@@ -128,10 +128,18 @@ public final class RangeLog {
     return promises;
   }
 
-  /** Whether this owner cannot go on before others, or an operator, say what it has forgotten. */
+  /**
+   * Whether this owner cannot go on before others, or an operator, say what is lost: it has
+   * forgotten something, or too many who may have had the last entry have left the cluster.
+   */
   public boolean isWaiting() {
     boolean isOwner = members.owners().contains(self);
-    return isOwner && leader().isEmpty() && (state.isLost() || !canLead());
+    return isOwner && leader().isEmpty() && (state.isLost() || !canLead() || isDeserted());
+  }
+
+  private boolean isDeserted() {
+    Set<NodeId> remaining = members.remaining();
+    return members.hasMajority(remaining) && !Election.canWin(this, remaining);
   }
 
   /**
@@ -246,8 +254,11 @@ public final class RangeLog {
         become(Follower.OF_NOBODY);
         TableCopy.leave(this);
       }
-    } else if (next.epoch() == state.epoch()) {
+    } else if (next.epoch() == state.epoch() && !next.equals(members)) {
       members = next;
+      if (phase.equals(Follower.OF_NOBODY) && next.all().contains(self)) {
+        Election.await(this);
+      }
     }
   }
 
@@ -359,6 +370,11 @@ public final class RangeLog {
 
   void wakeIn(long millis) {
     wakeAt = reaction.nowMillis + millis;
+  }
+
+  /** Whether this owner has no entry, and knows of none that it may have had. */
+  boolean isEmpty() {
+    return newest().equals(Position.START);
   }
 
   /** Whether this owner has an entry of the present epoch. */

@@ -151,12 +151,12 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
    */
   private static List<NodeId> awaited(RangeLog log) {
     Members members = log.members;
-    boolean isEmpty = log.newest().equals(Position.START);
     Predicate<NodeId> isNeedless =
         former ->
             log.hasBegun()
                 || members.keepsMajority()
-                    && (!log.state.isLost() || isEmpty && members.departed().contains(former));
+                    && (!log.state.isLost()
+                        || log.isEmpty() && members.departed().contains(former));
     return log.others()
         .filter(peer -> members.owners().contains(peer) || !isNeedless.test(peer))
         .toList();
@@ -185,7 +185,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
    * of a cluster were copied, or nobody ever had a log.
    */
   private boolean isNothingMissing(RangeLog log) {
-    boolean isEmpty = log.newest().equals(Position.START);
+    boolean isEmpty = log.isEmpty();
     return told.values().stream()
         .map(Answer::body)
         .allMatch(

@@ -2,7 +2,6 @@ package aitta.core.version;
 
 import aitta.core.version.Additions.Total;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +44,6 @@ public final class ObjectEnd {
   public record Ended(long millis, long sinceMillis) {
     static final Ended NOTHING = new Ended(0, 0);
   }
-
-  private static final Comparator<Version> BY_DOT = Comparator.comparing(Version::dot);
 
   private final Siblings object;
   private final long replacedAt; // timestamp of the last write or delete of the object
@@ -282,7 +279,7 @@ public final class ObjectEnd {
         continue;
       }
       if (isReplaced(version) || isBefore(version, ended)) {
-        lastEnded.merge(version.dot().writer(), version, BinaryOperator.maxBy(BY_DOT));
+        lastEnded.merge(version.dot().writer(), version, BinaryOperator.maxBy(Siblings.BY_DOT));
       } else if (field.has(version.dot())) {
         goOn.add(version);
       }

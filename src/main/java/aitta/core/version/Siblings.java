@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record Siblings(Context context, List<Version> versions, Newest newest, Related related) {
   public static final Siblings EMPTY = new Siblings(Context.EMPTY, List.of(), Newest.NONE);
-  private static final Comparator<Version> BY_DOT = Comparator.comparing(Version::dot);
+  static final Comparator<Version> BY_DOT = Comparator.comparing(Version::dot);
 
   /** Single dots of each writer in a client's context, so that its token stays small. */
   private static final int SINGLES_KEPT = 8;
