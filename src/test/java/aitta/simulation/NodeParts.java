@@ -315,7 +315,7 @@ final class NodeParts {
         owners.ring().members().keySet().stream()
             .filter(node.view()::isReachable)
             .collect(Collectors.toSet());
-    logs.supervisor().tell(new LogSupervisor.Reach(reachable));
+    logs.viewChanged(owners, reachable);
   }
 
   private List<TableId> tablesOf(ReplicaSet replicaSet) {

@@ -66,15 +66,14 @@ final class Election {
   }
 
   /**
-   * Whether the votes of these nodes make this owner the leader. Owners of the epoch before that
-   * have left the cluster are not waited for where the range never had a log, or an operator has
-   * accepted the loss of what only they had.
+   * Whether the votes of these nodes make this owner the leader. Owners that have left the cluster
+   * are not waited for once an operator has accepted the loss of what only they had.
    */
   static boolean canWin(RangeLog log, Set<NodeId> voters) {
     Members members = log.members;
-    Set<NodeId> heard = new HashSet<>(voters);
-    if (log.isEmpty() && members.keepsMajority()
-        || Recalling.isLossBetween(log.entries.last().term(), log.state.term())) {
+    Set<NodeId> heard = voters;
+    if (log.lossAcceptedIn == members.epoch()) {
+      heard = new HashSet<>(voters);
       heard.addAll(members.departed());
     }
     return members.hasMajority(voters) && members.isInAllMajorities(heard, log.hasBegun());

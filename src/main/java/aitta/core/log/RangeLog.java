@@ -57,6 +57,7 @@ public final class RangeLog {
   long delivered; // index of the last one given to the shell
   long everywhere; // index up to which all owners have the entries
   Map<NodeId, Promise> promises; // those of the other owners
+  int lossAcceptedIn; // epoch; 0 for none since the start
   long wakeAt = Long.MIN_VALUE / 2; // at once
   private Set<NodeId> gone = Set.of();
   private boolean isReluctant;
@@ -370,11 +371,6 @@ public final class RangeLog {
 
   void wakeIn(long millis) {
     wakeAt = reaction.nowMillis + millis;
-  }
-
-  /** Whether this owner has no entry, and knows of none that it may have had. */
-  boolean isEmpty() {
-    return newest().equals(Position.START);
   }
 
   /** Whether this owner has an entry of the present epoch. */

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -75,6 +74,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
   /** Goes on without what is lost, if this owner waits for that. */
   static void lossAccepted(RangeLog log) {
     if (log.isWaiting()) {
+      log.lossAcceptedIn = log.members.epoch();
       log.become(begin(log, true));
       log.phase.wake(log);
     }
@@ -146,19 +146,13 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
   /**
    * Owners that have to answer, if they can be reached. Those of the epoch before too, where they
    * alone may know of an entry: {A,B} becomes {A,C}, and A loses its disk. Or {A,B,C} becomes
-   * {A,B,D}, and A has lost an entry that B has missed. But if A is empty and C has left the
-   * cluster, B and D are enough: else a range that never had a log could never begin one.
+   * {A,B,D}, and A has lost an entry that B has missed.
    */
   private static List<NodeId> awaited(RangeLog log) {
     Members members = log.members;
-    Predicate<NodeId> isNeedless =
-        former ->
-            log.hasBegun()
-                || members.keepsMajority()
-                    && (!log.state.isLost()
-                        || log.isEmpty() && members.departed().contains(former));
+    boolean areOwnersEnough = log.hasBegun() || members.keepsMajority() && !log.state.isLost();
     return log.others()
-        .filter(peer -> members.owners().contains(peer) || !isNeedless.test(peer))
+        .filter(peer -> !areOwnersEnough || members.owners().contains(peer))
         .toList();
   }
 
@@ -185,7 +179,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
    * of a cluster were copied, or nobody ever had a log.
    */
   private boolean isNothingMissing(RangeLog log) {
-    boolean isEmpty = log.isEmpty();
+    boolean isEmpty = log.newest().equals(Position.START);
     return told.values().stream()
         .map(Answer::body)
         .allMatch(

@@ -1,12 +1,13 @@
 package aitta.server.log;
 
-import aitta.core.log.Members;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -14,6 +15,7 @@ import aitta.server.peer.RangeMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,17 +49,40 @@ public record RangeLogs(
     return states.isSettled(range, owners.replicaSet(range).epoch());
   }
 
-  /**
-   * Tells a log of its range's new owners. Where only one of two stays, the log starts now: should
-   * that one lose its disk before it has begun, it would have to ask the other, which is about to
-   * leave.
-   */
+  /** Tells a log of its range's new owners. */
   public void learn(Owners owners, int range) {
     Inbox<LogReplica.Command> log = running.get(range);
-    Members members = LogSetup.membersOf(owners, range);
     if (log != null) {
-      log.tell(new LogReplica.Learn(members));
-    } else if (owners.owns(range) && !members.keepsMajority()) {
+      log.tell(new LogReplica.Learn(LogSetup.membersOf(owners, range)));
+    } else {
+      beginIfUrgent(owners, range);
+    }
+  }
+
+  /** Tells all logs that the ring has changed, or which nodes can be reached. */
+  public void viewChanged(Owners owners, Set<NodeId> reachable) {
+    supervisor.tell(new LogSupervisor.Reach(reachable));
+    for (int range = 0; range < owners.ranges(); range++) {
+      if (!running.containsKey(range)) {
+        beginIfUrgent(owners, range);
+      }
+    }
+  }
+
+  /**
+   * Starts a log that nobody has asked for yet, if its first election may be impossible later. When
+   * {A,B,C} has become {A,B,D}, that needs A or C: once C has left the cluster, A must not fail.
+   * The same holds where only one of two owners stays, and may lose its disk.
+   */
+  private void beginIfUrgent(Owners owners, int range) {
+    ReplicaSet set = owners.replicaSet(range);
+    Ring ring = owners.ring();
+    boolean isUrgent =
+        set.before().stream()
+                .filter(former -> !set.isOwner(former))
+                .anyMatch(former -> ring.isLeaving(former) || !ring.members().containsKey(former))
+            || !LogSetup.membersOf(owners, range).keepsMajority();
+    if (isUrgent && set.isOwner(owners.self())) {
       supervisor.tell(new LogSupervisor.Begin(range, null));
     }
   }

@@ -106,13 +106,14 @@ final class LogPlane {
                     range -> restarting(LogReplica.create(storage.logTable(range), setup)))),
             "logs",
             STORAGE);
+    RangeLogs logs = new RangeLogs(running, states, supervisor);
     guardian.spawnAnonymous(
         Behaviors.<ClusterView>setup(
             context -> {
               node.membership().tell(new Membership.Watch(context.getSelf()));
               return Behaviors.receiveMessage(
                   view -> {
-                    supervisor.tell(new LogSupervisor.Reach(reachable(view)));
+                    logs.viewChanged(shared.owners(), reachable(view));
                     return Behaviors.same();
                   });
             }));
@@ -121,7 +122,7 @@ final class LogPlane {
         .flatMap(Collection::stream)
         .distinct()
         .forEach(range -> supervisor.tell(new LogSupervisor.Begin(range, null)));
-    return new RangeLogs(running, states, supervisor);
+    return logs;
   }
 
   private static Set<NodeId> reachable(ClusterView view) {

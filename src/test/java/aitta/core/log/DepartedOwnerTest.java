@@ -26,13 +26,21 @@ class DepartedOwnerTest {
   private long now;
   private long wakeAt;
 
+  /** B may have been cut off while A and C decided all that there is. */
   @Test
-  void aRangeThatNeverHadALogBeginsOneOnceTheFormerOwnerHasLeft() {
+  void emptyOwnersDoNotBeginAnew() {
     start(EMPTY);
-    assertThat(log.leader()).as("C may come back with entries").isEmpty();
-
     departed(C);
-    assertThat(log.leader()).contains(B);
+    assertThat(log.leader()).isEmpty();
+  }
+
+  /** A and C may have decided more since. */
+  @Test
+  void aLossThatWasAcceptedBeforeDoesNotCountForAnother() {
+    HardState afterLoss = HardState.fresh().epoch(1).vote(1 << 21, A);
+    start(new Saved(afterLoss, new Position(1, 1, 6), List.of(), 6, Map.of()));
+    departed(A, C);
+    assertThat(log.leader()).isEmpty();
   }
 
   @Test

@@ -53,12 +53,12 @@ class RecallingTest {
     assertThat(hear(log, C, new RequestVote(seven, true)).messages()).hasSize(1);
   }
 
-  /** Clusters that use no logs change their owners without one. */
+  /** That B and D are empty does not show that there never was a log. */
   @Test
-  void nobodyWaitsForAnOwnerBeforeThatHasLeftTheCluster() {
+  void theOwnerBeforeIsNotGivenUpWithoutAnOperator() {
     RangeLog log = emptyAmongEmptyOwners();
     log.on(new Fact.Reconfigured(new Members(2, List.of(A, B, D), List.of(A, B, C), Set.of(C))), 0);
-    assertThat(log.isWaiting()).isFalse();
+    assertThat(log.isWaiting()).isTrue();
   }
 
   private static RangeLog emptyAmongEmptyOwners() {
