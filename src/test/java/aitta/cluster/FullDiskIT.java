@@ -15,6 +15,7 @@ class FullDiskIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final String bucket = Paths.fresh("full-disk");
+  private final String strong = Paths.fresh("full-disk-strong");
 
   @Test
   @FaultyCluster(nodes = 4, separate = true)
@@ -23,6 +24,14 @@ class FullDiskIT {
     TestCluster cluster = faults.cluster();
     TestNode full = cluster.node(3);
     writeAll(cluster, "before", "w=all");
+    cluster
+        .client(0)
+        .put(
+            Paths.bucket(strong),
+            "{\"consistency\":\"strong\"}",
+            "Content-Type",
+            "application/json")
+        .expect(200);
 
     disk.fill(RESERVE / 2);
     awaitDiskFull(cluster, true);
@@ -32,6 +41,7 @@ class FullDiskIT {
         assertThat(node.client().get(path(i)).expect(200).text()).isEqualTo("meanwhile");
       }
     }
+    writeStrongly(cluster); // others lead in its place
     int its = 0;
     while (!Holdings.owners(full, bucket, "k" + its).contains(full.id())) {
       its++;
@@ -65,6 +75,12 @@ class FullDiskIT {
   private void writeAll(TestCluster cluster, String value, String query) {
     for (int i = 0; i < KEYS; i++) {
       cluster.client(i % 4).put(path(i) + "?timeout=30s&" + query, value).expect(204);
+    }
+  }
+
+  private void writeStrongly(TestCluster cluster) {
+    for (int i = 0; i < KEYS; i++) {
+      cluster.client(i % 4).put(Paths.key(strong, "k" + i) + "?timeout=30s", "x").expect(204);
     }
   }
 

@@ -28,6 +28,7 @@ import aitta.server.hint.HintSetup;
 import aitta.server.hint.HintStatistics;
 import aitta.server.hint.HintStore;
 import aitta.server.log.LogReplica;
+import aitta.server.log.LogRoom;
 import aitta.server.log.LogSetup;
 import aitta.server.log.LogStates;
 import aitta.server.log.LogStatistics;
@@ -257,7 +258,7 @@ final class NodeParts {
             new LedWrites(SimulatedCluster::isStrong, this::lead),
             lostLogs(),
             states,
-            MAX_LOG_BYTES,
+            new LogRoom(0, MAX_LOG_BYTES, () -> false),
             SimulatedCluster.GRACE,
             starts(),
             new LogStatistics(),

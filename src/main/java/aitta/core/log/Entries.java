@@ -35,6 +35,10 @@ final class Entries {
     return from == to ? base : shared.get(to - 1).at();
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   long lastIndex() {
     return base.index() + to - from;
   }
@@ -106,7 +110,7 @@ final class Entries {
 
   private Entries without(long index) {
     int start = from + Math.toIntExact(index - base.index());
-    if (start > shared.size() / 2) {
+    if (start > shared.size() / 8) { // the shared list keeps dropped ones in memory
       return copy(start, to, at(index));
     }
     long size = bytes;

@@ -49,6 +49,8 @@ public sealed interface Fact {
     BEGIN_TERM,
     /** This node cannot write, or is about to stop, and should not lead. */
     HAND_OVER,
+    /** This node can write again. */
+    MAY_LEAD,
     /** An operator accepts that decided entries are lost, where the log waits for them. */
     LOSS_ACCEPTED
   }

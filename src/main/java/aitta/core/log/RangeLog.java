@@ -8,6 +8,7 @@ import aitta.core.log.Message.Recalled;
 import aitta.core.log.Message.RequestVote;
 import aitta.core.log.Message.Signal;
 import aitta.core.model.NodeId;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ public final class RangeLog {
   static final int ANSWER_MILLIS = 500;
 
   final NodeId self;
-  private final long mostBytes;
+  private long mostBytes;
   final RandomGenerator random;
 
   Members members;
@@ -154,6 +155,21 @@ public final class RangeLog {
         && entries.at(disk.safe()).term() == term;
   }
 
+  /** Size of the entries that it holds in memory. */
+  public long bytes() {
+    return entries.bytes();
+  }
+
+  /** Sets the size from which on applied entries are dropped although an owner lacks them. */
+  public void keepAtMost(long bytes) {
+    mostBytes = bytes;
+  }
+
+  /** Whether an owner can't be reached. */
+  public boolean isOwnerAway() {
+    return !Collections.disjoint(members.owners(), gone);
+  }
+
   /** Position of the last applied entry: what a copy of the table made now is as of. */
   public Position applied() {
     return entries.at(delivered);
@@ -206,8 +222,8 @@ public final class RangeLog {
         Election.begin(this);
       }
     } else {
-      isReluctant = true;
-      if (phase instanceof Leader leader) {
+      isReluctant = signal == Fact.Signal.HAND_OVER;
+      if (isReluctant && phase instanceof Leader leader) {
         leader.giveAway(this);
       }
     }

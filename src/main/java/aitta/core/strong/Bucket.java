@@ -58,14 +58,15 @@ public final class Bucket {
    * Deletes objects whose names have a prefix.
    *
    * @param prefix empty for all
-   * @param max most objects
+   * @param max most objects, as far as they fit into half an entry; {@link Integer#MAX_VALUE} for
+   *     all
    * @return whether there may be more
    */
   public boolean delete(byte[] prefix, int max) {
     int left = max;
     byte[] from = Layout.joined(Layout.objects(name), prefix);
     for (Rows.Row row : Scan.of(store.rows(), from)) {
-      if (left-- == 0) {
+      if (left-- == 0 || max < Integer.MAX_VALUE && store.rows().isHalfFull()) {
         return true;
       }
       Key key = Layout.keyOf(row.name());

@@ -41,9 +41,9 @@ public final class NewestChanges {
     if (before != null) {
       rows.put(Layout.change(key.bucket(), before.change()), null);
     } else {
-      byte[] last = rows.get(Layout.deleted(key));
-      if (last != null) {
-        forget(rows, key, new Input(last).getVarint());
+      long last = deletion(rows, key);
+      if (last != 0) {
+        forget(rows, key, last);
         setDeleted(rows, deleted(rows) - 1);
       }
     }
@@ -56,6 +56,12 @@ public final class NewestChanges {
       rows.put(Layout.numbered(Layout.DELETED_LAST, change), order.toBytes());
       setDeleted(rows, deleted(rows) + 1);
     }
+  }
+
+  /** Number of the change that has deleted an object; 0 if that is not remembered. */
+  static long deletion(Rows rows, Key key) {
+    byte[] last = rows.get(Layout.deleted(key));
+    return last == null ? 0 : new Input(last).getVarint();
   }
 
   /** Number of deleted objects that are remembered. */
@@ -88,7 +94,7 @@ public final class NewestChanges {
     for (Row row : count == 0 ? List.<Row>of() : Scan.of(rows, Layout.DELETED_LAST)) {
       Input in = new Input(row.value());
       boolean isOld = in.getVarint() + graceMillis <= rows.millis();
-      if (left == 0 || !isOld && count <= MAX_DELETED) {
+      if (left == 0 || rows.isHalfFull() || !isOld && count <= MAX_DELETED) {
         break;
       }
       long change = Layout.numberOf(row.name());
@@ -102,7 +108,7 @@ public final class NewestChanges {
       setDeleted(rows, count);
       rows.put(Layout.PLACES, places.encode());
     }
-    return left == 0;
+    return left == 0 || count > 0 && rows.isHalfFull();
   }
 
   /** When a deleted object is to be forgotten next; {@link ObjectStore#NEVER} if there is none. */

@@ -59,6 +59,12 @@ public final class ObjectStore {
     return taken;
   }
 
+  /** Number of the last change of an object, which may be its delete; 0 if none is known. */
+  public long lastChange(Key key) {
+    StoredObject found = find(key);
+    return found == null ? NewestChanges.deletion(rows, key) : found.change();
+  }
+
   /** Last answers to clients that wait. */
   public LastAnswers answers() {
     return new LastAnswers(rows);

@@ -140,6 +140,11 @@ public final class Transaction implements Rows {
     return bytes;
   }
 
+  /** Whether work that can go on in a later entry should stop. */
+  boolean isHalfFull() {
+    return bytes > MAX_BYTES / 2;
+  }
+
   /** All changes, for the log. */
   public EntryEffects effects() {
     List<Row> all = new ArrayList<>(rows.changes().size());

@@ -2,6 +2,8 @@ package aitta.server.log;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.strong.Bucket;
+import aitta.core.strong.BucketSize;
 import aitta.core.strong.EntryFullException;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RecentAnswers;
@@ -15,7 +17,7 @@ import java.util.function.Supplier;
  *
  * @param n owners of the range
  */
-record AtMostOnce(Judge judge, int n) {
+record AtMostOnce(Judge judge, int n, LogRoom room) {
   private static final Outcome TOO_LARGE =
       new Outcome.Overloaded(
           "the change needs more than " + (Transaction.MAX_BYTES >> 20) + " MiB in one entry");
@@ -34,12 +36,42 @@ record AtMostOnce(Judge judge, int n) {
         objects,
         () -> {
           long before = objects.changes();
-          Outcome outcome = judge.run(request, objects, n);
+          Outcome outcome =
+              room.isDiskFull()
+                  ? runUnlessItGrows(request, objects)
+                  : judge.run(request, objects, n);
           if (objects.changes() != before) {
             keep(request, outcome, objects);
           }
           return outcome;
         });
+  }
+
+  /** Reads go on, and deletes, which may make room. */
+  private Outcome runUnlessItGrows(Request request, ObjectStore objects) {
+    Bucket bucket = objects.bucket(request.key().bucket());
+    BucketSize before = bucket.size();
+    try {
+      return objects.atomically(
+          () -> {
+            Outcome outcome = judge.run(request, objects, n);
+            if (bucket.size().bytes() > before.bytes() || bucket.size().keys() > before.keys()) {
+              throw new GrowsException();
+            }
+            return outcome;
+          });
+    } catch (GrowsException e) {
+      return new Outcome.QuorumNotMet(
+          n / 2 + 1, 0, "the disk of the node that leads the key is full; nothing was done");
+    }
+  }
+
+  private static final class GrowsException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    GrowsException() {
+      super(null, null, false, false);
+    }
   }
 
   private static Request.Place placeOf(Request request) {

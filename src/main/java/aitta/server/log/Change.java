@@ -21,8 +21,11 @@ final class Change implements Entry.Content {
     return bytes;
   }
 
-  EntryEffects effects() {
-    return effects == null ? EntryEffects.decode(bytes) : effects;
+  /** Returns what it does, and keeps just the bytes from now on. */
+  EntryEffects takeEffects() {
+    EntryEffects taken = effects == null ? EntryEffects.decode(bytes) : effects;
+    effects = null;
+    return taken;
   }
 
   @Override

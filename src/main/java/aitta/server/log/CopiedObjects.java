@@ -4,10 +4,8 @@ import aitta.core.log.Position;
 import aitta.core.model.NodeId;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
-import aitta.server.storage.RowChange;
 import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
-import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -29,7 +27,7 @@ final class CopiedObjects {
       return rows.next().length == 0;
     }
 
-    List<RowChange> differencesTo(RowStore store, TableId table) {
+    ObjectRows.Differences differencesTo(RowStore store, TableId table) {
       return rows.differencesTo(store, table, from);
     }
   }

@@ -90,7 +90,7 @@ final class Judging {
       LongSupplier terms,
       LongConsumer silence,
       Consumer<LogReplica.Command> log) {
-    this.once = new AtMostOnce(shared.judge(), n);
+    this.once = new AtMostOnce(shared.judge(), n, shared.room());
     this.self = shared.self();
     this.log = log;
     this.cleaning = cleaning;
@@ -243,7 +243,8 @@ final class Judging {
     }
     if (aside == null) {
       Transaction entry = new Transaction(rows, turn.index(), millis);
-      return run(turn, entry, new ObjectStore(entry), new ArrayList<>(waiting.size()));
+      ObjectStore objects = new ObjectStore(entry);
+      return end(turn, entry, objects, runWaiting(objects));
     }
     if (!aside.hasEnded()) {
       return null;
@@ -257,20 +258,27 @@ final class Judging {
       // It is kept: the entry is a few bytes larger than others may be.
     }
     answers.add(answer(ended.request(), ended.outcome(), ended.objects()));
+    // Others get the next entry: the time of this one is long past, and a lock would end too soon.
+    waiters.note(ended.objects());
     try {
-      return run(turn, ended.entry(), ended.objects(), answers);
+      return end(turn, ended.entry(), ended.objects(), answers);
     } finally {
       ended.rest();
     }
   }
 
-  private Step run(Position turn, Transaction entry, ObjectStore objects, List<Answer> answers) {
+  private List<Answer> runWaiting(ObjectStore objects) {
+    List<Answer> answers = new ArrayList<>(waiting.size());
     try {
       serve(objects, answers);
       runAll(objects, answers);
     } catch (EntryFullException e) {
       // The next one gets an entry of its own.
     }
+    return answers;
+  }
+
+  private Step end(Position turn, Transaction entry, ObjectStore objects, List<Answer> answers) {
     statistics.judged(answers.size());
     if (cleaning.isDue() && (answers.isEmpty() || !entry.isEmpty())) {
       cleaning.run(objects);

@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  * @param conditions carries out conditional writes of eventual buckets where this node leads
  * @param lost logs that may have forgotten something
  * @param states told by each log how it is
- * @param maxLogBytes size of the entries of a range that are kept for owners that lack them
+ * @param room for entries, and on the disk
  * @param grace time for which deleted objects are remembered for readers of changes
  * @param starts names each term in which this node leads a range, for readers of changes
  * @param statistics told what the logs do
@@ -40,7 +40,7 @@ public record LogSetup(
     ConditionalWrites conditions,
     LostLogs lost,
     LogStates states,
-    long maxLogBytes,
+    LogRoom room,
     Duration grace,
     LogStarts starts,
     LogStatistics statistics,

@@ -230,7 +230,7 @@ final class LogTable {
   /** Reads what an entry does; null for nothing. */
   private static EntryEffects read(TableId table, RowStore store, long index) {
     Entry entry = LogFormat.readEntry(new Input(store.get(table, row(index))));
-    return entry.content() instanceof Change change ? change.effects() : null;
+    return entry.content() instanceof Change change ? change.takeEffects() : null;
   }
 
   private static byte[] row(long index) {

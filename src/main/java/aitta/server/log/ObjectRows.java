@@ -24,6 +24,16 @@ record ObjectRows(Position at, List<Row> rows, byte[] next) {
   private static final byte[] END = {0, 'S' + 1};
   private static final int MAX_BYTES = 512 << 10;
 
+  /** Most bytes of names that are deleted with one event. */
+  static final int MAX_DELETED_BYTES = 4 << 20;
+
+  /**
+   * Changes of a table.
+   *
+   * @param areAll false if it has more rows that the part lacks, as after a large delete
+   */
+  record Differences(List<RowChange> changes, boolean areAll) {}
+
   /** Opens a scan of all of them, as they are now. */
   static RowScan scan(RowStore store, TableId table) {
     return store.scan(table, FIRST, END);
@@ -56,9 +66,10 @@ record ObjectRows(Position at, List<Row> rows, byte[] next) {
    *
    * @param from row with which the part begins; empty for the first one
    */
-  List<RowChange> differencesTo(RowStore store, TableId table, byte[] from) {
+  Differences differencesTo(RowStore store, TableId table, byte[] from) {
     List<RowChange> changes = new ArrayList<>();
     int i = 0;
+    long deleted = 0;
     try (RowScan own =
         store.scan(table, from.length == 0 ? FIRST : from, next.length == 0 ? END : next)) {
       boolean has = own.next();
@@ -67,7 +78,12 @@ record ObjectRows(Position at, List<Row> rows, byte[] next) {
         int order =
             !has ? 1 : theirs == null ? -1 : Arrays.compareUnsigned(own.row(), theirs.name());
         if (order < 0) {
-          changes.add(RowChange.delete(own.row()));
+          byte[] name = own.row();
+          changes.add(RowChange.delete(name));
+          deleted += name.length;
+          if (deleted >= MAX_DELETED_BYTES) {
+            return new Differences(changes, false);
+          }
         } else if (order > 0 || !Arrays.equals(own.value(), theirs.value())) {
           changes.add(RowChange.put(theirs.name(), theirs.value()));
         }
@@ -75,7 +91,7 @@ record ObjectRows(Position at, List<Row> rows, byte[] next) {
         has = order <= 0 ? own.next() : has;
       }
     }
-    return changes;
+    return new Differences(changes, true);
   }
 
   byte[] encode() {

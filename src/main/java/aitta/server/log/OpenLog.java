@@ -38,6 +38,9 @@ final class OpenLog {
   /** Time between two looks at requests that wait for a long one. */
   private static final long REFUSE_MILLIS = 50;
 
+  private static final long HAND_OVER_MILLIS = 2_000;
+  private static final long NOT_FULL = Long.MIN_VALUE;
+
   private final TableId table;
   private final LogSetup shared;
   private final ActorContext<LogReplica.Command> context;
@@ -55,6 +58,7 @@ final class OpenLog {
   private DecidedRows decided;
   private NodeId doubted; // leader that did not answer somebody, nor this node since; null for none
   private NodeId lastLeader; // null for none
+  private long handOverAtMillis = NOT_FULL;
   private long tickAtMillis = RangeLog.NEVER;
 
   /**
@@ -76,7 +80,7 @@ final class OpenLog {
     this.timers = timers;
     this.events = events;
     this.rows = rows;
-    log = new RangeLog(shared.self(), members, saved, shared.maxLogBytes(), shared.random());
+    log = new RangeLog(shared.self(), members, saved, Long.MAX_VALUE, shared.random());
     writes = new TableEvents(table, shared.store(), rows, saved.applied());
     decided = new DecidedRows(new StoredRows(table, shared.store()), saved.applied());
     clock = new EntryClock(shared.clock());
@@ -180,6 +184,7 @@ final class OpenLog {
   }
 
   private void tell(Fact fact) {
+    log.keepAtMost(shared.room().allow(table.range(), log.bytes(), log.isOwnerAway()));
     follow(log.on(fact, nowMillis()));
   }
 
@@ -203,7 +208,7 @@ final class OpenLog {
     shared.statistics().decided(effects.decided().size());
     for (Entry entry : effects.decided()) {
       aitta.core.strong.EntryEffects changes =
-          entry.content() instanceof Change change ? change.effects() : null;
+          entry.content() instanceof Change change ? change.takeEffects() : null;
       decided.add(entry.at().index(), changes);
       if (changes != null) {
         clock.decided(changes.millis());
@@ -253,6 +258,7 @@ final class OpenLog {
 
   /** Runs what waits, if this node leads, and writes what there is to write. */
   void goOn() {
+    followDisk();
     Optional<Position> turn = log.turn();
     judging.keepTurn(log.leader().filter(shared.self()::equals).isPresent(), turn.orElse(null));
     while (judging.isWaiting() && turn.isPresent()) {
@@ -281,6 +287,19 @@ final class OpenLog {
       shared.statistics().leadsNot(table.range());
     }
     shared.states().note(table.range(), log.canReconfigure() ? log.epoch() : 0, log.isWaiting());
+  }
+
+  /** Leaves the lead to others while the disk is full. Theirs may be, too: so it asks again. */
+  private void followDisk() {
+    if (!shared.room().isDiskFull()) {
+      if (handOverAtMillis != NOT_FULL) {
+        handOverAtMillis = NOT_FULL;
+        tell(Fact.Signal.MAY_LEAD);
+      }
+    } else if (nowMillis() >= handOverAtMillis) {
+      handOverAtMillis = nowMillis() + HAND_OVER_MILLIS;
+      tell(Fact.Signal.HAND_OVER);
+    }
   }
 
   /**

@@ -64,7 +64,7 @@ public final class SavedLog {
       Overlay rows = new Overlay(stored);
       for (Entry entry : saved.entries()) {
         if (entry.at().index() > saved.applied() && entry.content() instanceof Change change) {
-          rows.apply(change.effects());
+          rows.apply(change.takeEffects());
         }
       }
       SavedObjects.visit(rows, millis, visitor);

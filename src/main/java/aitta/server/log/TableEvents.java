@@ -21,7 +21,7 @@ final class TableEvents {
    * An event on its way to the disk.
    *
    * @param write null if it has none of the log's
-   * @param part null if it has none of a copy
+   * @param part of a copy, which it completes; null for none
    */
   record Writing(Write write, CopiedObjects.Part part) {}
 
@@ -96,17 +96,20 @@ final class TableEvents {
       return null;
     }
     RowsChanged event;
+    CopiedObjects.Part written = null;
     if (part != null) {
-      Position whole = part.isLast() ? part.at() : null;
+      ObjectRows.Differences differences = part.differencesTo(store, table);
+      written = differences.areAll() ? part : null; // else it comes again
+      Position whole = written != null && part.isLast() ? part.at() : null;
       applied = whole == null ? applied : whole.index();
-      event = rows.event(next, part.differencesTo(store, table), whole, applied);
+      event = rows.event(next, differences.changes(), whole, applied);
     } else if (!cleared.isEmpty()) {
       event = rows.event(next, cleared, null, applied);
     } else {
       event = rows.event(next, promises, applied, decided);
       applied = decided;
     }
-    writing = new Writing(next, part);
+    writing = new Writing(next, written);
     next = null;
     isDue = false;
     return event;

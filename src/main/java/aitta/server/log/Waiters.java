@@ -225,7 +225,8 @@ final class Waiters {
     }
   }
 
-  private void note(ObjectStore objects) {
+  /** Notes what has changed, for the next {@link #serve}. */
+  void note(ObjectStore objects) {
     for (Key key : objects.takeChanged()) {
       if (byKey.containsKey(key)) {
         changed.add(key);

@@ -15,6 +15,7 @@ import aitta.server.feed.ChangeSignals;
 import aitta.server.log.ConditionalWrites;
 import aitta.server.log.Judge;
 import aitta.server.log.LogReplica;
+import aitta.server.log.LogRoom;
 import aitta.server.log.LogSetup;
 import aitta.server.log.LogStates;
 import aitta.server.log.LogStatistics;
@@ -43,8 +44,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Creates the actors for the logs of ranges, in which strong buckets live. */
 final class LogPlane {
-  /** Entries of a range that are kept for owners that are away: those of a restart under load. */
-  private static final long MAX_LOG_BYTES = 64L << 20;
+  /** Part of the heap for entries that some owner lacks. */
+  private static final long MAX_LOG_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private LogPlane() {}
 
@@ -92,7 +93,8 @@ final class LogPlane {
             conditions,
             lost,
             states,
-            MAX_LOG_BYTES,
+            new LogRoom(
+                MAX_LOG_BYTES, MAX_LOG_BYTES / 4 / shared.owners().ranges(), storage.disk()),
             node.settings().tombstone().grace(),
             new LogStarts(Dot.drawWriter(shared.random())),
             statistics,

@@ -83,4 +83,18 @@ class LogReplicaTest {
     log = new LogUnderTest(system, TABLE, new LostLogs(List.of(LogUnderTest.RANGE), kept -> {}));
     assertThat(log.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
   }
+
+  @Test
+  void aLeaderWithAFullDiskTakesNothingNewButReadsAndDeletes() {
+    log.write(KEY, "12", 0);
+    log.isDiskFull.set(true);
+    assertThat(log.write(Key.of("barn", "oats"), "1", 0))
+        .isInstanceOfSatisfying(
+            Outcome.QuorumNotMet.class,
+            refused -> assertThat(refused.detail()).endsWith("is full; nothing was done"));
+    assertThat(log.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
+    await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+    log.isDiskFull.set(false);
+    assertThat(log.write(KEY, "13", 0)).isInstanceOf(Outcome.WriteDone.class);
+  }
 }

@@ -9,11 +9,14 @@ import aitta.core.log.Write;
 import aitta.core.strong.EntryEffects;
 import aitta.core.strong.Rows.Row;
 import aitta.server.replica.RowsChanged;
+import aitta.server.storage.RowChange;
 import aitta.server.storage.StateSettings;
 import aitta.server.storage.StateStore;
 import aitta.server.storage.TableId;
 import aitta.server.storage.TableMark;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -47,6 +50,32 @@ class LogTableTest {
       assertThat(rows.read(store.mark(TABLE).orElseThrow()).entries()).isEmpty();
       assertThat(store.get(TABLE, ROW)).isEqualTo(large);
       assertThat(rows.lastMillis()).isEqualTo(5_000);
+    }
+  }
+
+  /** One event for all of them could be more than the journal takes. */
+  @Test
+  void rowsThatACopyLacksAreDeletedInSeveralEvents() {
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      List<RowChange> old = new ArrayList<>();
+      for (int i = 0; i < 10_000; i++) {
+        old.add(RowChange.put(ByteBuffer.allocate(1_000).put(ROW).putInt(i).array(), new byte[1]));
+      }
+      store.apply(TABLE, 1, old, new byte[0]);
+      LogTable rows = new LogTable(TABLE, store);
+      rows.read(TableMark.NONE);
+      TableEvents events = new TableEvents(TABLE, store, rows, 0);
+      Position at = new Position(1, 1, 7);
+      CopiedObjects.Part nothing =
+          new CopiedObjects.Part(at, new byte[0], new ObjectRows(at, List.of(), new byte[0]));
+
+      for (int seqNr = 2; seqNr <= 4; seqNr++) {
+        assertThat(events.applied()).isZero();
+        apply(store, seqNr, events.next(0, nothing, Map.of()));
+        assertThat(events.written().part()).isEqualTo(seqNr == 4 ? nothing : null);
+      }
+      assertThat(events.applied()).isEqualTo(7);
+      assertThat(old).allSatisfy(row -> assertThat(store.get(TABLE, row.row())).isNull());
     }
   }
 

@@ -33,6 +33,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -45,6 +46,7 @@ final class LogUnderTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   final LogStatistics statistics = new LogStatistics();
+  final AtomicBoolean isDiskFull = new AtomicBoolean();
   final AtomicLong aheadMillis = new AtomicLong();
   final Queue<Coordinators.Lead> led = new ConcurrentLinkedQueue<>();
   private final TestSystem system;
@@ -93,7 +95,7 @@ final class LogUnderTest {
             new LedWrites(bucket -> !bucket.equals(EVENTUAL), led::add),
             lost,
             new LogStates(),
-            1 << 20,
+            new LogRoom(1 << 20, 0, isDiskFull::get),
             Duration.ofDays(1),
             new LogStarts(7),
             statistics,

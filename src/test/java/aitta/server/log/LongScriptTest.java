@@ -139,4 +139,16 @@ class LongScriptTest {
     log = new LogUnderTest(system, TableId.log(LogUnderTest.RANGE));
     assertThat(run("GET", "rye")).isEqualTo("$1\r\n1\r\n");
   }
+
+  @Test
+  void aLockThatHasWaitedForOneHasAllItsTime() {
+    CompletableFuture<PeerMessage.Reply> script = loop("redis.call('GET', 'rye')");
+    log.aheadMillis.set(3_600_000);
+    CompletableFuture<PeerMessage.Reply> lock =
+        log.send(command("SET", "lock", "a", "NX", "EX", "600"), PATIENCE);
+    run("SCRIPT", "KILL");
+    script.join();
+    assertThat(text(outcome(lock))).isEqualTo("+OK\r\n");
+    assertThat(run("SET", "lock", "b", "NX")).isEqualTo("$-1\r\n");
+  }
 }
