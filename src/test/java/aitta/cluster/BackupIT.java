@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import aitta.api.BucketProperty;
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
+import aitta.client.BatchOperation;
+import aitta.client.BatchResult;
 import aitta.client.BucketChange;
 import aitta.client.ReadResult;
 import aitta.client.StoredVersion;
@@ -13,7 +15,9 @@ import aitta.client.Value;
 import aitta.client.WriteOptions;
 import aitta.client.WriteResult;
 import aitta.core.model.Key;
+import aitta.core.model.PartKind;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.Test;
 @AcceptanceTest
 class BackupIT {
   private static final int KEYS = 600;
+  private static final Key QUEUE = Key.of("seats", "queue");
   private static final int WRITERS = 3;
 
   private Path folder;
@@ -150,6 +155,7 @@ class BackupIT {
         WriteOptions.DEFAULT.ttl(Duration.ofDays(9)));
     client.buckets().change("seats", BucketChange.nothing().with("consistency", "strong"));
     client.put(Key.of("seats", "1a"), Value.text("anna"));
+    append(client, 0, "ben");
     client.put(Key.of("odd", "gone"), Value.text("x"));
     client.delete(Key.of("odd", "gone"));
     for (int i = 0; i < 5; i++) {
@@ -185,8 +191,17 @@ class BackupIT {
       assertThat(aitta.run("restore " + monday + " --merge --no-verify --from-range 3 -o json"))
           .isZero();
       assertThat(text(client, Key.of("odd", "two"))).containsExactly("both"); // joined, not put
+      append(client, 1, "carl");
+      assertThat(aitta.run("restore " + monday + " --merge --no-verify --bucket seats")).isZero();
+      assertThat(((ReadResult.Fields) client.get(QUEUE)).fields()).hasSize(1);
       restorePart(aitta, monday, client);
     }
+  }
+
+  private static void append(AittaClient client, long place, String name) {
+    Key element = QUEUE.part(PartKind.LIST, ByteBuffer.allocate(Long.BYTES).putLong(place).array());
+    assertThat(client.batch(List.of(BatchOperation.put(element, Value.text(name)))))
+        .hasOnlyElementsOfType(BatchResult.Done.class);
   }
 
   private static void restorePart(CommandLineRun aitta, String backup, AittaClient client) {

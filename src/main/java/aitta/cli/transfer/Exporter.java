@@ -36,6 +36,9 @@ public final class Exporter {
   static final int MOST_KEYS = 200;
   static final long MOST_BYTES = 2 * 1024 * 1024;
 
+  /** Size assumed for the first page of an object with fields, which listings do not tell. */
+  private static final long FIELDS_BYTES = 64 << 10;
+
   private final AittaClient client;
   private final String bucket;
   private final Watcher watcher;
@@ -70,7 +73,7 @@ public final class Exporter {
       long size = 0;
       for (Iterator<ListedKey> listed = keys.iterator(); listed.hasNext(); ) {
         ListedKey next = listed.next();
-        long nextSize = next.size() == null ? 0 : next.size();
+        long nextSize = next.size() == null ? FIELDS_BYTES : next.size();
         if (!group.isEmpty() && (group.size() == MOST_KEYS || size + nextSize > MOST_BYTES)) {
           underWay.add(fetch(group));
           group = new ArrayList<>();

@@ -1,15 +1,19 @@
 package aitta.cli.transfer;
 
 import aitta.client.AittaClient;
+import aitta.client.BatchOperation;
+import aitta.client.BatchResult;
 import aitta.client.BucketChange;
 import aitta.client.error.AittaException;
 import aitta.core.model.Key;
+import aitta.core.model.PartKind;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.version.ContextTransplant;
 import aitta.server.backup.RestoreBatch;
 import aitta.server.backup.SavedCluster;
 import aitta.server.settings.BucketProperties;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -147,11 +151,27 @@ public final class Restorer {
 
   private void send(InOrder<Integer> underWay) throws IOException {
     if (!group.isEmpty()) {
+      deleteLists();
       int size = group.size();
       byte[] piece = new RestoreBatch(secrets, group).encode();
       underWay.add(client.cluster().restore(piece).thenApply(done -> size));
       group = new ArrayList<>();
       groupBytes = 0;
+    }
+  }
+
+  /** Deletes the lists that begin in this group: else their ends would stay behind the restored. */
+  private void deleteLists() {
+    List<BatchOperation> deletes =
+        group.stream()
+            .filter(one -> one.key().kind() == PartKind.LIST && one.siblings().hasLive(nowMillis))
+            .filter(one -> ByteBuffer.wrap(one.key().part()).getLong() == 0)
+            .<BatchOperation>map(one -> BatchOperation.delete(one.key().object()))
+            .toList();
+    for (BatchResult result : client.batch(deletes)) {
+      if (result instanceof BatchResult.Failed failed) {
+        throw failed.problem();
+      }
     }
   }
 }

@@ -108,6 +108,15 @@ public final class SavedObjects {
     }
   }
 
+  /**
+   * Returns the later of two states from {@link #visitForJoin}. They are not joined as siblings
+   * are: an element keeps its dot when it moves to another place, and a field when the expiry
+   * changes.
+   */
+  public static Siblings newer(Siblings one, Siblings other) {
+    return lastChange(one) > lastChange(other) ? one : other;
+  }
+
   /** Number of the last change in a context from {@link #visitForJoin}. */
   public static long lastChange(Siblings siblings) {
     return siblings.context().highestOf(Dot.DECIDED);

@@ -82,6 +82,7 @@ public final class ContinuousBackup implements AutoCloseable {
   private final Instant started;
   private volatile Progress progress; // null while there is no backup
   private volatile boolean isDamaged;
+  private String foldedName; // of the backup that was folded last
   private long folded; // number of the last save then; for the folding thread
   private IncrementSaver saver; // null until the folder was read; for the saving thread, as below
   private Instant due = Instant.EPOCH;
@@ -193,6 +194,10 @@ public final class ContinuousBackup implements AutoCloseable {
   void fold() {
     BackupSchedule schedule = schedules.get();
     Progress now = progress;
+    if (now != null && !now.name().equals(foldedName)) {
+      foldedName = now.name();
+      folded = 0;
+    }
     boolean isWorthIt = now != null && now.number() >= folded + IncrementFolding.USUAL_WIDTH;
     if (schedule != null && isWorthIt) {
       try {

@@ -1,5 +1,7 @@
 package aitta.server.backup;
 
+import aitta.core.strong.SavedObjects;
+import aitta.core.version.Siblings;
 import aitta.server.backup.IncrementHeader.Section;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,7 +96,10 @@ final class IncrementChain implements AutoCloseable {
             .filter(one -> one.collections() == collections && !one.forgotten().isEmpty())
             .findFirst()
             .orElse(found.get(0).section());
-    SavedRows rows = new MergedRows(found.stream().map(IncrementReader::rows).toList());
+    SavedRows rows =
+        new MergedRows(
+            found.stream().map(IncrementReader::rows).toList(),
+            IncrementHeader.isStrong(part) ? SavedObjects::newer : Siblings::join);
     return new Replica(
         folder,
         new Section(part, isWhole, collections, last.forgotten()),

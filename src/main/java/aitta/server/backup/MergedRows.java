@@ -7,11 +7,13 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.BinaryOperator;
 
 /** Joins what several sources have of the same range: each key once, one at a time in memory. */
 final class MergedRows implements SavedRows {
   private record Head(byte[] row, SavedRows rows) {}
 
+  private final BinaryOperator<Siblings> merge;
   private final List<SavedRows> sources;
   private final List<SavedRows> taken; // those whose present key was merged last
   private final PriorityQueue<Head> heads =
@@ -19,6 +21,14 @@ final class MergedRows implements SavedRows {
   private Siblings siblings;
 
   MergedRows(Collection<? extends SavedRows> sources) {
+    this(sources, Siblings::join);
+  }
+
+  /**
+   * @param merge makes one of two states of a key
+   */
+  MergedRows(Collection<? extends SavedRows> sources, BinaryOperator<Siblings> merge) {
+    this.merge = merge;
     this.sources = List.copyOf(sources);
     this.taken = new ArrayList<>(sources);
   }
@@ -39,7 +49,7 @@ final class MergedRows implements SavedRows {
     siblings = Siblings.EMPTY;
     while (!heads.isEmpty() && Arrays.equals(heads.peek().row, first)) {
       SavedRows rows = heads.poll().rows;
-      siblings = siblings.join(rows.siblings());
+      siblings = merge.apply(siblings, rows.siblings());
       taken.add(rows);
     }
     return first;

@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,48 @@ class StrongIncrementTest {
       Instant at = now.minusSeconds(random.nextInt(25 * 60));
       assertThat(restored(at)).as("at %s", at).isEqualTo(moments.floorEntry(at).getValue());
     }
+  }
+
+  /** Neither gives its parts new versions. */
+  @Test
+  void elementsThatHaveMovedAndAnExpiryThatWasTakenAwayAreAsTheyAreNow() throws IOException {
+    Key list = Key.of("strong", "jobs");
+    Key map = Key.of("strong", "cart");
+    List<Consumer<ObjectStore>> changes =
+        List.of(
+            store -> {
+              List.of("a", "b", "c").forEach(job -> store.list(list).addLast(bytes(job)));
+              store.fields(map, Kind.MAP).put(bytes("rye"), bytes("1"));
+              store.expireAt(map, 5_000);
+            },
+            store -> {
+              store.list(list).addFirst(bytes("x"));
+              store.expireAt(map, ObjectStore.NEVER);
+              store.setValue(Key.of("strong", "a"), bytes("2"), ObjectStore.NEVER);
+            });
+    Instant now = Instant.parse("2026-12-21T10:00:00Z");
+    try (SavedNode node = new SavedNode(home, home, "n1", Clock.systemUTC())) {
+      WrittenLog log = new WrittenLog(node.store(), RANGE);
+      for (Consumer<ObjectStore> change : changes) {
+        now = now.plusSeconds(60);
+        log.append(change);
+        log.append(store -> {});
+        save(node, now);
+      }
+    }
+    List<String> found = new ArrayList<>();
+    try (SavedCluster cluster = SavedCluster.open(List.of(home.resolve("b")), now)) {
+      cluster.visit(
+          RANGE,
+          found::add,
+          entry -> {
+            if (entry.siblings().hasLive(10_000)) {
+              found.add(
+                  new String(entry.siblings().versions().get(0).value(), StandardCharsets.UTF_8));
+            }
+          });
+    }
+    assertThat(found).containsExactly("2", "1", "x", "a", "b", "c");
   }
 
   private Consumer<ObjectStore> change(RandomGenerator random) {
