@@ -87,6 +87,12 @@ public enum Spread {
     return crc & SLOTS - 1;
   }
 
+  /** Whether a name has a part in braces that decides its slot, whatever follows. */
+  public static boolean hasTag(byte[] name) {
+    int from = indexOf('{', name, 0) + 1;
+    return from > 0 && indexOf('}', name, from) > from;
+  }
+
   /** Place of the first such byte from a place on; -1 for none. */
   private static int indexOf(char wanted, byte[] name, int from) {
     for (int i = from; i < name.length; i++) {

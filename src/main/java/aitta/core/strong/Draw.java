@@ -2,13 +2,12 @@ package aitta.core.strong;
 
 import aitta.core.strong.Rows.Row;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.random.RandomGenerator;
 
 /** Draws one of many rows by chance, without reading them all. */
 final class Draw {
-  /** From so few rows one is drawn by counting, which is exactly fair. */
-  private static final int COUNTED = 64;
+  /** Rows among which one is drawn by counting. */
+  static final int COUNTED = 128;
 
   /** Tries to find a byte that occurs. */
   private static final int TRIES = 16;
@@ -16,20 +15,30 @@ final class Draw {
   private Draw() {}
 
   /**
-   * Draws a row. Among many, each byte in which they differ is drawn by itself: fair for names that
-   * are as dense everywhere, as those that end with numbers or random letters.
+   * Draws a row: one of the {@link #COUNTED} that follow some place, and the first follows the
+   * last. So among few it is exactly fair, and among many no row has more than one chance in that
+   * number, however its name stands out.
    *
    * @param count number of rows with the prefix
    * @return null if there are none
    */
   static Row from(Rows rows, byte[] prefix, long count, RandomGenerator random) {
-    if (count <= COUNTED) {
-      Iterator<Row> all = Scan.of(rows, prefix).iterator();
-      for (int i = count < 1 ? 0 : random.nextInt((int) count); i > 0; i--) {
-        all.next();
-      }
-      return all.hasNext() ? all.next() : null;
+    if (count < 1) {
+      return null;
     }
+    Row row = count <= COUNTED ? rows.ceiling(prefix) : somewhere(rows, prefix, random);
+    for (int i = random.nextInt((int) Math.min(count, COUNTED)); i > 0; i--) {
+      Row next = rows.ceiling(Layout.next(row.name()));
+      row = next != null && next.startsWith(prefix) ? next : rows.ceiling(prefix);
+    }
+    return row;
+  }
+
+  /**
+   * Draws each byte in which the rows differ by itself: fair for names that are as dense
+   * everywhere, as those that end with numbers or random letters.
+   */
+  private static Row somewhere(Rows rows, byte[] prefix, RandomGenerator random) {
     byte[] at = prefix;
     while (true) {
       byte[] first = rows.ceiling(at).name();

@@ -159,6 +159,9 @@ public class Fields {
     return new Scan<>(store.rows(), Layout.joined(all, from), end, reversed, shown);
   }
 
+  /** Rows that a {@link #draw} reads, about. */
+  public static final int ROWS_A_DRAW = Draw.COUNTED / 2;
+
   /** Draws a field, each about as likely as any other; null if there are none. */
   public Field draw(RandomGenerator random) {
     StoredObject object = object();

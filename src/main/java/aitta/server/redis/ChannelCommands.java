@@ -125,12 +125,10 @@ final class ChannelCommands {
   /** Says to how many topics the client listens now; those of slots are counted by themselves. */
   private static void confirm(
       Invocation call, Subscriptions mine, Kind kind, byte[] name, RespWriter out) {
-    boolean isSharded = kind == Kind.SHARDED;
     out.push(3);
     out.bulk(call.word(0).toLowerCase(Locale.ROOT));
     out.bulk(name);
-    out.integer(
-        mine.of(isSharded ? Set.of(Kind.SHARDED) : Set.of(Kind.CHANNEL, Kind.PATTERN)).size());
+    out.integer(mine.count(kind == Kind.SHARDED));
   }
 
   /** Clients of a cluster add up what its nodes say; others are told of all nodes. */

@@ -31,7 +31,8 @@ public record ClusterNodes(
 
   /**
    * Gives each slot to the leader of its range. The slots of one that cannot be reached are dealt
-   * evenly.
+   * evenly. A node that leads nothing gets one slot: clients ask only those that they find here for
+   * their {@link #ownRanges}.
    */
   List<Slots> slots() {
     if (leaders.isEmpty()) {
@@ -41,7 +42,9 @@ public record ClusterNodes(
     for (Slots some : dealt()) {
       for (int slot = some.first(); slot <= some.last(); slot++) {
         NodeId leader = leaders.get(rangeOf(slot));
-        add(new Slots(slot, slot, open.containsKey(leader) ? leader : some.node()), led);
+        boolean isLed =
+            open.containsKey(leader) && (slot > some.first() || leaders.contains(some.node()));
+        add(new Slots(slot, slot, isLed ? leader : some.node()), led);
       }
     }
     return led;
@@ -73,6 +76,22 @@ public record ClusterNodes(
       }
     }
     return own;
+  }
+
+  /**
+   * The same for names that begin in some way. Where that has a tag, clients ask the node of its
+   * slot alone.
+   */
+  List<Integer> ownRanges(byte[] prefix) {
+    if (!Spread.hasTag(prefix)) {
+      return ownRanges();
+    }
+    int slot = Spread.slotOf(prefix);
+    boolean isOwn =
+        slots().stream()
+            .anyMatch(
+                some -> some.node().equals(self) && some.first() <= slot && slot <= some.last());
+    return isOwn ? List.of(slot) : List.of();
   }
 
   private void deal(int from, int to, List<NodeId> among, List<Slots> dealt) {

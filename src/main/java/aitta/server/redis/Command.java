@@ -55,7 +55,8 @@ record Command(
 
   /** Whether it may run beside others of its kind. */
   boolean mayOverlap() {
-    return access == Access.READ && !name.equals("WATCH"); // which is about all that follows
+    // One is about all that follows, and the other may wait, which a client does for one at a time.
+    return access == Access.READ && !name.equals("WATCH") && !name.equals("XREAD");
   }
 
   boolean takes(List<byte[]> arguments) {

@@ -78,14 +78,13 @@ record CommandRunner(
     List<byte[]> arguments = call.arguments();
     String refusal = refusal(session, command, arguments);
     if (refusal != null) {
-      if (session.waiting() != null) {
-        session.waiting().fail();
-      }
+      session.failTransaction();
       return new Reply.Error(refusal, refusal.startsWith("LOADING ")).now();
     }
     try {
       loan.takeCommand(arguments); // which may have to wait in the line
     } catch (RedisError e) {
+      session.failTransaction();
       return Reply.error(e.getMessage()).now();
     }
     if (session.waiting() != null && !Transactions.isOfTransaction(command)) {

@@ -342,6 +342,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     /** Replies with an error to a command that does not begin. */
     private void fail(String error) {
+      session.failTransaction();
       Reply reply = Reply.error(error);
       running.add(new Running(CompletableFuture.completedFuture(reply), memory.new Loan(share)));
       write();

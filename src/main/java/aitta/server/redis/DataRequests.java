@@ -95,6 +95,9 @@ final class DataRequests {
 
   private static CompletionStage<Reply> restore(
       Invocation call, String bucket, byte[] object, long expires, Options options) {
+    if (expires < -1) { // it has ended since it was read
+      return Reply.of(0).now();
+    }
     byte[] to = call.bytes(2);
     byte[] end = ascii(Long.toString(Math.max(0, expires)));
     List<byte[]> restore =

@@ -8,6 +8,7 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.server.redis.Command.Access;
 import aitta.server.redis.command.Cursors;
+import aitta.server.redis.command.Glob;
 import aitta.server.redis.command.Keys;
 import aitta.server.redis.command.RedisError;
 import aitta.server.redis.command.Reply;
@@ -49,14 +50,29 @@ final class KeyspaceRequests {
 
   /** Names a key in each range of which this node tells. */
   static List<byte[]> places(Session session) {
+    return places(session, new byte[0]);
+  }
+
+  /** The same, for the names that match a pattern. */
+  private static List<byte[]> places(Session session, byte[] pattern) {
     return session.isOfCluster()
-        ? session.nodes().ownRanges().stream().map(SlotNames::of).toList()
+        ? ranges(session, pattern).stream().map(SlotNames::of).toList()
         : List.of(ascii("0"));
   }
 
-  private static CompletionStage<List<EncodedReply>> each(Invocation call, String bucket) {
-    return InParallel.each(
-        places(call.session()), place -> call.ask(bucket, place, true, call.arguments()));
+  private static List<Integer> ranges(Session session, byte[] pattern) {
+    return session.isOfCluster()
+        ? session.nodes().ownRanges(new Glob(pattern).prefix())
+        : List.of(0);
+  }
+
+  /** Pattern of a scan; empty for none. */
+  private static byte[] patternOf(Invocation call) {
+    byte[] pattern = new byte[0];
+    for (int i = 2; i + 1 < call.size(); i += 2) {
+      pattern = call.word(i).equals("MATCH") ? call.bytes(i + 1) : pattern;
+    }
+    return pattern;
   }
 
   /** Counts the keys of a database. */
@@ -68,7 +84,10 @@ final class KeyspaceRequests {
   }
 
   private static CompletionStage<Reply> keys(Invocation call) {
-    return each(call, call.session().bucket())
+    String bucket = call.session().bucket();
+    return InParallel.each(
+            places(call.session(), call.bytes(1)),
+            place -> call.ask(bucket, place, true, call.arguments()))
         .thenApply(
             all -> {
               int count = all.stream().mapToInt(some -> (int) some.number()).sum();
@@ -103,7 +122,7 @@ final class KeyspaceRequests {
   /** A cursor of a cluster begins with the first slot of the range in which it is. */
   private static CompletionStage<Reply> scan(Invocation call) {
     Session session = call.session();
-    List<Integer> ranges = session.isOfCluster() ? session.nodes().ownRanges() : List.of(0);
+    List<Integer> ranges = ranges(session, patternOf(call));
     long cursor;
     try {
       cursor = Long.parseUnsignedLong(call.text(1));

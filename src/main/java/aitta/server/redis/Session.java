@@ -13,10 +13,12 @@ import aitta.server.security.Principal;
 import aitta.server.security.Role;
 import aitta.server.security.TokenTable;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,7 +50,8 @@ final class Session {
   private volatile long lastNanos = openedNanos;
   private volatile boolean isKilled;
   private final Subscriptions subscriptions;
-  private final List<Watched> watched = new ArrayList<>();
+  private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // by key
+  private HeldMemory.Loan watchedLoan; // null while there are none
   private String watchedBucket; // that all of them are in
   private volatile Transactions.Waiting waiting; // null outside of a transaction
   private boolean isOver;
@@ -89,7 +92,7 @@ final class Session {
     if (waiting != null) {
       endTransaction().giveBack();
     }
-    watched.clear();
+    unwatch();
     subscriptions.clear();
   }
 
@@ -322,7 +325,7 @@ final class Session {
   Transactions.Waiting endTransaction() {
     Transactions.Waiting ended = waiting;
     waiting = null;
-    watched.clear();
+    unwatch();
     return ended;
   }
 
@@ -335,13 +338,37 @@ final class Session {
 
   /** Keys that must not change before the next transaction. */
   List<Watched> watched() {
-    return watched;
+    return List.copyOf(watched.values());
   }
 
-  /** Adds a key to those. */
-  void watch(String bucket, Watched key) {
+  /** Adds keys to those. Fails, and adds none, if there is no memory for them. */
+  void watch(String bucket, List<Watched> keys) {
+    List<byte[]> added =
+        keys.stream()
+            .map(Watched::key)
+            .filter(key -> !watched.containsKey(ByteBuffer.wrap(key)))
+            .toList();
+    watchedLoan = watchedLoan == null ? loans.get() : watchedLoan;
+    if (!added.isEmpty()) {
+      watchedLoan.takeCommand(added);
+    }
     watchedBucket = bucket;
-    watched.add(key);
+    keys.forEach(one -> watched.putIfAbsent(ByteBuffer.wrap(one.key()), one));
+  }
+
+  void unwatch() {
+    watched.clear();
+    if (watchedLoan != null) {
+      watchedLoan.giveBack();
+      watchedLoan = null;
+    }
+  }
+
+  /** Notes that a command was refused: if a transaction is open, none of it will run. */
+  void failTransaction() {
+    if (waiting != null) {
+      waiting.fail();
+    }
   }
 
   /** Bucket of the watched keys; null if there are none. */

@@ -48,6 +48,7 @@ final class Subscriptions implements Listener {
   private final Supplier<HeldMemory.Loan> loans;
   private final Runnable wake;
   private final Map<Topic, Channels> topics = new ConcurrentHashMap<>();
+  private int sharded; // how many of them
   private HeldMemory.Loan loan; // null while it listens to nothing
   private final Deque<Waiting> waiting = new ArrayDeque<>(); // like all below, guarded by this
   private long waitingBytes;
@@ -70,6 +71,11 @@ final class Subscriptions implements Listener {
   /** Topics of some kinds. */
   List<Topic> of(Set<Kind> kinds) {
     return topics.keySet().stream().filter(topic -> kinds.contains(topic.kind())).toList();
+  }
+
+  /** Number of the topics of slots, or of all others. */
+  int count(boolean ofSlots) {
+    return ofSlots ? sharded : topics.size() - sharded;
   }
 
   private static long bytes(Topic topic) {
@@ -96,6 +102,7 @@ final class Subscriptions implements Listener {
   /** Listens to a topic, for which there is room. */
   void add(Channels channels, Topic topic) {
     if (topics.put(topic, channels) == null) {
+      sharded += topic.kind() == Kind.SHARDED ? 1 : 0;
       channels.listen(topic, this);
     }
   }
@@ -107,6 +114,7 @@ final class Subscriptions implements Listener {
     Channels channels = topics.remove(topic);
     if (channels != null) {
       channels.leave(topic, this);
+      sharded -= kind == Kind.SHARDED ? 1 : 0;
       loan.take(-bytes(topic));
       release();
     }
@@ -125,6 +133,7 @@ final class Subscriptions implements Listener {
   void clear() {
     topics.forEach((topic, channels) -> channels.leave(topic, this));
     topics.clear();
+    sharded = 0;
     release();
   }
 

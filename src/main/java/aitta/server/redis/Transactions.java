@@ -128,7 +128,7 @@ final class Transactions {
   }
 
   private static CompletionStage<Reply> unwatch(Invocation call) {
-    call.session().watched().clear();
+    call.session().unwatch();
     return Reply.OK.now();
   }
 
@@ -146,9 +146,9 @@ final class Transactions {
         .thenApply(
             changes -> {
               changes.number();
-              for (byte[] key : keys) {
-                call.session().watch(bucket, new Watched(key, changes.number()));
-              }
+              List<Watched> watched = new ArrayList<>();
+              keys.forEach(key -> watched.add(new Watched(key, changes.number())));
+              call.session().watch(bucket, watched);
               return Reply.OK;
             });
   }
@@ -166,7 +166,7 @@ final class Transactions {
       session.giveUpTransaction();
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
-    waiting.watched = List.copyOf(session.watched());
+    waiting.watched = session.watched();
     session.endTransaction();
     call.transaction(waiting);
     return run(call, waiting);

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ObjectStoreTest {
@@ -176,6 +177,43 @@ class ObjectStoreTest {
     assertThat(members).hasSize(1000);
     assertThat(members.values()).allMatch(times -> times > 15 && times < 100);
     assertThat(keys).hasSize(1000);
+  }
+
+  @Test
+  void aNameThatStandsOutIsHardlyDrawnMoreOften() {
+    Random random = new Random(5);
+    decided.run(
+        objects -> {
+          Fields members = objects.fields(KEY, Kind.SET);
+          members.add(bytes("alice"));
+          IntStream.range(0, 1000).forEach(i -> members.add(bytes("user:" + i)));
+          assertThat(IntStream.range(0, 2000).mapToObj(i -> text(members.draw(random).name())))
+              .filteredOn("alice"::equals)
+              .hasSizeLessThan(20);
+        });
+  }
+
+  @Test
+  void longNamesAreDeletedAndForgottenInSeveralEntries() {
+    for (int entry = 0; entry < 5; entry++) {
+      String prefix = entry + "x".repeat(1_000);
+      decided.run(
+          objects ->
+              IntStream.range(0, 1000)
+                  .forEach(
+                      i ->
+                          objects.setValue(
+                              Key.of("c", prefix + i), bytes("1"), ObjectStore.NEVER)));
+    }
+    while (decided.<Boolean>decide(objects -> objects.bucket("c").delete(new byte[0], 10_000))) {
+      assertThat(decided.entry).isLessThan(10);
+    }
+    assertThat(decided.<Long>decide(objects -> objects.bucket("c").size().keys())).isZero();
+    decided.run(
+        objects -> {
+          objects.setValue(KEY, new byte[Transaction.MAX_BYTES - 10_000], ObjectStore.NEVER);
+          assertThat(new Cleaner(objects).forget(0, 1000)).as("the rest comes later").isTrue();
+        });
   }
 
   private static byte[] bytes(String text) {

@@ -243,4 +243,49 @@ class HostileClientsTest {
       }
     }
   }
+
+  @Test
+  void allRepliesOfATransactionCountTogether() {
+    good.ask("MULTI");
+    good.ask("SET", "done", "1");
+    for (int i = 0; i < 100; i++) {
+      good.ask("GET", "large");
+    }
+    assertThat(good.ask("EXEC")).startsWith(NO_MEMORY).endsWith("; nothing was done");
+    assertThat(good.ask("EXISTS", "done")).isEqualTo("0");
+  }
+
+  @Test
+  void eachElementThatASortGetsCounts() {
+    List<String> push = new ArrayList<>(List.of("RPUSH", "numbers"));
+    List<String> sort = new ArrayList<>(List.of("SORT_RO", "numbers"));
+    for (int i = 0; i < 1_000; i++) {
+      push.add("1");
+      sort.addAll(List.of("GET", "#"));
+    }
+    good.ask(push.toArray(String[]::new));
+    assertThat(good.ask(sort.toArray(String[]::new))).startsWith(NO_MEMORY);
+  }
+
+  @Test
+  void watchedKeysCountUntilTheyAreLetGo() {
+    String reply = "+OK";
+    for (int round = 0; round < 30 && reply.equals("+OK"); round++) {
+      String[] watch = new String[1_000];
+      String prefix = round + "x".repeat(1_000);
+      Arrays.setAll(watch, i -> i == 0 ? "WATCH" : prefix + i);
+      reply = good.ask(watch);
+    }
+    assertThat(reply).startsWith(NO_MEMORY);
+    assertThat(good.ask("UNWATCH")).isEqualTo("+OK");
+  }
+
+  @Test
+  void aHashOfLargeValuesIsReadInSteps() {
+    for (int i = 0; i < 20; i++) {
+      good.ask("HSET", "sacks", "f" + (10 + i), LARGE);
+    }
+    assertThat(good.ask("HKEYS", "sacks")).startsWith("[\"f10\"").endsWith("\"f29\"]");
+    assertThat(good.ask("HSCAN", "sacks", "0", "NOVALUES")).endsWith("\"f13\"]]");
+  }
 }

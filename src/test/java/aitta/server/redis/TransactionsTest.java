@@ -149,4 +149,34 @@ class TransactionsTest {
       assertThat(client.ask("EXEC")).isEqualTo("[1]");
     }
   }
+
+  @Test
+  void aKeyThatHasComeAndGoneHasChanged() {
+    try (RespClient client = REDIS.connect();
+        RespClient other = REDIS.connect()) {
+      for (int i = 0; i < 2; i++) {
+        client.ask("WATCH", "lock");
+        other.ask("SET", "lock", "1");
+        other.ask("DEL", "lock");
+        client.ask("WATCH", "lock"); // the first one counts
+        client.ask("MULTI");
+        client.ask("SET", "lock", "2");
+        assertThat(client.ask("EXEC")).isEqualTo("no array");
+      }
+      client.ask("WATCH", "lock");
+      client.ask("MULTI");
+      client.ask("SET", "lock", "2");
+      assertThat(client.ask("EXEC")).isEqualTo("[+OK]");
+    }
+  }
+
+  @Test
+  void nothingRunsAfterACommandThatWasTooLongToRead() {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("MULTI");
+      client.ask("SET", "a", "1");
+      assertThat(client.ask("SET", "b", "x".repeat(18 << 20))).startsWith("-ERR string exceeds");
+      assertThat(client.ask("EXEC")).startsWith("-EXECABORT ");
+    }
+  }
 }

@@ -127,4 +127,19 @@ class WaitingTest {
           .isEqualTo("-ERR timeout is out of range");
     }
   }
+
+  @Test
+  void readsThatWaitInAPipelineDoSoOneAfterTheOther() {
+    try (RespClient client = REDIS.connect();
+        RespClient other = REDIS.connect()) {
+      wait(client, "XREAD", "BLOCK", "0", "STREAMS", "a", "$");
+      client.send("XREAD", "BLOCK", "0", "STREAMS", "b", "0");
+      client.send("XLEN", "b");
+      other.ask("XADD", "a", "1-1", "f", "1");
+      assertThat(client.read()).startsWith("[[\"a\"");
+      other.ask("XADD", "b", "1-1", "f", "2");
+      assertThat(client.read()).startsWith("[[\"b\"");
+      assertThat(client.read()).isEqualTo("1");
+    }
+  }
 }

@@ -137,7 +137,7 @@ final class BitFieldCommands {
         continue;
       }
       call.checkSize(place.end());
-      value = Arrays.copyOf(value, (int) Math.max(value.length, place.end()));
+      value = place.end() > value.length ? Arrays.copyOf(value, (int) place.end()) : value;
       place.set(value, after);
       isChanged = true;
       replies.add(Reply.of(isSet ? before : after));

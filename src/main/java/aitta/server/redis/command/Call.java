@@ -141,10 +141,15 @@ final class Call extends Arguments {
   /** Counts what is kept for the reply. Fails if that is too much. */
   void take(long bytes) {
     taken += bytes + ELEMENT;
-    if (taken > request.maxBytes()) {
+    checkReply(taken);
+  }
+
+  /** Refuses a reply of too many bytes. */
+  void checkReply(long bytes) {
+    if (bytes > request.maxBytes()) {
       throw RedisError.noMemory(request.maxBytes());
     }
-    if (taken > MAX_BYTES) {
+    if (bytes > MAX_BYTES) {
       throw new RedisError(
           "ERR a reply may have up to " + (MAX_BYTES >> 20) + " MiB; ask for a part of it");
     }
@@ -315,6 +320,16 @@ final class Call extends Arguments {
   /** Reads fields for the reply. */
   List<Field> read(Iterable<Field> fields) {
     return read(fields, Long.MAX_VALUE);
+  }
+
+  /** Reads just their names. */
+  List<byte[]> names(Iterable<Field> fields) {
+    List<byte[]> names = new ArrayList<>();
+    for (Field field : fields) {
+      take(field.name().length);
+      names.add(field.name());
+    }
+    return names;
   }
 
   List<Field> read(Iterable<Field> fields, long most) {

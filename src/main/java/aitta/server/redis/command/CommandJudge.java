@@ -118,6 +118,8 @@ public final class CommandJudge {
         return failed("ERR it would change more than fits into one step; nothing was done");
       }
       throw e;
+    } catch (RedisError e) {
+      return failed(e.getMessage() + "; nothing was done");
     } catch (TakesLongException e) {
       throw e;
     } catch (RuntimeException e) { // which would else end the leader
@@ -159,6 +161,9 @@ public final class CommandJudge {
       Call call =
           new Call(arguments, commands, bucket, objects, random, cursors, running, hasWaited);
       run(call).writeTo(out);
+      if (commands.isTransaction()) {
+        call.checkReply(out.size());
+      }
     }
     return new Outcome.CommandsDone(out.takeAll());
   }
@@ -166,16 +171,11 @@ public final class CommandJudge {
   private static boolean hasChanged(
       List<CommandRequest.Watched> watched, String bucket, ObjectStore objects) {
     for (CommandRequest.Watched one : watched) {
-      if (changeOf(objects.find(new Key(bucket, one.key()))) != one.change()) {
+      if (objects.lastChange(new Key(bucket, one.key())) != one.change()) {
         return true;
       }
     }
     return false;
-  }
-
-  /** Id of an object's last change; 0 for none. */
-  static long changeOf(StoredObject object) {
-    return object == null ? 0 : object.change();
   }
 
   /** Runs a command; if it fails, the reply says why. */
@@ -231,9 +231,9 @@ public final class CommandJudge {
         before.put(key, changeOf(call, key));
       }
       List<Key> keys = List.copyOf(before.keySet());
-      for (Key key : keys) {
-        if (before.get(key) == 0 && reads(command, call, keys.indexOf(key))) {
-          call.tell(key, 'm', "keymiss");
+      for (int i = 0; i < keys.size(); i++) {
+        if (before.get(keys.get(i)) == 0 && reads(command, call, i)) {
+          call.tell(keys.get(i), 'm', "keymiss");
         }
       }
       int place = call.objects().noted();
@@ -249,16 +249,20 @@ public final class CommandJudge {
     }
 
     private static long changeOf(Call call, Key key) {
-      return CommandJudge.changeOf(call.objects().find(key));
+      StoredObject found = call.objects().find(key);
+      return found == null ? 0 : found.change();
+    }
+
+    private static boolean hasWord(Call call, int from, String word) {
+      return call.from(from).stream().map(Arguments::word).anyMatch(word::equals);
     }
 
     private static boolean reads(DataCommand command, Call call, int place) {
       String name = command.name();
-      List<String> words = call.from(1).stream().map(Arguments::word).toList();
       return switch (name) {
         case "OBJECT" -> false;
-        case "SET" -> words.subList(2, words.size()).contains("GET");
-        case "BITFIELD" -> !words.contains("SET") && !words.contains("INCRBY");
+        case "SET" -> hasWord(call, 3, "GET");
+        case "BITFIELD" -> !hasWord(call, 2, "SET") && !hasWord(call, 2, "INCRBY");
         case "BITOP" -> place > 0;
         default ->
             command.isRead()

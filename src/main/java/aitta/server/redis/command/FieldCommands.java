@@ -11,9 +11,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Commands that draw fields or members by chance, or scan them page by page. */
 final class FieldCommands {
+  /** Size of the fields with which a step of a scan ends. */
+  private static final long STEP_BYTES = 4 << 20;
+
+  /** Most fields whose names are all read, as that costs less than to draw many one by one. */
+  private static final long MAX_NAMES = 50_000;
+
   private FieldCommands() {}
 
   static void addTo(DataCommands table) {
@@ -55,14 +62,27 @@ final class FieldCommands {
   /** Draws so many; if the number is negative, any of them may come several times. */
   private static List<Field> draw(Call call, Fields fields, long count) {
     long all = fields.count();
-    if (count < 0 && all > 0) {
-      List<Field> drawn = new ArrayList<>();
-      for (long i = count; i < 0; i++) {
-        add(call, fields.draw(call.random()), drawn);
-      }
-      return drawn;
+    if (count >= all || all == 0) {
+      return call.read(fields.all());
     }
-    return count >= all ? call.read(fields.all()) : drawDifferent(call, fields, (int) count);
+    Supplier<Field> any = () -> fields.draw(call.random());
+    if (all <= MAX_NAMES && all / Fields.ROWS_A_DRAW < Math.abs(count)) {
+      List<byte[]> names = new ArrayList<>();
+      fields.all().forEach(field -> names.add(field.name()));
+      any =
+          () -> {
+            byte[] name = names.get(call.random().nextInt(names.size()));
+            return new Field(name, fields.find(name));
+          };
+    }
+    if (count >= 0) {
+      return drawDifferent(call, fields, any, (int) count);
+    }
+    List<Field> drawn = new ArrayList<>();
+    for (long i = count; i < 0; i++) {
+      add(call, any.get(), drawn);
+    }
+    return drawn;
   }
 
   private static void add(Call call, Field field, List<Field> drawn) {
@@ -70,11 +90,12 @@ final class FieldCommands {
     drawn.add(field);
   }
 
-  private static List<Field> drawDifferent(Call call, Fields fields, int count) {
+  private static List<Field> drawDifferent(
+      Call call, Fields fields, Supplier<Field> any, int count) {
     List<Field> drawn = new ArrayList<>();
     TreeMap<byte[], Field> seen = new TreeMap<>(Arrays::compareUnsigned);
     for (int i = 0; i < 2 * count && drawn.size() < count; i++) {
-      Field next = fields.draw(call.random());
+      Field next = any.get();
       if (seen.put(next.name(), next) == null) {
         add(call, next, drawn);
       }
@@ -118,10 +139,12 @@ final class FieldCommands {
             .find(ScanOptions.cursor(call, 2), call.bucket(), key, fields.all(), Field::name);
     List<Reply> found = new ArrayList<>();
     int looked = 0;
+    long bytes = 0;
     for (Field field : fields.range(from, null, false)) {
-      if (looked++ == options.count()) {
+      if (looked++ == options.count() || bytes >= STEP_BYTES) {
         return ScanOptions.step(call.cursors().at(call.bucket(), key, field.name()), found);
       }
+      bytes += field.name().length + field.value().bytes().length;
       if (options.pattern().matches(field.name())) {
         call.take(field.name().length + field.value().bytes().length);
         found.add(Reply.of(field.name()));

@@ -79,7 +79,7 @@ public final class Glob {
   }
 
   /** Bytes with which all names begin that match, at most as many as names have. */
-  byte[] prefix() {
+  public byte[] prefix() {
     int length = 0;
     while (length < Math.min(pattern.length, Key.MAX_NAME_BYTES)
         && "*?[\\".indexOf(pattern[length]) < 0) {

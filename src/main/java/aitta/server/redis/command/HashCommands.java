@@ -4,7 +4,6 @@ import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.Kind;
 import java.util.List;
-import java.util.function.Function;
 
 /** Commands on hashes, which are objects with the fields of a map. */
 final class HashCommands {
@@ -34,8 +33,8 @@ final class HashCommands {
     table.read("HEXISTS", 3, call -> Reply.of(call.fields(Kind.MAP).has(call.bytes(2))));
     table.read("HSTRLEN", 3, HashCommands::length);
     table.read("HLEN", 2, call -> Reply.of(call.fields(Kind.MAP).count()));
-    table.read("HKEYS", 2, call -> values(call, Field::name));
-    table.read("HVALS", 2, call -> values(call, field -> field.value().bytes()));
+    table.read("HKEYS", 2, call -> Reply.values(call.names(call.fields(Kind.MAP).all())));
+    table.read("HVALS", 2, HashCommands::values);
     table.read("HGETALL", 2, HashCommands::all);
   }
 
@@ -84,8 +83,11 @@ final class HashCommands {
     return Reply.of(value == null ? 0 : value.length);
   }
 
-  private static Reply values(Call call, Function<Field, byte[]> part) {
-    return Reply.values(call.read(call.fields(Kind.MAP).all()).stream().map(part).toList());
+  private static Reply values(Call call) {
+    return Reply.values(
+        call.read(call.fields(Kind.MAP).all()).stream()
+            .map(field -> field.value().bytes())
+            .toList());
   }
 
   private static Reply all(Call call) {

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 
 /** Commands on all keys of a database, or of a cluster's range. */
 final class KeyspaceCommands {
-  /** Most keys that are deleted at once: so many fit into an entry of the log. */
+  /** Most keys that are deleted at once. */
   private static final int MAX_DELETED = 10_000;
 
   private KeyspaceCommands() {}
@@ -104,9 +104,7 @@ final class KeyspaceCommands {
   /** Replies with the last change of each key, by which a transaction finds out of others. */
   private static Reply changes(Call call) {
     return Reply.all(
-        call.keysFrom(1).stream()
-            .map(key -> Reply.of(CommandJudge.changeOf(call.objects().find(key))))
-            .toList());
+        call.keysFrom(1).stream().map(key -> Reply.of(call.objects().lastChange(key))).toList());
   }
 
   /** Deletes as many as fit into one step, and replies {@code MORE} if some may be left. */

@@ -7,6 +7,7 @@ import aitta.core.strong.StoredObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -109,7 +110,11 @@ final class SortCommands {
       return List.of();
     }
     if (found.kind() == Kind.LIST) {
-      return ListCommands.read(call, call.list(), 0, found.count());
+      List<byte[]> all = ListCommands.read(call, call.list(), 0, found.count());
+      if (reversed) {
+        Collections.reverse(all);
+      }
+      return all;
     }
     if (found.kind() == Kind.RANKING) {
       return call.read(call.ranking().byScore(reversed)).stream().map(Field::name).toList();
@@ -139,11 +144,13 @@ final class SortCommands {
   private static byte[] named(Call call, String option, byte[] pattern, byte[] element) {
     String name = text(pattern);
     if (name.equals("#")) {
+      call.take(element.length);
       return element;
     }
     if (call.bucket().equals(DataCommands.CLUSTER_BUCKET)) {
       throw new RedisError("ERR " + option + " option of SORT denied in cluster mode.");
     }
+    call.take(0); // nothing, too, has its place in the reply
     int star = name.indexOf('*');
     if (star < 0) {
       return null;

@@ -89,7 +89,7 @@ final class BaseFunctions {
   }
 
   static double number(Varargs all, int at) {
-    LuaValue number = all.arg(at).tonumber();
+    LuaValue number = NumberText.parse(all.arg(at));
     if (number.isnil()) {
       throw wrong(all, at, "number");
     }
@@ -145,7 +145,7 @@ final class BaseFunctions {
 
   private static Varargs number(Varargs all) {
     int base = integer(all, 2, 10);
-    return base == 10 ? any(all, 1).tonumber() : text(all, 1).tonumber(base);
+    return base == 10 ? NumberText.parse(any(all, 1)) : text(all, 1).tonumber(base);
   }
 
   private static Varargs pairs(Varargs all) {

@@ -1,6 +1,7 @@
 package aitta.server.redis.script;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaTable;
@@ -8,6 +9,10 @@ import org.luaj.vm2.LuaValue;
 
 /** Reads JSON as values of Lua. Texts may have any bytes. */
 final class JsonReader {
+  /** Numbers that JSON lacks, as Python and C write them. */
+  private static final List<String> BEYOND_JSON =
+      List.of("NaN", "nan", "Infinity", "-Infinity", "inf", "-inf");
+
   private final LuaString text;
   private int at;
   private int depth;
@@ -63,6 +68,11 @@ final class JsonReader {
       LuaTable table = c == '{' ? object() : array();
       depth--;
       return table;
+    }
+    for (String word : BEYOND_JSON) {
+      if (word.charAt(0) == c && takes(word)) {
+        return NumberText.parse(LuaValue.valueOf(word));
+      }
     }
     if (c == '-' || c >= '0' && c <= '9') {
       return number();
@@ -150,7 +160,7 @@ final class JsonReader {
       if (c == '"') {
         return out.done();
       }
-      if (c < ' ') {
+      if (c == 0) {
         break;
       }
       if (c == '\\' && at < text.m_length) {

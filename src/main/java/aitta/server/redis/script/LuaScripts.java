@@ -17,12 +17,24 @@ import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Prototype;
 import org.luaj.vm2.compiler.LuaC;
+import org.luaj.vm2.lib.MathLib;
 
 /** Runs scripts in Lua 5.1, with the functions that Redis gives them. */
 public final class LuaScripts implements ScriptRunner {
   static final String NAME = "user_script";
   private static final int MAX_KNOWN_BYTES = 32 << 20;
   private static final int COMPILED = 16; // bytes for one of the text
+
+  static {
+    // The operator ^ asks this one, and is only roughly right without.
+    MathLib.MATHLIB =
+        new MathLib() {
+          @Override
+          public double dpow_lib(double base, double exponent) {
+            return Math.pow(base, exponent);
+          }
+        };
+  }
 
   /**
    * A compiled script.

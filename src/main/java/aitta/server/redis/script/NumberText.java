@@ -3,15 +3,43 @@ package aitta.server.redis.script;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.luaj.vm2.LuaInteger;
 import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaValue;
 
-/** Numbers as C writes them. */
+/** Numbers as C reads and writes them. */
 final class NumberText {
   private static final int DIGITS = 14; // as Lua shows them
 
+  private static final Pattern NUMBER =
+      Pattern.compile(
+          "\\s*+(?<sign>[-+]?)(?:(?<decimal>(?:\\d++\\.?\\d*+|\\.\\d++)(?:e[-+]?\\d++)?)"
+              + "|(?<hex>0x\\p{XDigit}++)|(?<endless>inf(?:inity)?)|nan)\\s*+",
+          Pattern.CASE_INSENSITIVE);
+
   private NumberText() {}
+
+  /** The number that a value is, or that a text says as {@code strtod} reads it; nil for none. */
+  static LuaValue parse(LuaValue value) {
+    if (!(value instanceof LuaString text)) {
+      return value.tonumber();
+    }
+    Matcher found =
+        NUMBER.matcher(
+            new String(text.m_bytes, text.m_offset, text.m_length, StandardCharsets.ISO_8859_1));
+    if (!found.matches()) {
+      return LuaValue.NIL;
+    }
+    String digits = found.group("hex") == null ? found.group("decimal") : found.group("hex") + "p0";
+    double size =
+        digits != null
+            ? Double.parseDouble(digits)
+            : found.group("endless") != null ? Double.POSITIVE_INFINITY : Double.NaN;
+    return LuaValue.valueOf(found.group("sign").equals("-") ? -size : size);
+  }
 
   /** A number as Lua makes text of it. */
   static LuaString of(LuaValue number) {

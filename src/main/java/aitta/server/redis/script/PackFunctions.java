@@ -77,7 +77,7 @@ final class PackFunctions {
     } else if (whole >= -32 && whole < 128) {
       out.add((int) whole & 0xff);
     } else {
-      long size = whole < 0 ? ~whole << 1 : whole;
+      long size = whole < 0 ? Math.min(~whole, 1L << 32) << 1 : whole;
       int power = size < 1L << 8 ? 0 : size < 1L << 16 ? 1 : size < 1L << 32 ? 2 : 3;
       out.add((whole < 0 ? 0xd0 : 0xcc) + power).add(whole, 1 << power, false);
     }

@@ -161,6 +161,7 @@ final class StringFunctions {
   private static Varargs matches(Varargs all) {
     byte[] text = bytes(all, 1);
     byte[] pattern = bytes(all, 2);
+    Run.current().take((long) text.length + pattern.length); // the iterator keeps these copies
     int[] next = {0};
     return new ReadOnlyTable()
         .add(

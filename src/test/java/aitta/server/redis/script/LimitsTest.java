@@ -55,6 +55,7 @@ class LimitsTest {
   @ValueSource(
       strings = {
         "return string.rep('x', 1e9)",
+        "local s = ('x'):rep(1e7) local t = {} for i = 1, 20 do t[i] = s:gmatch('y') end",
         "return ('xy'):rep(2^31 - 1)",
         "local s = 'x' while true do s = s .. s end",
         "local s = 'x' while true do pcall(function() s = s .. s end) end",
