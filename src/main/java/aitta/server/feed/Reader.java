@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -126,11 +127,19 @@ final class Reader {
     if (queue.isEmpty()) {
       return null;
     }
-    boolean mayAsk =
-        isOpen()
-            ? asked < (request.values() ? 1 : AT_ONCE) && !isFull() && !memory.isFull()
-            : asked < AT_ONCE_TO_OPEN;
-    return mayAsk ? queue.poll() : null;
+    if (isOpen()) {
+      boolean mayAsk = asked < (request.values() ? 1 : AT_ONCE) && !isFull() && !memory.isFull();
+      return mayAsk ? queue.poll() : null;
+    }
+    // Nothing is taken from it yet, so those that have answered wait for the others.
+    for (Iterator<Course> all = queue.iterator(); all.hasNext() && asked < AT_ONCE_TO_OPEN; ) {
+      Course course = all.next();
+      if (!course.isKnown()) {
+        all.remove();
+        return course;
+      }
+    }
+    return null;
   }
 
   void asks(Ask ask) {
@@ -256,6 +265,9 @@ final class Reader {
     for (int range : request.ranges()) {
       Course mine = own.get(range);
       places.add((mine == null ? shared.apply(range) : mine).at());
+    }
+    if (places.contains(Place.NOW)) {
+      return; // for who goes on from there it would be a later time
     }
     lines.add(new Feed.Mark(new FeedCursor(request.strong(), request.part(), places)));
     cursorNanos = nowNanos;

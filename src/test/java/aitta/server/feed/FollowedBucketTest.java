@@ -403,4 +403,36 @@ class FollowedBucketTest {
       }
     }
   }
+
+  @Test
+  void whileARangeHasNotAnsweredTheOthersAreNotReadToTheirEnd() {
+    for (int i = 0; i < 5_000; i++) {
+      write(0, "k" + i);
+    }
+    new Client("", Place.BEGINNING).open(Duration.ZERO);
+    collect();
+    answer(asked.remove(0));
+    collect();
+    assertThat(asked).extracting(Ask::range).containsExactly(1, 2);
+  }
+
+  @Test
+  void noCursorSaysNow() {
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ofHours(1));
+    collect();
+    List<Ask> slow = List.copyOf(asked.subList(1, RANGES));
+    asked.removeAll(slow);
+    settle();
+    write(0, "k");
+    changed(0);
+    settle();
+    asked.addAll(slow);
+    settle();
+    assertThat(client.news().lines())
+        .hasAtLeastOneElementOfType(Feed.Change.class)
+        .hasAtLeastOneElementOfType(Feed.Mark.class)
+        .noneMatch(
+            line -> line instanceof Feed.Mark mark && mark.cursor().places().contains(Place.NOW));
+  }
 }
