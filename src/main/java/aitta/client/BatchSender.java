@@ -2,6 +2,7 @@ package aitta.client;
 
 import aitta.api.ProblemType;
 import aitta.client.error.AittaException;
+import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.RefusedException;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;
@@ -59,13 +60,11 @@ final class BatchSender {
     List<BatchOperation> sent = open.stream().map(operations::get).toList();
     HttpCall call = BatchCodec.call(sent, open.stream().map(ids::get).toList(), options);
     return CompletionStages.composed(
-        dispatcher.send(call, left()).thenApply(reply -> BatchCodec.results(call, reply, sent)),
-        answered -> {
-          for (int i = 0; i < open.size(); i++) {
-            results[open.get(i)] = answered.get(i);
-          }
-          return repeat(round);
-        },
+        dispatcher
+            .send(call, left())
+            .thenAccept(
+                reply -> take(open, BatchCodec.results(call, reply, sent), reply.isRepeated())),
+        taken -> repeat(round),
         failure -> {
           if (round == 0 || !(failure instanceof AittaException known)) {
             return CompletableFuture.failedFuture(failure);
@@ -73,6 +72,26 @@ final class BatchSender {
           open.forEach(index -> results[index] = failedRepeat(index, known));
           return ended();
         });
+  }
+
+  /** Takes the results of a round. A refusal says nothing of the attempts before it. */
+  private void take(List<Integer> open, List<BatchResult> answered, boolean isRepeated) {
+    for (int i = 0; i < open.size(); i++) {
+      int index = open.get(i);
+      boolean wasTried =
+          isRepeated && !(operations.get(index) instanceof BatchOperation.Get)
+              || mayHaveWritten(index);
+      results[index] =
+          wasTried && answered.get(i) instanceof BatchResult.Failed failed
+              ? new BatchResult.Failed(unsure(failed.problem(), ids.get(index) != null))
+              : answered.get(i);
+    }
+  }
+
+  private static RefusedException unsure(RefusedException refused, boolean hasId) {
+    return refused instanceof PreconditionFailedException failed
+        ? new PreconditionFailedException(failed.problem(), failed.etag(), failed.context(), !hasId)
+        : new RefusedException(refused.problem(), true);
   }
 
   private CompletionStage<List<BatchResult>> repeat(int round) {

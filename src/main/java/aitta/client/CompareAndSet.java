@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /** Compare-and-set loop: reads, changes, and writes only if there was no other write in between. */
 record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Value> change) {
@@ -32,23 +33,26 @@ record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Val
               return CompletionStages.composed(
                   client.put(key, next, condition(found)),
                   CompletableFuture::completedFuture,
-                  failure -> retry(failure, number));
+                  failure -> retry(failure, number, this::round));
             });
   }
 
   /**
-   * Retries after a lost race, with a short random pause so that the same writers do not collide
-   * again.
+   * Begins the next round after a lost race, with a short random pause so that the same writers do
+   * not collide again. Fails where that was not the reason, or there were too many.
    */
-  private CompletionStage<WriteResult> retry(Throwable failure, int number) {
-    if (!(failure instanceof PreconditionFailedException) || number >= MAX_ROUNDS) {
+  static <T> CompletionStage<T> retry(
+      Throwable failure, int number, IntFunction<CompletionStage<T>> round) {
+    boolean hasLost =
+        failure instanceof PreconditionFailedException lost && !lost.mayHaveTakenEffect();
+    if (!hasLost || number >= MAX_ROUNDS) {
       return CompletableFuture.failedFuture(failure);
     }
     long bound = Math.min(MAX_PAUSE_MILLIS, 4L * number);
     long pause = ThreadLocalRandom.current().nextLong(bound + 1);
     return CompletableFuture.supplyAsync(
             () -> number, CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS))
-        .thenCompose(done -> round(number + 1));
+        .thenCompose(done -> round.apply(number + 1));
   }
 
   private static WriteOptions condition(ReadResult found) {

@@ -11,7 +11,8 @@ import java.util.function.Function;
 
 /**
  * Loop of read, merge and write. Dynamo, SOSP 2007, section 4.4. Each write supersedes only what
- * was read. Versions written in between stay as siblings, and the loop merges again.
+ * was read. Versions written in between stay as siblings, and the loop merges again. A strong
+ * bucket refuses the write instead, and the loop reads again.
  */
 record ReadMergeWrite(
     AsyncAittaClient client,
@@ -49,7 +50,7 @@ record ReadMergeWrite(
                   && refused.type().orElse(null) == ProblemType.TOO_MANY_SIBLINGS;
           return outdated && round < MAX_ROUNDS
               ? start(round + 1)
-              : CompletableFuture.failedFuture(failure);
+              : CompareAndSet.retry(failure, round, this::start);
         });
   }
 }

@@ -47,7 +47,10 @@ public final class Failures {
     }
     ProblemType type = ProblemType.of(problem.type()).orElse(null);
     if (type == ProblemType.PRECONDITION_FAILED) {
-      return new PreconditionFailedException(problem, reply.etag(), reply.header("Aitta-Context"));
+      // With an id, it would have got the answer of an attempt that was done.
+      boolean mayBeDone = unsure && !call.headers().containsKey("Idempotency-Key");
+      return new PreconditionFailedException(
+          problem, reply.etag(), reply.header("Aitta-Context"), mayBeDone);
     }
     if (type == ProblemType.QUORUM_NOT_MET) {
       return new QuorumNotMetException(problem, unsure);

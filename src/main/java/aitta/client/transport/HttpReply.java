@@ -8,10 +8,20 @@ import java.util.Optional;
  *
  * @param body complete body
  * @param lines body still arriving, in place of {@code body}; null otherwise
+ * @param isRepeated whether an earlier attempt at the same call may have taken effect
  */
-public record HttpReply(int status, HttpHeaders headers, byte[] body, LineBody lines) {
+public record HttpReply(
+    int status, HttpHeaders headers, byte[] body, LineBody lines, boolean isRepeated) {
+  public HttpReply(int status, HttpHeaders headers, byte[] body, LineBody lines) {
+    this(status, headers, body, lines, false);
+  }
+
   public HttpReply(int status, HttpHeaders headers, byte[] body) {
     this(status, headers, body, null);
+  }
+
+  HttpReply repeated() {
+    return new HttpReply(status, headers, body, lines, true);
   }
 
   /** Value of a header; null if it is absent. */

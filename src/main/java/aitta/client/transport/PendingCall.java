@@ -126,7 +126,7 @@ final class PendingCall {
     last = new Attempt(node, reply, failure);
     best = best == null || last.rank() >= best.rank() ? last : best;
     if (verdict == Verdict.OVER && failure == null && isAnswer(reply)) {
-      result.complete(reply);
+      result.complete(unsure ? reply.repeated() : reply);
     } else if (RetryPolicy.mayRetry(verdict, call)) {
       retry(verdict);
     } else {

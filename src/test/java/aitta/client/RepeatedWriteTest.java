@@ -1,0 +1,84 @@
+package aitta.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import aitta.client.ScriptedNode.Answer;
+import aitta.client.error.PreconditionFailedException;
+import aitta.core.model.Key;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Writes with a context, which a strong bucket refuses once anything has changed. */
+class RepeatedWriteTest {
+  private static final Key KEY = Key.of("b", "k");
+  private static final Value VALUE = Value.text("2");
+  private static final Answer REFUSED = Answer.problem(412, "precondition-failed");
+
+  private final MemoryCluster cluster = new MemoryCluster(3);
+  private final AittaClient client = AittaClient.of(cluster.urls());
+  private WriteOptions afterRead;
+
+  @BeforeEach
+  void read() {
+    client.put(KEY, Value.text("1"));
+    afterRead = WriteOptions.DEFAULT.after(client.get(KEY));
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    cluster.close();
+  }
+
+  private void answerWrites(Answer... answers) {
+    Queue<Answer> left = new ArrayDeque<>(List.of(answers));
+    cluster.first(asked -> asked.method().equals("GET") ? null : left.poll());
+  }
+
+  private boolean mayHaveTakenEffect(Runnable write) {
+    return catchThrowableOfType(PreconditionFailedException.class, write::run).mayHaveTakenEffect();
+  }
+
+  @Test
+  void aRepeatedWriteMayHaveMetItsOwnFirstAttempt() {
+    answerWrites(REFUSED);
+    assertThat(mayHaveTakenEffect(() -> client.put(KEY, VALUE, afterRead))).isFalse();
+    answerWrites(Answer.CUT, REFUSED);
+    assertThat(mayHaveTakenEffect(() -> client.put(KEY, VALUE, afterRead))).isTrue();
+    answerWrites(Answer.CUT, REFUSED);
+    assertThat(mayHaveTakenEffect(() -> client.put(KEY, VALUE, afterRead.once("id")))).isFalse();
+  }
+
+  @Test
+  void soMayAnOperationOfABatch() {
+    for (Answer first : List.of(Answer.CUT, inBatch(503, "quorum-not-met"))) {
+      answerWrites(first, inBatch(412, "precondition-failed"));
+      BatchResult result =
+          client.batch(List.of(new BatchOperation.Put(KEY, VALUE, afterRead))).get(0);
+      assertThat(((BatchResult.Failed) result).problem())
+          .isInstanceOfSatisfying(
+              PreconditionFailedException.class,
+              failed -> assertThat(failed.mayHaveTakenEffect()).isTrue());
+    }
+  }
+
+  private static Answer inBatch(int status, String problem) {
+    return Answer.json(
+        200,
+        "{\"results\":[{\"status\":%d,\"problem\":{\"type\":\"/problems/%s\",\"status\":%d}}]}"
+            .formatted(status, problem, status));
+  }
+
+  @Test
+  void anUpdateReadsAgainUnlessItMayBeDone() {
+    answerWrites(REFUSED, REFUSED);
+    assertThat(client.update(KEY, found -> VALUE).single().map(Value::asText)).contains("2");
+    answerWrites(Answer.CUT, REFUSED);
+    assertThat(mayHaveTakenEffect(() -> client.update(KEY, found -> VALUE))).isTrue();
+  }
+}
