@@ -247,6 +247,19 @@ class ContractFieldIT {
   }
 
   @Test
+  void aConditionalWriteGivesATimeToLiveOnlyIfItIsDone() {
+    client.put(field("map", "a"), "1").expect(204);
+    client.put(field("map", "a") + "?ttl=1s&timeout=30s", "2", "If-None-Match", "*").expect(412);
+    assertThat(client.get(path).expect(200).header("Aitta-Expires")).isEmpty();
+
+    client.put(field("map", "b") + "?ttl=1s&timeout=30s", "2", "If-None-Match", "*").expect(204);
+    await().atMost(Duration.ofSeconds(15)).until(() -> client.get(path).status() == 404);
+    client.put(field("map", "c") + "?ttl=1h&timeout=30s", "3", "If-None-Match", "*").expect(204);
+    assertThat(fields()).containsExactly("c");
+    assertThat(client.get(path).expect(200).header("Aitta-Expires")).isNotEmpty();
+  }
+
+  @Test
   void manyWritesAtOnceGiveTheirObjectATimeToLive() {
     List<Integer> statuses =
         Work.inParallel(

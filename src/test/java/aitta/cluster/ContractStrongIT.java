@@ -162,6 +162,16 @@ class ContractStrongIT {
     client.delete(Paths.bucket(bucket)).expect(204);
     assertThat(other.get(Paths.bucket(bucket)).json().path("consistency").asText())
         .isEqualTo("eventual");
+
+    client.put(key + "?w=all", "here").expect(204);
+    client.delete(key + "?w=all", "Aitta-Context", "none").expect(204); // the value stays beside it
+    client
+        .put(
+            Paths.bucket(bucket),
+            "{\"consistency\":\"strong\"}",
+            "Content-Type",
+            "application/json")
+        .expectProblem(409, "bucket-not-empty");
   }
 
   @Test

@@ -171,7 +171,7 @@ final class ConsistencyChange {
             ListRequest.behind(first),
             1,
             1,
-            true,
+            buckets.propertiesOf(bucket).latest(),
             TIMEOUT,
             ConsistencyLevel.QUORUM);
     return list.apply(any)

@@ -9,8 +9,12 @@ import aitta.core.strong.RequestJudge;
 import aitta.server.settings.BucketProperties;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -116,5 +120,43 @@ class AtomicBatchTest {
             CompletableFuture.completedFuture(
                 new Outcome.QuorumNotMet(2, 1, "the owners are away"));
     assertThat(post(503, put("a", "")).has("operation")).isFalse();
+  }
+
+  @Test
+  void aBatchOrATouchThatIsRepeatedUnderItsIdIsNotDoneAgain() throws Exception {
+    String add = operation("add", "b", "sold", ",'number':'1'");
+    String body = ("{'operations':[" + add + "," + add + "]}").replace('\'', '"');
+    List<String> tags = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      edge.askWithBody(
+          "POST /v1/batch?atomic=true",
+          body,
+          "Content-Type: application/json",
+          "Idempotency-Key: one");
+      tags.add(
+          edge.ask("POST /v1/buckets/b/keys/sold/touch?ttl=1h", "Idempotency-Key: two")
+              .header("etag"));
+    }
+    assertThat(edge.ask("GET /v1/buckets/b/keys/sold").text()).isEqualTo("2");
+    assertThat(tags.get(1)).isNotNull().isEqualTo(tags.get(0));
+    assertThat(edge.ask("DELETE /v1/buckets/b/keys?all=true", "Idempotency-Key: three").status())
+        .isEqualTo(400);
+  }
+
+  @Test
+  void anObjectWithFieldsHasItsExpiryAndMeetsConditions() throws Exception {
+    post(200, put("cart", ",'map':'rye','ttl':'1h'"));
+    String get = "GET /v1/buckets/b/keys/cart";
+    assertThat(edge.ask(get, "If-Match: *").header("aitta-expires")).endsWith(" GMT");
+    assertThat(edge.ask(get, "If-Match: \"x\"").status()).isEqualTo(412);
+    assertThat(edge.ask(get, "If-None-Match: *").status()).isEqualTo(304);
+  }
+
+  @Test
+  void endlessFieldsAndLineBreaksInAnEncodingAreRefused() throws Exception {
+    String fields =
+        IntStream.range(0, 100).mapToObj(i -> ",'f" + i + "':''").collect(Collectors.joining());
+    assertThat(post(400, put("a", fields)).path("detail").asText()).contains("more fields than");
+    post(400, put("a", ",'contentEncoding':'gzip\\r\\n'"));
   }
 }

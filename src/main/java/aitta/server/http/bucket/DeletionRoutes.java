@@ -38,6 +38,11 @@ public record DeletionRoutes(Backend backend, EdgeSettings settings, BackendCall
     Query query = call.query(OF_START);
     ListQuery keys = ListQuery.ofKeys(bucket, query, settings);
     String prefix = prefix(query);
+    if (call.idempotencyKey() != null) {
+      throw Refusal.invalid(
+          "a deletion of many keys takes no Idempotency-Key: repeated, it also deletes what was"
+              + " written since");
+    }
     call.checkWaiting();
     NodeReply<DeletionReport> reply = backend.startDeletion(bucket, prefix, keys.to());
     return CompletableFuture.completedFuture(

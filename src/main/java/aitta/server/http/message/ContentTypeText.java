@@ -59,8 +59,7 @@ public final class ContentTypeText {
       return "";
     }
     for (String coding : encoding.split(",", -1)) {
-      String token = coding.trim();
-      if (!token.matches(TOKEN)) {
+      if (!coding.matches("[ \t]*" + TOKEN + "[ \t]*")) {
         throw Refusal.invalid(name + " must be names of codings separated by commas, such as gzip");
       }
     }

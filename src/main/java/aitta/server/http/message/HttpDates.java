@@ -44,7 +44,7 @@ public final class HttpDates {
   }
 
   /** Writes a time as {@code Sun, 06 Nov 1994 08:49:37 GMT}; fractions of a second are cut. */
-  static String header(long millis) {
+  public static String header(long millis) {
     return DateTime.create(millis).toRfc1123DateTimeString();
   }
 

@@ -25,6 +25,8 @@ import java.util.Map;
  * one value that is no base64.
  */
 final class BatchParser {
+  private static final int MAX_FIELDS = 32;
+
   static final int MAX_OPERATIONS = 1000;
 
   private final JsonParser json;
@@ -87,6 +89,9 @@ final class BatchParser {
     Map<String, String> fields = new HashMap<>();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
+      if (fields.size() == MAX_FIELDS) {
+        throw Refusal.invalid(at + " has more fields than any operation takes");
+      }
       JsonToken value = json.nextToken();
       if (value == JsonToken.VALUE_STRING) {
         fields.put(name, json.getText());

@@ -53,7 +53,8 @@ public record BatchRoutes(
       ApiCall call, BatchRequests requests, Duration wanted, boolean isAtomic, byte[] body) {
     long nanos = System.nanoTime();
     try {
-      List<BatchItem> operations = BatchParser.parse(body);
+      List<BatchItem> operations =
+          IdempotencyKey.forEach(call.idempotencyKey(), BatchParser.parse(body));
       Duration timeout = wanted == null ? usualTimeout(operations.size()) : wanted;
       if (isAtomic) {
         return new AtomicBatch(call, requests, backendCall).run(operations, timeout);

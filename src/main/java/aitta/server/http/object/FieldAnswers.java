@@ -2,6 +2,8 @@ package aitta.server.http.object;
 
 import aitta.api.BatchAnswer;
 import aitta.api.FieldPage;
+import aitta.api.Problem;
+import aitta.api.ProblemType;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Outcome;
@@ -17,8 +19,10 @@ import aitta.core.version.Version;
 import aitta.server.http.message.AnswerBuilder;
 import aitta.server.http.message.Cursor;
 import aitta.server.http.message.HttpDates;
+import aitta.server.http.message.Problems;
 import aitta.server.http.message.SiblingsJson;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -30,11 +34,22 @@ final class FieldAnswers {
   private FieldAnswers() {}
 
   /** Answers a read of an object that has fields; 404 if the last of them is gone by now. */
-  static HttpResponse ofObject(Outcome.PartsRead read, ObjectAnswers answers) {
+  static HttpResponse ofObject(
+      Outcome.PartsRead read, ObjectAnswers answers, ReadConditions conditions) {
     long now = answers.clock().getAsLong();
-    return hasLive(read, now)
-        ? page(read, null, answers.latest(), now).addHeaders(context(read, answers, now))
-        : answers.toTouchOfNothing(read, Siblings.EMPTY);
+    if (!hasLive(read, now)) {
+      return answers.toTouchOfNothing(read, Siblings.EMPTY);
+    }
+    HttpResponse answer =
+        switch (conditions.judgeFields()) {
+          case SEND -> page(read, null, answers.latest(), now);
+          case NOT_MODIFIED -> AnswerBuilder.empty(304, AnswerBuilder.headers());
+          case FAILED ->
+              Problems.answer(
+                  Problem.of(ProblemType.PRECONDITION_FAILED, "the key has fields, and so no ETag"),
+                  List.of());
+        };
+    return answer.addHeaders(context(read, answers, now));
   }
 
   /** Answers a get of a batch that found an object with fields. */
@@ -92,7 +107,12 @@ final class FieldAnswers {
     headers.add(RawHeader.create("Aitta-Quorum", read.answered() + "/" + read.n()));
     PartKind shown = kind == null ? kindOf(read.page(), nowMillis) : kind;
     headers.add(RawHeader.create("Aitta-Kind", shown.label()));
-    return AnswerBuilder.json(200, headers, document(read.page(), shown, latest, nowMillis));
+    FieldPage document = document(read.page(), shown, latest, nowMillis);
+    if (document.expires() != null) {
+      long expires = Instant.parse(document.expires()).toEpochMilli();
+      headers.add(RawHeader.create("Aitta-Expires", HttpDates.header(expires)));
+    }
+    return AnswerBuilder.json(200, headers, document);
   }
 
   private static FieldPage document(PartPage page, PartKind kind, boolean latest, long nowMillis) {

@@ -10,6 +10,7 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
 import aitta.core.version.ContextTokens;
+import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.http.message.AnswerBuilder;
@@ -94,7 +95,7 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
     String quorum = quorum(done.answered(), done.n());
     if (wantsBody) {
       long now = clock.getAsLong();
-      ClientView view = ClientView.of(done.siblings(), latest, now);
+      ClientView view = ClientView.of(done.siblings(), latest, timeOf(done));
       if (view != ClientView.Nothing.INSTANCE) { // else it has already expired or been superseded
         return shown(view, done.siblings().seen(), quorum, () -> SiblingsForm.orJson(accept), now);
       }
@@ -102,6 +103,11 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
     List<HttpHeader> headers = AnswerBuilder.headers(token(done.seen()), quorum);
     headers.add(AnswerBuilder.etag(done.dot().etag()));
     return AnswerBuilder.empty(204, headers);
+  }
+
+  /** When a write is looked at. In a strong bucket a repeated one shows what the first did. */
+  private long timeOf(Outcome.WriteDone done) {
+    return done.dot().writer() == Dot.DECIDED ? 0 : clock.getAsLong();
   }
 
   /**
@@ -130,13 +136,14 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
    */
   BatchAnswer.Result toOperation(Outcome outcome, BatchItem.Kind kind) {
     if (outcome instanceof Outcome.ReadDone done) {
-      return read(done.siblings());
+      return read(done.siblings(), clock.getAsLong());
     }
     if (outcome instanceof Outcome.PartsRead fields) {
       return FieldAnswers.toOperation(fields, this);
     }
     if (outcome instanceof Outcome.WriteDone done) {
-      BatchAnswer.Result sum = kind == BatchItem.Kind.ADD ? read(done.siblings()) : null;
+      BatchAnswer.Result sum =
+          kind == BatchItem.Kind.ADD ? read(done.siblings(), timeOf(done)) : null;
       if (sum != null && sum.status() == 200) { // else it has already expired or been superseded
         return sum;
       }
@@ -151,9 +158,9 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
     return BatchAnswer.Result.of(OutcomeAnswers.refusal(outcome).problem());
   }
 
-  private BatchAnswer.Result read(Siblings siblings) {
+  private BatchAnswer.Result read(Siblings siblings, long atMillis) {
     long now = clock.getAsLong();
-    ClientView view = ClientView.of(siblings, latest, now);
+    ClientView view = ClientView.of(siblings, latest, atMillis);
     ClientContext seen = siblings.seen();
     if (view == ClientView.Nothing.INSTANCE) {
       return BatchAnswer.Result.of(404, null, siblings.isEmpty() ? null : token(seen));

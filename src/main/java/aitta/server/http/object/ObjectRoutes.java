@@ -145,7 +145,7 @@ public record ObjectRoutes(
         () -> fields.readObject(read, call.beginTrace()),
         outcome ->
             outcome instanceof Outcome.PartsRead fields
-                ? FieldAnswers.ofObject(fields, answers)
+                ? FieldAnswers.ofObject(fields, answers, conditions)
                 : answers.toRead(outcome, sibling, conditions, call.accept()));
   }
 

@@ -43,8 +43,16 @@ record ReadConditions(
     if (this == NONE) {
       return Verdict.SEND;
     }
-    String etag = view.currentEtag();
     long modified = view instanceof ClientView.One one ? lastModified(one, nowMillis) : -1;
+    return judge(view.currentEtag(), modified);
+  }
+
+  /** Evaluates them for an object with fields, which has neither an entity tag nor a date. */
+  Verdict judgeFields() {
+    return judge("", -1);
+  }
+
+  private Verdict judge(String etag, long modified) {
     if (ifMatch != null) {
       if (!ifMatch.hasStrongly(etag)) {
         return Verdict.FAILED;

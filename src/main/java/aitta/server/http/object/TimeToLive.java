@@ -4,12 +4,16 @@ import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.version.HybridTime;
+import aitta.core.version.ObjectEnd;
+import aitta.core.version.Siblings;
 import aitta.server.coordinator.Caller;
 import aitta.server.http.backend.Backend;
 import aitta.server.http.message.EdgeSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -29,8 +33,8 @@ record TimeToLive(Backend backend, LongSupplier clock) {
   }
 
   /**
-   * Sends a write. Where that is a conditional one of a field, its object first gets the time to
-   * live; other writes bring it along.
+   * Sends a write. Where that is a conditional one of a field, its object gets the time to live
+   * afterwards, as a write that is refused must change nothing; other writes bring it along.
    */
   CompletionStage<Outcome> submit(Request.Write write, Caller caller) {
     Key key = write.key();
@@ -41,19 +45,48 @@ record TimeToLive(Backend backend, LongSupplier clock) {
       return backend.submit(write, caller);
     }
     long deadline = System.nanoTime() + write.timeout().toNanos();
-    Request.Write first =
+    return backend
+        .submit(write, caller)
+        .thenCompose(
+            outcome ->
+                outcome instanceof Outcome.WriteDone done
+                    ? prolong(write, done, deadline)
+                    : CompletableFuture.completedFuture(outcome));
+  }
+
+  /**
+   * Gives the object of a field that was written its time to live, whether the client waits or not.
+   */
+  private CompletionStage<Outcome> prolong(
+      Request.Write write, Outcome.WriteDone done, long deadlineNanos) {
+    Request.Write life =
         ofFields(
-            key.object(),
+            write.key().object(),
             write.untilMillis(),
             Request.Supersedes.Nothing.INSTANCE,
             write.timeout());
+    Outcome unclear =
+        new Outcome.QuorumNotMet(
+            done.n() / 2 + 1,
+            0,
+            "the field was written, but its object may not have got the time to live");
     return backend
-        .submit(first, caller)
-        .thenCompose(
-            outcome ->
-                outcome instanceof Outcome.WriteDone
-                    ? backend.submit(write.within(left(deadline)), caller)
-                    : CompletableFuture.completedFuture(outcome));
+        .submit(life, Caller.THIS_NODE)
+        .thenApply(
+            outcome -> {
+              if (!(outcome instanceof Outcome.WriteDone object)) {
+                return unclear;
+              }
+              long ended = ObjectEnd.of(object.siblings()).endedMillis(clock.getAsLong());
+              if (ended > HybridTime.millis(done.siblings().highestTimestamp())) {
+                return unclear; // it has expired in between
+              }
+              Siblings field = done.siblings().joinObject(object.siblings());
+              return new Outcome.WriteDone(
+                  field, done.dot(), done.seen(), done.answered(), done.n());
+            })
+        .toCompletableFuture()
+        .completeOnTimeout(unclear, left(deadlineNanos).toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /**

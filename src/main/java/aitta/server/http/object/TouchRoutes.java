@@ -68,12 +68,13 @@ public record TouchRoutes(
     if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
       throw Refusal.invalid("a touch takes neither a context nor a precondition");
     }
+    String id = IdempotencyKey.of(call.idempotencyKey(), properties);
     BodyReader.expectNone(call);
     Duration timeout = query.timeout(settings.defaultTimeout());
     Touch touch =
         new Touch(call.caller(), key, properties, ttl, System.nanoTime() + timeout.toNanos());
     return backendCall.run(
-        timeout, properties.strong() ? touch::atOnce : touch::begin, Function.identity());
+        timeout, properties.strong() ? () -> touch.atOnce(id) : touch::begin, Function.identity());
   }
 
   private final class Touch {
@@ -120,7 +121,7 @@ public record TouchRoutes(
     }
 
     /** Has the leader change the end of whatever is there. */
-    CompletionStage<HttpResponse> atOnce() {
+    CompletionStage<HttpResponse> atOnce(String id) {
       Request.Write write =
           new Request.Write(
               key,
@@ -132,7 +133,7 @@ public record TouchRoutes(
               false,
               left());
       return backend
-          .submit(write, caller)
+          .submit(write.withId(id), caller)
           .thenApply(
               outcome ->
                   outcome instanceof Outcome.PreconditionFailed failed
