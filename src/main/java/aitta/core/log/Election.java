@@ -29,6 +29,7 @@ final class Election {
             .takeWhile(owner -> !owner.equals(log.self))
             .filter(owner -> !log.isGone(owner))
             .count();
+    before += log.isReluctant() ? log.members.owners().size() : 0;
     boolean isAtOnce = before == 0 && log.state.term() == 0;
     log.wakeIn(isAtOnce ? 0 : before * TURN_MILLIS + log.random.nextInt(TURN_MILLIS / 2));
   }

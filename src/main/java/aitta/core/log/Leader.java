@@ -222,12 +222,17 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
     now(log).with(log, told, id);
   }
 
-  /** Hands over to whoever has most. */
+  /** Hands over to whoever has most. Where that one does not want to, the others get their turn. */
   void giveAway(RangeLog log) {
-    peers.keySet().stream()
-        .filter(id -> !log.isGone(id))
+    List<NodeId> reachable = peers.keySet().stream().filter(id -> !log.isGone(id)).toList();
+    if (reachable.stream().allMatch(id -> peers.get(id).wasOffered())) {
+      reachable.forEach(id -> now(log).with(log, id, peers.get(id).offered(false)));
+    }
+    Leader now = now(log);
+    reachable.stream()
+        .filter(id -> !now.peers.get(id).wasOffered())
         .max(Comparator.comparingLong(id -> peers.get(id).has()))
-        .ifPresent(id -> offer(log, id));
+        .ifPresent(id -> now.offer(log, id));
   }
 
   private boolean awaits(RangeLog log, NodeId id) {

@@ -39,7 +39,6 @@ final class OpenLog {
   private static final long REFUSE_MILLIS = 50;
 
   private static final long HAND_OVER_MILLIS = 2_000;
-  private static final long NOT_FULL = Long.MIN_VALUE;
 
   private final TableId table;
   private final LogSetup shared;
@@ -58,7 +57,8 @@ final class OpenLog {
   private DecidedRows decided;
   private NodeId doubted; // leader that did not answer somebody, nor this node since; null for none
   private NodeId lastLeader; // null for none
-  private long handOverAtMillis = NOT_FULL;
+  private boolean isDiskFull;
+  private long handOverAtMillis = Long.MIN_VALUE;
   private long tickAtMillis = RangeLog.NEVER;
 
   /**
@@ -291,12 +291,10 @@ final class OpenLog {
 
   /** Leaves the lead to others while the disk is full. Theirs may be, too: so it asks again. */
   private void followDisk() {
-    if (!shared.room().isDiskFull()) {
-      if (handOverAtMillis != NOT_FULL) {
-        handOverAtMillis = NOT_FULL;
-        tell(Fact.Signal.MAY_LEAD);
-      }
-    } else if (nowMillis() >= handOverAtMillis) {
+    if (isDiskFull != shared.room().isDiskFull()) {
+      isDiskFull = !isDiskFull;
+      tell(isDiskFull ? Fact.Signal.HAND_OVER : Fact.Signal.MAY_LEAD);
+    } else if (isDiskFull && log.turn().isPresent() && nowMillis() >= handOverAtMillis) {
       handOverAtMillis = nowMillis() + HAND_OVER_MILLIS;
       tell(Fact.Signal.HAND_OVER);
     }
