@@ -17,7 +17,6 @@ import aitta.client.WriteResult;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +37,7 @@ import org.junit.jupiter.api.Test;
 @AcceptanceTest
 class BackupIT {
   private static final int KEYS = 600;
-  private static final Key QUEUE = Key.of("seats", "queue");
+  private static final Key QUEUE = Key.of("redis-0", "queue");
   private static final int WRITERS = 3;
 
   private Path folder;
@@ -156,6 +155,7 @@ class BackupIT {
     client.buckets().change("seats", BucketChange.nothing().with("consistency", "strong"));
     client.put(Key.of("seats", "1a"), Value.text("anna"));
     append(client, 0, "ben");
+    client.buckets().change("redis-1", BucketChange.nothing().ttl(Duration.ofDays(1)));
     client.put(Key.of("odd", "gone"), Value.text("x"));
     client.delete(Key.of("odd", "gone"));
     for (int i = 0; i < 5; i++) {
@@ -192,14 +192,17 @@ class BackupIT {
           .isZero();
       assertThat(text(client, Key.of("odd", "two"))).containsExactly("both"); // joined, not put
       append(client, 1, "carl");
-      assertThat(aitta.run("restore " + monday + " --merge --no-verify --bucket seats")).isZero();
+      assertThat(aitta.run("restore " + monday + " --merge --no-verify --bucket redis-0")).isZero();
+      assertThat(aitta.run("restore " + monday + " --no-verify --bucket redis-0 --as queues"))
+          .as(aitta.err())
+          .isZero();
       assertThat(((ReadResult.Fields) client.get(QUEUE)).fields()).hasSize(1);
       restorePart(aitta, monday, client);
     }
   }
 
   private static void append(AittaClient client, long place, String name) {
-    Key element = QUEUE.part(PartKind.LIST, ByteBuffer.allocate(Long.BYTES).putLong(place).array());
+    Key element = QUEUE.part(PartKind.LIST, Key.utf8(Long.toString(place)));
     assertThat(client.batch(List.of(BatchOperation.put(element, Value.text(name)))))
         .hasOnlyElementsOfType(BatchResult.Done.class);
   }

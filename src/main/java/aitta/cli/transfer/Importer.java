@@ -1,5 +1,6 @@
 package aitta.cli.transfer;
 
+import aitta.api.BucketProperty;
 import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
 import aitta.client.BatchResult;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -154,7 +156,8 @@ public final class Importer {
             .toList();
     expired += items.size() - alive.size();
     boolean isAlone = items.get(0).versions().size() > 1 || group.size > Exporter.MOST_BYTES;
-    if (isAlone && !alive.isEmpty()) { // in base64 a large value may not fit into a batch
+    if (isAlone && !alive.isEmpty() && !Reading.needsBatch(items.get(0).in(bucket))) {
+      // in base64 a large value may not fit into a batch
       return cleared(group, now)
           .thenCompose(done -> writeAlone(items.get(0), 1))
           .thenCompose(this::compared)
@@ -283,6 +286,8 @@ public final class Importer {
       return null;
     }
     Duration left = Duration.between(now, version.expires());
-    return left.compareTo(SHORTEST) < 0 ? SHORTEST : left;
+    return left.compareTo(SHORTEST) < 0
+        ? SHORTEST
+        : Collections.min(List.of(left, BucketProperty.MAX_TTL));
   }
 }

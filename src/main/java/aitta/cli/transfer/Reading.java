@@ -27,7 +27,7 @@ final class Reading {
    */
   static CompletionStage<List<ReadResult>> of(AsyncAittaClient client, List<Key> keys) {
     if (keys.size() == 1) {
-      return client.get(keys.get(0)).thenApply(List::of);
+      return one(client, keys.get(0)).thenApply(List::of);
     }
     List<BatchOperation> gets = keys.stream().map(BatchOperation::get).toList();
     return client
@@ -46,6 +46,19 @@ final class Reading {
                   : CompletableFuture.<List<ReadResult>>failedFuture(failure);
             })
         .thenCompose(next -> next);
+  }
+
+  /** Whether a key is a part of a list or stream: only batches can name these. */
+  static boolean needsBatch(Key key) {
+    return key.isPart() && !key.kind().isField();
+  }
+
+  private static CompletionStage<ReadResult> one(AsyncAittaClient client, Key key) {
+    return needsBatch(key)
+        ? client
+            .batch(List.of(BatchOperation.get(key)))
+            .thenApply(results -> results(List.of(key), results).get(0))
+        : client.get(key);
   }
 
   private static List<ReadResult> results(List<Key> keys, List<BatchResult> results) {
@@ -78,8 +91,7 @@ final class Reading {
       all =
           all.thenCompose(
               found ->
-                  client
-                      .get(key)
+                  one(client, key)
                       .thenApply(
                           result -> {
                             found.add(result);

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Sends a backup to a cluster, range by range. Used by one thread. */
@@ -85,11 +86,18 @@ public final class Restorer {
    * Restores properties of buckets. Must run first, since properties say how versions are treated.
    */
   public void properties(int replicas) throws IOException {
-    Map<String, BucketProperties> all = backup.buckets();
+    Map<String, BucketProperties> all = new TreeMap<>(backup.buckets());
+    if (selection.as() != null && BucketProperties.isOfRedis(selection.bucket())) {
+      all.putIfAbsent(selection.bucket(), BucketProperties.DEFAULT); // its copy is strong, too
+    }
     all.forEach(
         (bucket, properties) -> {
           if (selection.hasBucket(bucket)) {
-            client.buckets().change(selection.target(bucket), change(properties, replicas));
+            client
+                .buckets()
+                .change(
+                    selection.target(bucket),
+                    change(BucketProperties.of(bucket, properties), replicas));
           }
         });
   }

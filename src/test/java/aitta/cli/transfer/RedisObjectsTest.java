@@ -35,6 +35,8 @@ class RedisObjectsTest {
   private static final Key JOBS = Key.of("old", "jobs");
   private static final Key EVENTS = Key.of("old", "events");
 
+  private static final Key RANKS = Key.of("old", "ranks");
+
   private final DecidedRows rows = new DecidedRows();
 
   private static byte[] bytes(String text) {
@@ -51,6 +53,9 @@ class RedisObjectsTest {
       events.add(new StreamId(1_700_000_000_000L, i), List.of(bytes("a=b"), bytes("\u00e4&" + i)));
     }
     events.remove(new StreamId(1_700_000_000_000L, 1_199));
+    objects.ranking(RANKS).put(bytes("last"), Double.POSITIVE_INFINITY);
+    objects.ranking(RANKS).put(bytes("tiny"), 1e-50);
+    objects.expireAt(RANKS, objects.millis() + 1000L * Integer.MAX_VALUE);
     objects.stream(Key.of("old", "none")).set(new StreamId(7, 0), StreamId.ZERO, 3);
   }
 
@@ -90,6 +95,10 @@ class RedisObjectsTest {
             assertThat(objects.list(jobs).get(i)).isEqualTo(bytes("job " + i));
           }
           assertThat(objects.find(jobs).expiresAtMillis()).isGreaterThan(objects.millis());
+          assertThat(objects.ranking(Key.of("new", "ranks")).byScore(false))
+              .extracting(member -> new String(member.value().bytes(), StandardCharsets.UTF_8))
+              .containsExactly("1.0E-50", "inf");
+          assertThat(objects.find(Key.of("new", "ranks")).expiresAtMillis()).isPositive();
           for (String name : new String[] {"events", "none"}) {
             StreamEntries copy = objects.stream(Key.of("new", name));
             StreamEntries events = objects.stream(Key.of("old", name));

@@ -124,7 +124,9 @@ record BatchRequests(
     if (value.length > settings.maxValueBytes() * (key.kind() == PartKind.STREAM ? 4L : 1L)) {
       throw BodySink.tooLarge(settings.maxValueBytes());
     }
-    FieldValues.check(key, value);
+    if (!FieldValues.isExtremeScore(key, value) || !backend.properties(key.bucket()).strong()) {
+      FieldValues.check(key, value);
+    }
     byte[] stored = PartText.stored(key, value);
     String type =
         operation.get("contentType") == null ? Version.DEFAULT_TYPE : operation.get("contentType");

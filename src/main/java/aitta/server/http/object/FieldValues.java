@@ -5,10 +5,22 @@ import aitta.core.model.PartKind;
 import aitta.core.quorum.Request;
 import aitta.core.version.Numbers;
 import aitta.server.http.message.Refusal;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /** Rules for the values of fields, and for numbers that are added. */
 final class FieldValues {
+  /** Scores beyond decimal numbers, as sorted sets of Redis have them. */
+  private static final Pattern EXTREME = Pattern.compile("-?(inf|\\d\\.\\d{1,17}E-?\\d{1,3})");
+
   private FieldValues() {}
+
+  /** Whether a value is such a score. An export has them, and a strong bucket takes them again. */
+  static boolean isExtremeScore(Key key, byte[] value) {
+    return key.kind() == PartKind.RANKING
+        && value.length <= Numbers.MAX_LENGTH
+        && EXTREME.matcher(new String(value, StandardCharsets.US_ASCII)).matches();
+  }
 
   /** Refuses a value that does not fit its kind of field. */
   static void check(Key key, byte[] value) throws Refusal {
