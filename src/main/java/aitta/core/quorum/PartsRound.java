@@ -151,11 +151,21 @@ public final class PartsRound {
   /** Asks owners for fields that others have listed; returns whether some are missing. */
   private boolean askMissing(List<Slot> used, List<Ask> asks) {
     Set<Key> all = new HashSet<>();
-    used.forEach(slot -> all.addAll(slot.parts.keySet()));
+    byte[] end = range.order() == PartOrder.NAME ? endOf(used) : new byte[0];
+    for (Slot slot : used) { // values behind the shortest page are not needed, and may be large
+      slot.parts.forEach(
+          (key, siblings) -> {
+            if (end.length == 0
+                || !key.isPart()
+                || Arrays.compareUnsigned(range.order().of(key, siblings), end) <= 0) {
+              all.add(key);
+            }
+          });
+    }
     boolean missing = false;
     for (Map.Entry<NodeId, Slot> entry : slots.entrySet()) {
       Slot slot = entry.getValue();
-      if (!used.contains(slot) || slot.parts.size() == all.size()) {
+      if (!used.contains(slot) || slot.parts.keySet().containsAll(all)) {
         continue;
       }
       missing = true;
@@ -168,13 +178,21 @@ public final class PartsRound {
     return missing;
   }
 
-  /** Merges pages up to where the shortest one ends. */
-  private Answer answer(List<Slot> used) {
+  /** Where the shortest page ends; empty if all are the last ones. */
+  private static byte[] endOf(List<Slot> used) {
     byte[] end = new byte[0];
-    Map<Key, Siblings> merged = new HashMap<>();
     for (Slot slot : used) {
       boolean isShorter = end.length == 0 || Arrays.compareUnsigned(slot.last, end) < 0;
       end = slot.last.length > 0 && isShorter ? slot.last : end;
+    }
+    return end;
+  }
+
+  /** Merges pages up to where the shortest one ends. */
+  private Answer answer(List<Slot> used) {
+    byte[] end = endOf(used);
+    Map<Key, Siblings> merged = new HashMap<>();
+    for (Slot slot : used) {
       slot.parts.forEach((key, siblings) -> merged.merge(key, siblings, Siblings::join));
     }
     Map<NodeId, List<PartPage.Part>> repairs = repairs(merged);

@@ -150,7 +150,9 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private void look(int range) {
     boolean first = owners.of(range).get(0).equals(owners.self());
     boolean caughtUp = caughtUpReplica(range) != null;
-    if (first && caughtUp && !running.containsKey(range) && looking.add(range)) {
+    // A new owner that misses two collections while it is filled has to begin again.
+    boolean isMoving = !owners.of(range).containsAll(owners.ring().target().get(range));
+    if (first && caughtUp && !isMoving && !running.containsKey(range) && looking.add(range)) {
       ActorRef<Command> self = getContext().getSelf();
       replicas.deadKeys(range, MAX_KEYS, keys -> self.tell(new Dead(range, keys)));
     }

@@ -206,7 +206,7 @@ final class ObjectParts {
 
   /** Finds a live field of another kind; null if there is none, or one of this kind, too. */
   private Key fieldOfOther(Key object, PartKind kind, long nowMillis) {
-    if (kind != null && liveField(object, kind, nowMillis) != null) {
+    if (kind != null && (hasOnly(object, kind) || liveField(object, kind, nowMillis) != null)) {
       return null; // nearly always
     }
     Key found = null;
@@ -214,6 +214,21 @@ final class ObjectParts {
       found = found == null && other.isField() ? liveField(object, other, nowMillis) : found;
     }
     return found;
+  }
+
+  /** Whether an object has no rows of other kinds. Reads none of the many that may have ended. */
+  private boolean hasOnly(Key object, PartKind kind) {
+    if (state.pendingParts(object).stream().anyMatch(part -> part.kind() != kind)) {
+      return false;
+    }
+    byte[] from = RowNames.parts(object, null);
+    try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
+      if (scan.next() && RowNames.keyOf(scan.row()).kind() != kind) {
+        return false;
+      }
+      scan.seek(RowNames.endOf(RowNames.parts(object, kind)));
+      return !scan.next();
+    }
   }
 
   /** Finds a live field of a kind, written or not; null for none. */

@@ -17,11 +17,14 @@ import java.util.List;
  */
 final class TableSalvage {
   private static final int BATCH_KEYS = 64;
+  private static final int BATCH_BYTES = 4 << 20;
 
   private final TableId table;
   private final RowStore store;
   private final int leaves;
   private int leaf;
+  private byte[] resumeAt; // row of the leaf's list; null for its first
+  private long bytes; // of the present batch
   private long saved;
   private long unreadable;
 
@@ -35,20 +38,30 @@ final class TableSalvage {
     return leaf >= leaves;
   }
 
-  /** Reads the next leaves: {@link #BATCH_KEYS} keys or somewhat more. */
+  /** Reads the next keys. All fields of an object lie in one leaf, so it may end within one. */
   List<KeySiblings> next() {
     List<KeySiblings> found = new ArrayList<>();
-    while (found.size() < BATCH_KEYS && !isOver()) {
+    bytes = 0;
+    while (!isFull(found) && !isOver()) {
       readLeaf(found);
     }
     saved += found.size();
     return found;
   }
 
+  private boolean isFull(List<KeySiblings> found) {
+    return found.size() >= BATCH_KEYS || bytes >= BATCH_BYTES;
+  }
+
   private void readLeaf(List<KeySiblings> found) {
-    try (RowScan scan =
-        store.scan(table, RowNames.listed(leaf, new byte[0]), RowNames.endOfListed(leaf))) {
+    byte[] from = resumeAt == null ? RowNames.listed(leaf, new byte[0]) : resumeAt;
+    resumeAt = null;
+    try (RowScan scan = store.scan(table, from, RowNames.endOfListed(leaf))) {
       while (scan.next()) {
+        if (isFull(found)) {
+          resumeAt = scan.row();
+          return;
+        }
         read(RowNames.keyRowOfListed(scan.row()), found);
       }
     } catch (StorageException | MalformedException e) {
@@ -61,6 +74,7 @@ final class TableSalvage {
     try {
       byte[] value = store.get(table, row);
       if (value != null) {
+        bytes += value.length;
         found.add(new KeySiblings(RowNames.keyOf(row), SiblingsFormat.decode(value)));
       }
     } catch (StorageException | MalformedException e) {

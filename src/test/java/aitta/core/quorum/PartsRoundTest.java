@@ -46,4 +46,20 @@ class PartsRoundTest {
     assertThat(answer.page().parts()).isEmpty();
     assertThat(answer.repairs()).containsOnlyKeys(node("a"));
   }
+
+  /** The page of A ends early as its values are large, which B has missed. */
+  @Test
+  void nobodyIsAskedForFieldsBehindTheShortestPage() {
+    PartRange all = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 100);
+    PartsRound round = new PartsRound(all, nodes("a", "b"), 2, false);
+    round.step();
+    Siblings value = with(Siblings.EMPTY, 1, 5);
+    PartPage.Part first = new PartPage.Part(MEMBER.object().inMap("1"), value);
+    PartPage.Part second = new PartPage.Part(MEMBER.object().inMap("2"), value);
+    round.replied(node("a"), new PartPage(List.of(first), PartOrder.ofName(first.key())), true);
+    round.replied(node("b"), new PartPage(List.of(first, second), new byte[0]), true);
+    assertThat(((PartsRound.Answer) round.step()).page().parts())
+        .extracting(PartPage.Part::key)
+        .containsExactly(first.key());
+  }
 }

@@ -360,6 +360,18 @@ class WholeRangeTest {
     assertThat(replica.replica().status().collections()).isEqualTo(1);
   }
 
+  @Test
+  void allFieldsOfAnObjectAreSalvagedThoughTheyAreMoreThanABatch() throws IOException {
+    List<Key> fields = IntStream.range(0, 150).mapToObj(i -> KEY.inMap("f" + i)).toList();
+    fields.forEach(field -> get(replica.store(field, Writes.set(PEER, 1, "whole"))));
+    loseAnEvent();
+    for (Key field : fields) {
+      await()
+          .pollDelay(Duration.ZERO)
+          .until(() -> Writes.values(replica.fetch(field)).equals(Set.of("whole")));
+    }
+  }
+
   /** Deletes an event that was not in the table yet, which damages the replica. */
   private void loseAnEvent() throws IOException {
     system.store().flush();
