@@ -78,22 +78,6 @@ public record ClusterNodes(
     return own;
   }
 
-  /**
-   * The same for names that begin in some way. Where that has a tag, clients ask the node of its
-   * slot alone.
-   */
-  List<Integer> ownRanges(byte[] prefix) {
-    if (!Spread.hasTag(prefix)) {
-      return ownRanges();
-    }
-    int slot = Spread.slotOf(prefix);
-    boolean isOwn =
-        slots().stream()
-            .anyMatch(
-                some -> some.node().equals(self) && some.first() <= slot && slot <= some.last());
-    return isOwn ? List.of(slot) : List.of();
-  }
-
   private void deal(int from, int to, List<NodeId> among, List<Slots> dealt) {
     int count = among.size();
     for (int i = 0; i < count; i++) {

@@ -50,20 +50,23 @@ final class KeyspaceRequests {
 
   /** Names a key in each range of which this node tells. */
   static List<byte[]> places(Session session) {
-    return places(session, new byte[0]);
-  }
-
-  /** The same, for the names that match a pattern. */
-  private static List<byte[]> places(Session session, byte[] pattern) {
     return session.isOfCluster()
-        ? ranges(session, pattern).stream().map(SlotNames::of).toList()
+        ? session.nodes().ownRanges().stream().map(SlotNames::of).toList()
         : List.of(ascii("0"));
   }
 
-  private static List<Integer> ranges(Session session, byte[] pattern) {
-    return session.isOfCluster()
-        ? session.nodes().ownRanges(new Glob(pattern).prefix())
-        : List.of(0);
+  /**
+   * First slots of the ranges that a scan goes through. With a tag in its pattern, clients ask the
+   * node that they take for that of its slot, and no other: so each node answers for that.
+   */
+  private static List<Integer> scanned(Invocation call) {
+    if (!call.session().isOfCluster()) {
+      return List.of(0);
+    }
+    byte[] prefix = new Glob(patternOf(call)).prefix();
+    return Spread.hasTag(prefix)
+        ? List.of(Spread.slotOf(prefix))
+        : call.session().nodes().ownRanges();
   }
 
   /** Pattern of a scan; empty for none. */
@@ -86,8 +89,7 @@ final class KeyspaceRequests {
   private static CompletionStage<Reply> keys(Invocation call) {
     String bucket = call.session().bucket();
     return InParallel.each(
-            places(call.session(), call.bytes(1)),
-            place -> call.ask(bucket, place, true, call.arguments()))
+            places(call.session()), place -> call.ask(bucket, place, true, call.arguments()))
         .thenApply(
             all -> {
               int count = all.stream().mapToInt(some -> (int) some.number()).sum();
@@ -122,7 +124,7 @@ final class KeyspaceRequests {
   /** A cursor of a cluster begins with the first slot of the range in which it is. */
   private static CompletionStage<Reply> scan(Invocation call) {
     Session session = call.session();
-    List<Integer> ranges = ranges(session, patternOf(call));
+    List<Integer> ranges = scanned(call);
     long cursor;
     try {
       cursor = Long.parseUnsignedLong(call.text(1));

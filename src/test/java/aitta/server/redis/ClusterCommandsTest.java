@@ -113,4 +113,12 @@ class ClusterCommandsTest {
       assertThat(client.ask("GET", "a")).isEqualTo("\"d\"");
     }
   }
+
+  @Test
+  void aScanWithATagFindsItsKeysAtAnyNode() {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("SET", "{c}:rye", "1"); // slot 7365, of n2
+      assertThat(client.ask("SCAN", "0", "MATCH", "{c}:*")).isEqualTo("[\"0\", [\"{c}:rye\"]]");
+    }
+  }
 }

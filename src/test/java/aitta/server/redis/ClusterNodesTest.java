@@ -89,16 +89,12 @@ class ClusterNodesTest {
   }
 
   @Test
-  void namesWithATagAreToldByTheNodeOfTheirSlotAndEveryNodeHasOne() {
+  void aNodeThatLeadsNothingHasOneSlot() {
     NodeId idle = new NodeId("n1");
     NodeId leader = new NodeId("n2");
     Map<NodeId, HostPort> open = Map.of(idle, SOMEWHERE, leader, SOMEWHERE);
     List<NodeId> all = List.of(idle, leader);
-    byte[] prefix = "{bar}:".getBytes(StandardCharsets.US_ASCII); // slot 5061
-    ClusterNodes atIdle = new ClusterNodes(idle, all, open, List.of(leader, leader));
     ClusterNodes atLeader = new ClusterNodes(leader, all, open, List.of(leader, leader));
-    assertThat(atLeader.ownRanges(prefix)).containsExactly(5061);
-    assertThat(atIdle.ownRanges(prefix)).isEmpty();
     assertThat(atLeader.slots())
         .containsExactly(
             new ClusterNodes.Slots(0, 0, idle), new ClusterNodes.Slots(1, 16_383, leader));
