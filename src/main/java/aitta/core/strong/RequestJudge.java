@@ -247,7 +247,11 @@ public record RequestJudge(ObjectStore objects, int n) {
     if (write.supersedes() instanceof Request.Supersedes.Exactly exactly) {
       long seen = exactly.seen().context().highestOf(Dot.DECIDED);
       // What it saw may be gone: a value would bring it back, a delete does no harm.
-      return change == 0 ? seen == 0 || write.content() == null : seen >= change;
+      if (change == 0) {
+        return seen == 0 || write.content() == null;
+      }
+      // Fields that a renaming has brought keep their older changes.
+      return write.key().isPart() ? seen == change : seen >= change;
     }
     return true;
   }

@@ -56,6 +56,15 @@ class RequestJudgeTest {
   }
 
   @Test
+  void contextOfAFieldDoesNotCoverAnOlderOneThatARenamingHasBrought() {
+    Key other = Key.of("b", "next cart");
+    put(other.inMap("rye"), "older");
+    ClientContext seen = ((Outcome.WriteDone) put(KEY.inMap("rye"), "newer")).seen();
+    decided.run(objects -> objects.rename(other, KEY));
+    assertRefused(write(KEY.inMap("rye"), "mine", new Supersedes.Exactly(seen), null), "older");
+  }
+
+  @Test
   void contextOfWhatAnotherHasDeletedDoesNotBringItBack() {
     ClientContext seen = ((Outcome.WriteDone) put(KEY, "one")).seen();
     ClientContext deleted = ((Outcome.WriteDone) write(KEY, null, ALL, null)).seen();
