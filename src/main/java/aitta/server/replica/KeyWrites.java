@@ -167,15 +167,19 @@ final class KeyWrites {
   }
 
   /**
-   * Returns the siblings on which a new version builds. Before a write to a field, or an addition,
-   * the object's expiry is brought up to date, see {@link ReplicaState#updateExpiry}; it is sent
-   * with the field.
+   * Returns the siblings on which a new version builds. Before a write to a field, an addition, or
+   * a prolonged time to live, the object's expiry is brought up to date, see {@link
+   * ReplicaState#updateExpiry}; it is sent with the field.
    */
   private Siblings sendable(Request.Write write, Siblings current, long above, long now) {
     Key key = write.key();
     boolean caughtUp = isCaughtUp.getAsBoolean();
     Siblings own = caughtUp ? current : sent.of(key);
-    if (!key.isPart() && !write.adds()) {
+    boolean prolongs =
+        write.content() != null
+            && write.content().isPresent()
+            && write.supersedes() == Request.Supersedes.Nothing.INSTANCE;
+    if (!key.isPart() && !write.adds() && !prolongs) {
       return own;
     }
     long until = key.isPart() ? write.untilMillis() : 0;

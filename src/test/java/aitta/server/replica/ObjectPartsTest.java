@@ -2,6 +2,7 @@ package aitta.server.replica;
 
 import static aitta.server.replica.ReplicaUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
@@ -94,6 +95,15 @@ class ObjectPartsTest {
     write(Writes.put(field("apples"), "5"));
     assertThat(page(PartOrder.NAME, 10)).containsExactly("apples", "plums");
     assertThat(shown(field("pears"))).isNull();
+  }
+
+  @Test
+  void aNewTimeToLiveBringsNothingBackThatHasExpired() {
+    write(Writes.put(field("apples"), "2"));
+    write(Writes.prolong(OBJECT, replica.clock.millis() + 100));
+    await().until(() -> page(PartOrder.NAME, 10).isEmpty());
+    write(Writes.prolong(OBJECT, replica.clock.millis() + 3_600_000));
+    assertThat(page(PartOrder.NAME, 10)).isEmpty();
   }
 
   /** Another owner's total, after one more addition. */

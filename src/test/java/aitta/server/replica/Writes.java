@@ -45,6 +45,11 @@ public final class Writes {
     return put(key, number, Request.Supersedes.OwnTotal.INSTANCE);
   }
 
+  /** Creates the write by which a conditional one of a field prolongs the life of its object. */
+  static Request.Write prolong(Key object, long untilMillis) {
+    return write(object, Request.Content.present(untilMillis), Request.Supersedes.Nothing.INSTANCE);
+  }
+
   /** Creates a delete of all known versions. */
   public static Request.Write delete(Key key) {
     return write(key, null, Request.Supersedes.AllKnown.INSTANCE);

@@ -4,7 +4,6 @@ import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.version.ClientView;
 import aitta.core.version.HybridTime;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,10 +33,8 @@ record TimeToLive(Backend backend, LongSupplier clock) {
   }
 
   /**
-   * Sends a write. Others bring their time to live along, but for a conditional write of a field
-   * its object gets it by a write of its own: afterwards, as one that is refused must change
-   * nothing. An object that it is to begin gets it before, so that a lock ends also if this node
-   * dies in between.
+   * Sends a write. Where that is a conditional one of a field, its object gets the time to live
+   * afterwards, as a write that is refused must change nothing; other writes bring it along.
    */
   CompletionStage<Outcome> submit(Request.Write write, Caller caller) {
     Key key = write.key();
@@ -49,60 +45,33 @@ record TimeToLive(Backend backend, LongSupplier clock) {
       return backend.submit(write, caller);
     }
     long deadline = System.nanoTime() + write.timeout().toNanos();
-    return begins(write, caller)
-        .thenCompose(
-            begins ->
-                begins
-                    ? ifDone(
-                        backend.submit(lifeOf(write), caller),
-                        done -> backend.submit(write.within(left(deadline)), caller))
-                    : ifDone(
-                        backend.submit(write.within(left(deadline)), caller),
-                        done -> prolong(write, done, deadline)));
-  }
-
-  private static CompletionStage<Outcome> ifDone(
-      CompletionStage<Outcome> first, Function<Outcome.WriteDone, CompletionStage<Outcome>> then) {
-    return first.thenCompose(
-        outcome ->
-            outcome instanceof Outcome.WriteDone done
-                ? then.apply(done)
-                : CompletableFuture.completedFuture(outcome));
-  }
-
-  /** Whether a write is for a field that is not there, of an object that is not there either. */
-  private CompletionStage<Boolean> begins(Request.Write write, Caller caller) {
-    if (!write.precondition().holds(ClientView.Nothing.INSTANCE)) {
-      return CompletableFuture.completedFuture(false);
-    }
-    Key object = write.key().object();
     return backend
-        .submit(new Request.Read(object, ConsistencyLevel.QUORUM, true, write.timeout()), caller)
-        .thenApply(
+        .submit(write, caller)
+        .thenCompose(
             outcome ->
-                outcome instanceof Outcome.ReadDone read
-                    && !read.hasFields()
-                    && !read.siblings().hasLive(clock.getAsLong()));
+                outcome instanceof Outcome.WriteDone done
+                    ? prolong(write, done, deadline)
+                    : CompletableFuture.completedFuture(outcome));
   }
 
-  private static Request.Write lifeOf(Request.Write field) {
-    return ofFields(
-        field.key().object(),
-        field.untilMillis(),
-        Request.Supersedes.Nothing.INSTANCE,
-        field.timeout());
-  }
-
-  /** Gives the object of a written field its time to live, whether the client waits or not. */
+  /**
+   * Gives the object of a field that was written its time to live, whether the client waits or not.
+   */
   private CompletionStage<Outcome> prolong(
       Request.Write write, Outcome.WriteDone done, long deadlineNanos) {
+    Request.Write life =
+        ofFields(
+            write.key().object(),
+            write.untilMillis(),
+            Request.Supersedes.Nothing.INSTANCE,
+            write.timeout());
     Outcome unclear =
         new Outcome.QuorumNotMet(
             done.n() / 2 + 1,
             0,
             "the field was written, but its object may not have got the time to live");
     return backend
-        .submit(lifeOf(write), Caller.THIS_NODE)
+        .submit(life, Caller.THIS_NODE)
         .thenApply(
             outcome -> {
               if (!(outcome instanceof Outcome.WriteDone object)) {
