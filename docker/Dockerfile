@@ -2,7 +2,8 @@
 
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /build
-COPY pom.xml .
+# The documentation in the jar has the last two.
+COPY pom.xml README.md LICENSE ./
 COPY conf conf
 COPY src src
 RUN mvn -B -q -DskipTests package

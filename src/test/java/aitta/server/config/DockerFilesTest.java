@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,5 +54,15 @@ class DockerFilesTest {
     assertThat(Path.of("docker", "monitoring", "prometheus.yml"))
         .content()
         .contains("scheme: https", "ca_file", "credentials_file");
+  }
+
+  /** The build reads them, to put the documentation into the jar. */
+  @Test
+  void theImageIsBuiltWithTheFilesThatPagesLinkTo() throws IOException {
+    for (String name : List.of("README.md", "LICENSE")) {
+      assertThat(Files.readAllLines(Path.of(".dockerignore"))).contains("!" + name);
+      assertThat(Files.readAllLines(Path.of("docker", "Dockerfile")))
+          .anyMatch(line -> line.startsWith("COPY pom.xml ") && line.contains(" " + name + " "));
+    }
   }
 }
