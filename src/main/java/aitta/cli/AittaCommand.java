@@ -104,6 +104,7 @@ public final class AittaCommand implements Runnable {
     (named.isEmpty() ? VERBS : named).forEach(aitta::addSubcommand);
     aitta.getSubcommands().values().forEach(AittaCommand::complete);
     return aitta
+        .setExpandAtFiles(false) // keys and values may begin with @
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(AittaCommand::onWrongUse)
         .setExecutionExceptionHandler(AittaCommand::onException);

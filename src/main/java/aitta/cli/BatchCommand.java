@@ -36,7 +36,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -200,18 +202,20 @@ final class BatchCommand extends ClientVerb {
 
   private static Key key(BatchRequest.Operation read) {
     Key key = new Key(read.bucket(), KeyText.decode(read.key()));
-    if (Stream.of(read.map(), read.set(), read.ranking()).filter(Objects::nonNull).count() > 1) {
-      throw new IllegalArgumentException("map, set and ranking don't go together");
+    Map<PartKind, String> parts = new EnumMap<>(PartKind.class);
+    parts.put(PartKind.MAP, read.map());
+    parts.put(PartKind.SET, read.set());
+    parts.put(PartKind.RANKING, read.ranking());
+    parts.put(PartKind.LIST, read.list());
+    parts.put(PartKind.STREAM, read.stream());
+    parts.values().removeIf(Objects::isNull);
+    if (parts.size() > 1) {
+      throw new IllegalArgumentException("map, set, ranking, list and stream don't go together");
     }
-    if (read.map() != null) {
-      return key.part(PartKind.MAP, KeyText.decode(read.map()));
-    }
-    if (read.set() != null) {
-      return key.part(PartKind.SET, KeyText.decode(read.set()));
-    }
-    return read.ranking() == null
-        ? key
-        : key.part(PartKind.RANKING, KeyText.decode(read.ranking()));
+    return parts.entrySet().stream()
+        .map(part -> key.part(part.getKey(), KeyText.decode(part.getValue())))
+        .findAny()
+        .orElse(key);
   }
 
   private static boolean isAny(Object... fields) {

@@ -13,6 +13,8 @@ import java.util.Arrays;
 final class ProcessArguments {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline"); // on Linux alone
 
+  private static final int REPLACEMENT = 0xfffd; // of bytes that are not UTF-8
+
   private ProcessArguments() {}
 
   /**
@@ -23,7 +25,11 @@ final class ProcessArguments {
    */
   static String[] restored(String[] args) throws IOException {
     String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
-    boolean isLossy = StandardCharsets.US_ASCII.equals(Charset.forName(encoding));
+    Charset charset = Charset.forName(encoding);
+    boolean isLossy =
+        charset.equals(StandardCharsets.US_ASCII)
+            || charset.equals(StandardCharsets.UTF_8)
+                && Arrays.stream(args).anyMatch(one -> one.indexOf(REPLACEMENT) >= 0);
     return isLossy && Files.exists(COMMAND_LINE)
         ? last(args.length, Files.readAllBytes(COMMAND_LINE))
         : args;

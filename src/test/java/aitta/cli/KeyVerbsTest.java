@@ -401,19 +401,28 @@ class KeyVerbsTest {
                 ? Answer.json(
                     200,
                     "{\"results\":[{\"status\":204},{\"status\":204},"
-                        + "{\"status\":200,\"value\":\"Mg==\",\"etag\":\"e\"}]}")
+                        + "{\"status\":200,\"value\":\"Mg==\",\"etag\":\"e\"},{\"status\":204}]}")
                 : null);
     String lines =
         """
         {"op":"put","bucket":"b","key":"cart","map":"a%2Fb","value":""}
         {"op":"put","bucket":"b","key":"tags","set":"red"}
         {"op":"add","bucket":"b","key":"scores","ranking":"ann","number":"2"}
+        {"op":"put","bucket":"b","key":"jobs","list":"0","value":""}
         """;
     assertThat(aitta.input(lines).run("batch")).isZero();
     assertThat(cluster.asked("POST").get(0).text())
         .contains("\"key\":\"cart\",\"map\":\"a%2Fb\"")
+        .contains("\"key\":\"jobs\",\"list\":\"0\"")
         .contains("\"key\":\"tags\",\"set\":\"red\"")
         .contains("\"key\":\"scores\",\"ranking\":\"ann\"", "\"number\":\"2\"");
+  }
+
+  @Test
+  void anAtSignIsACharacterLikeAnyOther() {
+    assertThat(aitta.run("put b @@k @pom.xml")).isZero();
+    assertThat(cluster.asked("PUT").get(0).path()).endsWith("/%40%40k");
+    assertThat(cluster.asked("PUT").get(0).text()).isEqualTo("@pom.xml");
   }
 
   /** Ignoring a condition would turn a compare-and-set into an overwrite. */
