@@ -86,7 +86,22 @@ export function editor(given, label, save, cancel) {
       type.value = file.files[0].type;
     }
   });
-  const choices = Object.keys(modes).map((name) => button(name, () => choose(name), 'small'));
+  const choices = Object.keys(modes).map((name) => button(name, () => turnTo(name), 'small'));
+  /** Takes what was typed along into the other form. */
+  async function turnTo(name) {
+    put(problem);
+    if (mode !== 'File' && name !== 'File') {
+      try {
+        fill(await modes[mode].read());
+      } catch (error) {
+        put(problem, error.message);
+        return;
+      }
+    }
+    if (!choices.find((choice) => choice.textContent === name).disabled) {
+      choose(name);
+    }
+  }
   function choose(name) {
     mode = name;
     choices.forEach((choice) => set(choice, 'aria-pressed', choice.textContent === name ? 'true' : 'false'));

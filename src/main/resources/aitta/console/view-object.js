@@ -13,6 +13,8 @@ import { add, FIRST_BYTES, read, remove, touch, ttlLeft, write } from './objects
 import { siblings } from './siblings.js';
 import { show } from './value.js';
 
+const OF_REDIS = { list: 'List', stream: 'Stream' };
+
 export function view(root, bucket, key) {
   const page = new ObjectPage(bucket, key);
   const object = named(bucket, key).key;
@@ -137,12 +139,13 @@ class ObjectPage {
 
   #fields({ of, expires }) {
     return h('section', { class: 'card', 'aria-labelledby': 'fields-title' },
-      h('div', { class: 'head' }, h('h2', { id: 'fields-title' }, KINDS[of].title),
+      h('div', { class: 'head' }, h('h2', { id: 'fields-title' }, KINDS[of]?.title ?? OF_REDIS[of]),
         h('div', { class: 'buttons small' },
           isFolded(this.#key) ? null : button('Time to live', () => this.#timeToLive({ expires })),
           button('Delete', () => this.#delete({ of }), 'danger'))),
       expires ? h('p', { class: 'hint', title: moment(expires) }, `Expires ${ago(expires)}.`) : null,
-      fields(this.#bucket, this.#key, of, (pages) => { this.#pages = pages; }));
+      KINDS[of] ? fields(this.#bucket, this.#key, of, (pages) => { this.#pages = pages; })
+        : h('p', { class: 'hint' }, 'A program for Redis has made it. “aitta get” shows its parts.'));
   }
 
   #several(seen) {
@@ -226,7 +229,7 @@ class ObjectPage {
   }
 
   #delete(seen) {
-    const told = seen.of ? 'All its fields are deleted. One that somebody else writes meanwhile survives.'
+    const told = seen.of ? 'All its fields are deleted, also those that were written since it was shown.'
       : 'A version written by somebody else meanwhile survives.';
     this.#ask(`Delete ${this.title}?`, [h('p', {}, told)], 'Delete', 'danger',
       () => remove(this.#bucket, this.#key, seen.context), 'Deleted.');

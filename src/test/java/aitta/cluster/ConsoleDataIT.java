@@ -314,6 +314,12 @@ class ConsoleDataIT {
     button("Save").click();
     done("Saved.");
     assertThat(client.get(Paths.key(bucket, "crlf")).body()).isEqualTo(windows);
+    button("Edit").click();
+    page.getByLabel("Value", new Page.GetByLabelOptions().setExact(true)).fill("ab");
+    page.locator("form.editor")
+        .getByText("Hex", new Locator.GetByTextOptions().setExact(true))
+        .click();
+    assertThat(page.getByLabel("Value, in hex")).hasValue("61 62");
 
     byte[] large = "0123456789".repeat(105_000).getBytes(StandardCharsets.UTF_8);
     large[large.length - 1] = '!';
