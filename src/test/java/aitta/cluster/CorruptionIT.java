@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -63,6 +64,35 @@ class CorruptionIT {
   @FaultyCluster(nodes = 3)
   void otherDamageToo(String damageAndKind, Faults faults) {
     harmAndStart(damageAndKind, faults);
+  }
+
+  /** The journal stays, but has lost its beginning by then. */
+  @Test
+  @FaultyCluster(nodes = 3)
+  void nodeWithoutItsTablesGetsStrongObjectsAgain(Faults faults) {
+    TestCluster cluster = faults.cluster();
+    cluster.client(0).putJson(Paths.bucket(bucket), "{\"consistency\":\"strong\"}").expect(200);
+    String large = "x".repeat(1_000_000);
+    for (int i = 0; i < 100; i++) {
+      cluster.client(i % 3).put(path(i % 10) + "?timeout=30s", large).expect(204);
+    }
+    TestNode node = cluster.node(VICTIM);
+    assertThat(node.term()).isZero();
+    TestNode.deleteTree(node.dataDir().resolve("state"));
+    node.startAndAwaitReady();
+
+    await("all copies of " + node.id())
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(300))
+        .untilAsserted(
+            () -> {
+              for (int i = 0; i < 10; i++) {
+                assertThat(Holdings.of(node, path(i)))
+                    .hasSize(3)
+                    .allSatisfy(copy -> assertThat(copy.versions()).hasSize(1));
+              }
+            });
+    assertThat(node.logSinceStart()).contains("this node's log, table");
   }
 
   private void harmAndStart(String damageAndKind, Faults faults) {

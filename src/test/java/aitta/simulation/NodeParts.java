@@ -211,9 +211,7 @@ final class NodeParts {
         cluster.limits(),
         SimulatedCluster.GRACE,
         new ReplicaSetup.Ownership(
-            owners,
-            range -> !haveLogs() || logs != null && logs.isSettled(owners, range),
-            range -> RangeSteward.compareNow(shared(null), range)),
+            owners, this::mayVote, range -> RangeSteward.compareNow(shared(null), range)),
         new ReplicaSetup.Published(
             local.statistics(), local.peerPositions(), rowCache, new ChangeSignals()),
         new LogStarts(random.nextLong()));
@@ -297,7 +295,8 @@ final class NodeParts {
                   .boxed()
                   .collect(Collectors.toSet());
     }
-    LostLogs lost = new LostLogs(directory.lostLogs, ranges -> directory.lostLogs = ranges);
+    LostLogs lost =
+        new LostLogs(directory.lostLogs, ranges -> directory.lostLogs = ranges, TableId::next);
     return cluster.flaw().lostLogs(lost);
   }
 
@@ -424,7 +423,16 @@ final class NodeParts {
     part(context, Rebalancer.create(shared(random()), local.statistics()));
     ownerAnswers =
         new OwnershipAnswers(
-            owners, local.statistics(), local.replicas(), comparedEpochs, replicaSupervisor);
+            owners,
+            local.statistics(),
+            local.replicas(),
+            comparedEpochs,
+            replicaSupervisor,
+            this::mayVote);
+  }
+
+  private boolean mayVote(int range) {
+    return !haveLogs() || logs != null && logs.isSettled(owners, range);
   }
 
   private void onDecided(ReplicaSet replicaSet) {

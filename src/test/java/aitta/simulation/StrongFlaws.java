@@ -11,6 +11,7 @@ import aitta.server.log.Judge;
 import aitta.server.log.LogMessages;
 import aitta.server.log.LostLogs;
 import aitta.server.peer.PeerMessage;
+import aitta.server.storage.TableId;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -93,7 +94,7 @@ final class StrongFlaws {
         new ForgottenPromises() {
           @Override
           LostLogs lostLogs(LostLogs lost) {
-            return new LostLogs(List.of(), ranges -> {});
+            return new LostLogs(List.of(), ranges -> {}, TableId::next);
           }
         });
     all.put(

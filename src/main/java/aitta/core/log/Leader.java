@@ -224,7 +224,10 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
 
   /** Hands over to whoever has most. Where that one does not want to, the others get their turn. */
   void giveAway(RangeLog log) {
-    List<NodeId> reachable = peers.keySet().stream().filter(id -> !log.isGone(id)).toList();
+    List<NodeId> reachable =
+        peers.keySet().stream()
+            .filter(id -> !log.isGone(id) && !peers.get(id).isCopying())
+            .toList();
     if (reachable.stream().allMatch(id -> peers.get(id).wasOffered())) {
       reachable.forEach(id -> now(log).with(log, id, peers.get(id).offered(false)));
     }

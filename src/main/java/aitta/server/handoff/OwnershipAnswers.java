@@ -10,6 +10,7 @@ import aitta.server.replica.RecoveryState;
 import aitta.server.replica.ReplicaStatistics;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -18,13 +19,15 @@ import org.apache.pekko.actor.typed.ActorRef;
  *
  * @param epochs under which this node's replicas were compared
  * @param supervisor fills pending replicas
+ * @param isLogSettled whether this node has the strong objects of a range, if there may be any
  */
 public record OwnershipAnswers(
     Owners owners,
     ReplicaStatistics statistics,
     Map<Integer, Inbox<RangeReplica.Command>> replicas,
     ComparedEpochs epochs,
-    ActorRef<ReplicaSupervisor.Command> supervisor) {
+    ActorRef<ReplicaSupervisor.Command> supervisor,
+    IntPredicate isLogSettled) {
   /**
    * Answers a question, now or later.
    *
@@ -56,7 +59,7 @@ public record OwnershipAnswers(
         ask.id(),
         replica.replicaSet(),
         replica.sealed(),
-        replica.recovery() == RecoveryState.CAUGHT_UP,
+        replica.recovery() == RecoveryState.CAUGHT_UP && isLogSettled.test(ask.range()),
         replica.statistics().keys(),
         replica.statistics().bytes(),
         epochs.with(ask.range(), replica.replicaSet().epoch()));

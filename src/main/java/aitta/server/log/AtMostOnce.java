@@ -8,6 +8,7 @@ import aitta.core.strong.EntryFullException;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RecentAnswers;
 import aitta.core.strong.Transaction;
+import aitta.server.storage.CorruptionException;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +33,18 @@ record AtMostOnce(Judge judge, int n, LogRoom room) {
               n / 2 + 1, n / 2 + 1, "it was done, but its answer was lost with the leader")
           : new Outcome.CommandsDone(known);
     }
+    try {
+      return runAnew(request, objects);
+    } catch (CorruptionException e) {
+      if (n > 1) {
+        throw e; // another owner leads then, and this one copies its objects
+      }
+      return new Outcome.QuorumNotMet(
+          1, 0, "the only copy is damaged; nothing was done: " + e.getMessage());
+    }
+  }
+
+  private Outcome runAnew(Request request, ObjectStore objects) {
     return orTooLarge(
         objects,
         () -> {

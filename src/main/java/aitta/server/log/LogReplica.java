@@ -8,8 +8,10 @@ import aitta.core.quorum.Outcome;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
+import aitta.server.replica.Refusals;
 import aitta.server.replica.RowLog;
 import aitta.server.replica.RowsChanged;
+import aitta.server.storage.CorruptionException;
 import aitta.server.storage.RowChange;
 import aitta.server.storage.TableId;
 import aitta.server.storage.TableMark;
@@ -121,10 +123,10 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   /** Time for which requests wait for it: a new log needs no more. */
   private static final Duration REPLAY = Duration.ofMillis(200);
 
-  private final TableId table;
   private final LogSetup shared;
   private final TimerScheduler<Command> timers;
   private final RowLog events;
+  private TableId table;
   private Set<NodeId> reachable = Set.of();
   private OpenLog log; // null while the events are replayed
   private final List<Command> early = new ArrayList<>(); // what has come meanwhile
@@ -170,9 +172,17 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   }
 
   private Behavior<Command> on(Command message) {
-    take(message);
-    if (log != null) {
-      log.goOn();
+    try {
+      take(message);
+      if (log != null) {
+        log.goOn();
+      }
+    } catch (CorruptionException e) {
+      if (!replaces(e)) {
+        throw e;
+      }
+      stop();
+      events.start(table, this);
     }
     return this;
   }
@@ -224,7 +234,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       // The node has restarted, and will hear from others who the owners are now. If all have
       // forgotten that, they vote again, and come to the same: so this must not keep it from
       // voting.
-      shared.states().note(table.range(), saved.state().epoch() - 1, false);
+      shared.states().note(table.range(), saved.state().epoch() - 1, false, false);
       timers.startSingleTimer(Due.START, RESTART_DELAY);
       return;
     }
@@ -248,14 +258,44 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   /** Fails what waits, and starts the log again: whether the last event is on disk is unknown. */
   @Override
   public void onLogFailed(Throwable why) {
-    getContext().getLog().error("{}: its events have stopped; starting again", table, why);
+    if (!replaces(why)) {
+      getContext().getLog().error("{}: its events have stopped; starting again", table, why);
+    }
+    stop();
+    timers.startSingleTimer(Due.START, RESTART_DELAY);
+  }
+
+  /**
+   * Goes on with an empty table if this one is damaged: the leader fills that. A single owner keeps
+   * what it can still read.
+   */
+  private boolean replaces(Throwable why) {
+    if (!Refusals.isDamageOfDisk(why) || isAlone() && shared.store().mark(table).isPresent()) {
+      return false;
+    }
+    getContext()
+        .getLog()
+        .error(
+            "range {}: this node's log, table {}, is dropped and rebuilt from the other owners: {}",
+            table.range(),
+            table,
+            why.getMessage());
+    table = shared.lost().replace(table);
+    return true;
+  }
+
+  private boolean isAlone() {
+    return shared.members().apply(table.range()).owners().equals(List.of(shared.self()));
+  }
+
+  private void stop() {
+    shared.states().note(table.range(), 0, false, true);
     if (log != null) {
       log.fail();
       log = null;
     }
     refuse();
     timers.cancelAll();
-    timers.startSingleTimer(Due.START, RESTART_DELAY);
   }
 
   @Override

@@ -3,10 +3,12 @@ package aitta.server.log;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 
 /** What a node has to know of its logs beside their thread. Safe for use by many threads. */
 public final class LogStates {
   private final Map<Integer, Integer> settled = new ConcurrentHashMap<>(); // epochs, by range
+  private final Set<Integer> behind = ConcurrentHashMap.newKeySet();
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
 
   /**
@@ -14,8 +16,14 @@ public final class LogStates {
    *
    * @param settledEpoch newest epoch whose successor it may vote for; 0 for none
    * @param isWaiting whether it may have forgotten something, and nobody can tell it
+   * @param isBehind whether it lacks objects that the leader has yet to give it
    */
-  void note(int range, int settledEpoch, boolean isWaiting) {
+  void note(int range, int settledEpoch, boolean isWaiting, boolean isBehind) {
+    if (isBehind) {
+      behind.add(range);
+    } else {
+      behind.remove(range);
+    }
     settled.put(range, settledEpoch);
     if (isWaiting) {
       waiting.add(range);
@@ -26,6 +34,11 @@ public final class LogStates {
 
   boolean isSettled(int range, int epoch) {
     return settled.getOrDefault(range, 0) >= epoch;
+  }
+
+  /** Number of some ranges whose logs are catching up. */
+  public int behind(IntPredicate counts) {
+    return (int) behind.stream().filter(counts::test).count();
   }
 
   /** Ranges whose logs wait to be told what they have forgotten. */

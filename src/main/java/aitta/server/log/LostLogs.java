@@ -1,9 +1,12 @@
 package aitta.server.log;
 
+import aitta.server.storage.TableId;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Ranges whose logs this data directory has lost, or may have in an older state. Each is named here
@@ -12,12 +15,17 @@ import java.util.function.Consumer;
 public final class LostLogs {
   private final Set<Integer> ranges = ConcurrentHashMap.newKeySet();
   private final Consumer<Set<Integer>> disk;
+  private final UnaryOperator<TableId> tables;
   private volatile boolean hasChanged;
 
   /**
-   * @param disk stores the ranges, and blocks until they are stored
+   * @param disk stores the ranges, and blocks until they are stored; may throw an {@link
+   *     UncheckedIOException}
+   * @param tables drops a table, and returns the one that takes its place
    */
-  public LostLogs(Collection<Integer> ranges, Consumer<Set<Integer>> disk) {
+  public LostLogs(
+      Collection<Integer> ranges, Consumer<Set<Integer>> disk, UnaryOperator<TableId> tables) {
+    this.tables = tables;
     this.ranges.addAll(ranges);
     this.disk = disk;
   }
@@ -38,8 +46,23 @@ public final class LostLogs {
     }
   }
 
-  /** Stores what has changed. Blocks on the disk. */
-  public void keep() {
+  /**
+   * Gives up the damaged table of a log, and returns an empty one. The loss is on disk first: else
+   * the log could take itself for a new one after a crash. Blocks on the disk.
+   *
+   * @throws UncheckedIOException if that fails; the table stays
+   */
+  synchronized TableId replace(TableId damaged) {
+    ranges.add(damaged.range());
+    disk.accept(Set.copyOf(ranges));
+    return tables.apply(damaged);
+  }
+
+  /**
+   * Stores what has changed. Blocks on the disk. If that fails, some logs ask the others once more
+   * after the next start.
+   */
+  public synchronized void keep() {
     if (hasChanged) {
       hasChanged = false;
       disk.accept(Set.copyOf(ranges));

@@ -286,7 +286,10 @@ final class OpenLog {
     } else if (leader != null) { // until then, those that wait here can be sent nowhere
       shared.statistics().leadsNot(table.range());
     }
-    shared.states().note(table.range(), log.canReconfigure() ? log.epoch() : 0, log.isWaiting());
+    shared
+        .states()
+        .note(
+            table.range(), log.canReconfigure() ? log.epoch() : 0, log.isWaiting(), !log.isWhole());
   }
 
   /** Leaves the lead to others while the disk is full. Theirs may be, too: so it asks again. */

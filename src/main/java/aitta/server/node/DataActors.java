@@ -260,11 +260,7 @@ final class DataActors {
   void report(ClusterView view) {
     healing.compareReturned(reports.hinted(view).keySet());
     NodeReport report =
-        local.report(
-            healing.toCompare(),
-            healing.transfers(),
-            reimporter.count().kept(),
-            logs.running().size());
+        local.report(healing.toCompare(), healing.transfers(), reimporter.count().kept(), logs);
     for (NodeId node : view.peers().keySet()) {
       if (view.isReachable(node)) {
         shared.peers().ask(node, report, 0);

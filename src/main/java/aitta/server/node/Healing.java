@@ -128,7 +128,8 @@ final class Healing {
             router.statistics(),
             router.replicas(),
             comparedEpochs,
-            replicaSupervisor);
+            replicaSupervisor,
+            local.mayVote());
   }
 
   /** Number of ranges that may be in handoff at once. */

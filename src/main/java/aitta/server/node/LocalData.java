@@ -13,6 +13,7 @@ import aitta.server.hint.HintDelivery;
 import aitta.server.hint.HintSetup;
 import aitta.server.hint.HintStatistics;
 import aitta.server.hint.HintStore;
+import aitta.server.log.RangeLogs;
 import aitta.server.membership.directory.DataDirectory;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.NodeReport;
@@ -190,6 +191,11 @@ final class LocalData {
     return rowCache;
   }
 
+  /** See {@link ReplicaSetup.Ownership}. */
+  IntPredicate mayVote() {
+    return replicaSetup.ownership().mayVote();
+  }
+
   HintStatistics hintStatistics() {
     return hintStatistics;
   }
@@ -199,10 +205,12 @@ final class LocalData {
    *
    * @param toCompare number of ranges that it has to compare with each owner that is back
    * @param orphanedFolders folders with orphaned data that may exist nowhere else
-   * @param logs number of ranges whose log it has
    */
   NodeReport report(
-      Map<NodeId, Long> toCompare, List<RangeTransfer> transfers, int orphanedFolders, int logs) {
+      Map<NodeId, Long> toCompare,
+      List<RangeTransfer> transfers,
+      int orphanedFolders,
+      RangeLogs logs) {
     Map<NodeId, Long> counted = hintStatistics.counts();
     ReplicaStatistics statistics = router.statistics();
     return new NodeReport(
@@ -211,11 +219,13 @@ final class LocalData {
         statistics.total().bytes(),
         counted == null ? Map.of() : counted,
         toCompare,
-        ownedRanges() - statistics.caughtUpRangesOf(shared.self()),
+        Math.max(
+            ownedRanges() - statistics.caughtUpRangesOf(shared.self()),
+            logs.states().behind(shared.owners()::owns)),
         storage.disk().getAsBoolean(),
         orphanedFolders,
         transfers,
-        logs);
+        logs.running().size());
   }
 
   private int ownedRanges() {

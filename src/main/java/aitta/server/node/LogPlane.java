@@ -105,7 +105,10 @@ final class LogPlane {
             restartingAlone(
                 LogSupervisor.create(
                     running,
-                    range -> restarting(LogReplica.create(storage.logTable(range), setup)))),
+                    range ->
+                        restarting(
+                            Behaviors.<LogReplica.Command>setup(
+                                again -> LogReplica.create(storage.logTable(range), setup))))),
             "logs",
             STORAGE);
     RangeLogs logs = new RangeLogs(running, states, supervisor);

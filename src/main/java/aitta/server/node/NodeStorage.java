@@ -170,7 +170,7 @@ final class NodeStorage {
       if (!lost.equals(noted.orElse(Set.of()))) {
         directory.keepLostLogs(lost);
       }
-      return new LostLogs(lost, this::keepLostLogs);
+      return new LostLogs(lost, this::keepLostLogs, this::replaceLog);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -188,9 +188,15 @@ final class NodeStorage {
   private void keepLostLogs(Set<Integer> ranges) {
     try {
       directory.keepLostLogs(ranges);
-    } catch (IOException e) { // they ask the others once more after the next start
-      LOG.error("Cannot record which logs know that they were lost: {}", e.getMessage());
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot record which logs are lost", e);
     }
+  }
+
+  private TableId replaceLog(TableId damaged) {
+    logTables.put(damaged.range(), damaged.next());
+    dropped.drop(damaged);
+    return damaged.next();
   }
 
   // Checks before the node serves requests

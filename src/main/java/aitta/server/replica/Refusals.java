@@ -39,11 +39,21 @@ public final class Refusals {
 
   /** Whether the data is damaged, so that reading again does not help. */
   public static boolean isDamage(Throwable e) {
+    return isDamage(e, true);
+  }
+
+  /** The same, where this node's disk is to blame, and no defect that all nodes may share. */
+  public static boolean isDamageOfDisk(Throwable e) {
+    return isDamage(e, false);
+  }
+
+  private static boolean isDamage(Throwable e, boolean ofFormat) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) { // Pekko wraps exceptions
       if (cause instanceof CorruptionException corruption) {
         return !corruption.stopsWrites(); // the table may be whole once the store is opened again
       }
-      if (cause instanceof MalformedException || cause instanceof JournalCorruptException) {
+      if (ofFormat && cause instanceof MalformedException
+          || cause instanceof JournalCorruptException) {
         return true;
       }
     }

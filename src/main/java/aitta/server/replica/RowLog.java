@@ -1,6 +1,7 @@
 package aitta.server.replica;
 
 import aitta.core.codec.MalformedException;
+import aitta.server.journal.segment.JournalCorruptException;
 import aitta.server.storage.DiskFullException;
 import aitta.server.storage.RowChange;
 import aitta.server.storage.RowStore;
@@ -306,10 +307,7 @@ public final class RowLog extends BehaviorInterceptor<Object, Object> {
     private void expect(long seqNr) {
       long journalled = lastSequenceNumber(context);
       if (journalled != seqNr) {
-        throw new MalformedException(
-            String.format(
-                "%s has events up to %s, and the journal goes on at %s",
-                table, (seqNr - 1), journalled));
+        throw new JournalCorruptException(table.persistenceId(), seqNr - 1, journalled - 1);
       }
     }
 

@@ -80,7 +80,9 @@ class LogReplicaTest {
   void theOnlyOwnerGoesOnWithAnOlderCopy() {
     log.write(KEY, "12", 0);
     system.stop(log.actor);
-    log = new LogUnderTest(system, TABLE, new LostLogs(List.of(LogUnderTest.RANGE), kept -> {}));
+    log =
+        new LogUnderTest(
+            system, TABLE, new LostLogs(List.of(LogUnderTest.RANGE), kept -> {}, TableId::next));
     assertThat(log.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
   }
 

@@ -75,7 +75,7 @@ final class LogUnderTest {
   }
 
   LogUnderTest(TestSystem system, TableId table) {
-    this(system, table, new LostLogs(List.of(), ranges -> {}));
+    this(system, table, new LostLogs(List.of(), ranges -> {}, TableId::next));
   }
 
   LogUnderTest(TestSystem system, TableId table, LostLogs lost) {

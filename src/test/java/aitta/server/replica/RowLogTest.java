@@ -2,7 +2,7 @@ package aitta.server.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.codec.MalformedException;
+import aitta.server.journal.segment.JournalCorruptException;
 import aitta.server.storage.DiskFullException;
 import aitta.server.storage.RowChange;
 import aitta.server.storage.RowStore;
@@ -88,7 +88,7 @@ class RowLogTest {
     try (TestSystem system = TestSystem.with(journal, dir)) {
       Throwable cause = new LogUnderTest(system, TABLE).failure();
       assertThat(Refusals.isDamage(cause)).as("%s", cause).isTrue();
-      assertThat(cause).hasStackTraceContaining(MalformedException.class.getSimpleName());
+      assertThat(cause).hasStackTraceContaining(JournalCorruptException.class.getSimpleName());
       assertThat(system.store().get(TABLE, row(3))).as("event after the gap").isNull();
     }
   }

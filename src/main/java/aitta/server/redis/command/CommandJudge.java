@@ -10,6 +10,7 @@ import aitta.core.strong.StoredObject;
 import aitta.core.strong.WrongKindException;
 import aitta.server.log.Judge;
 import aitta.server.log.TakesLongException;
+import aitta.server.storage.CorruptionException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,7 +121,7 @@ public final class CommandJudge {
       throw e;
     } catch (RedisError e) {
       return failed(e.getMessage() + "; nothing was done");
-    } catch (TakesLongException e) {
+    } catch (TakesLongException | CorruptionException e) {
       throw e;
     } catch (RuntimeException e) { // which would else end the leader
       if (running.isUnwanted()) { // what it reads may have changed meanwhile
