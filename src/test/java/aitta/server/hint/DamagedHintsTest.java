@@ -54,6 +54,9 @@ class DamagedHintsTest {
       system.store().flush();
     }
     flipAThirdIn();
+    // At each interval the store finds its way round the damage, with some hundred scans. At the
+    // usual 50 ms of tests, a busy machine gets to nothing else.
+    targets.setInterval(Duration.ofSeconds(1));
     TestSystem system = TestSystem.real(dir);
     try {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
