@@ -155,6 +155,14 @@ public final class RangeLog {
         && entries.at(disk.safe()).term() == term;
   }
 
+  /** Whether another owner is known to have all that is decided. */
+  public boolean isReplicated() {
+    return phase instanceof Leader leader
+        ? leader.peers().values().stream()
+            .anyMatch(peer -> !peer.isCopying() && peer.has() >= decided)
+        : leader().isPresent();
+  }
+
   /** Size of the entries that it holds in memory. */
   public long bytes() {
     return entries.bytes();

@@ -9,6 +9,7 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RecentAnswers;
 import aitta.core.strong.Transaction;
 import aitta.server.storage.CorruptionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -17,8 +18,9 @@ import java.util.function.Supplier;
  * {@link RecentAnswers} and repeats it.
  *
  * @param n owners of the range
+ * @param damage told of rows that cannot be read
  */
-record AtMostOnce(Judge judge, int n, LogRoom room) {
+record AtMostOnce(Judge judge, int n, LogRoom room, Consumer<CorruptionException> damage) {
   private static final Outcome TOO_LARGE =
       new Outcome.Overloaded(
           "the change needs more than " + (Transaction.MAX_BYTES >> 20) + " MiB in one entry");
@@ -36,11 +38,9 @@ record AtMostOnce(Judge judge, int n, LogRoom room) {
     try {
       return runAnew(request, objects);
     } catch (CorruptionException e) {
-      if (n > 1) {
-        throw e; // another owner leads then, and this one copies its objects
-      }
+      damage.accept(e);
       return new Outcome.QuorumNotMet(
-          1, 0, "the only copy is damaged; nothing was done: " + e.getMessage());
+          n / 2 + 1, 0, "the copy of the node that leads the key is damaged; nothing was done");
     }
   }
 

@@ -90,7 +90,9 @@ final class Judging {
       LongSupplier terms,
       LongConsumer silence,
       Consumer<LogReplica.Command> log) {
-    this.once = new AtMostOnce(shared.judge(), n, shared.room());
+    this.once =
+        new AtMostOnce(
+            shared.judge(), n, shared.room(), why -> log.accept(new LogReplica.Damaged(why)));
     this.self = shared.self();
     this.log = log;
     this.cleaning = cleaning;

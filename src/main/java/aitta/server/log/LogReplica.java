@@ -47,6 +47,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
           Follow,
           Given,
           Ran,
+          Damaged,
           Due,
           Order {}
 
@@ -102,6 +103,9 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
    * @param outcome null if it was stopped
    */
   record Ran(LongRun run, Outcome outcome) implements Command {}
+
+  /** Reports that a request has met rows that cannot be read. */
+  record Damaged(CorruptionException why) implements Command {}
 
   enum Due implements Command {
     REFUSE,
@@ -178,18 +182,28 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
         log.goOn();
       }
     } catch (CorruptionException e) {
-      if (!replaces(e)) {
+      if (!startsAnew(e)) {
         throw e;
       }
+    }
+    return this;
+  }
+
+  /** Whether it goes on with another table, as this one is damaged. */
+  private boolean startsAnew(CorruptionException why) {
+    boolean isReplaced = why.tables().contains(table) && replaces(why);
+    if (isReplaced) {
       stop();
       events.start(table, this);
     }
-    return this;
+    return isReplaced;
   }
 
   private void take(Command message) {
     if (message instanceof Arrived arrived) {
       arrived.inbox().take().forEach(this::take);
+    } else if (message instanceof Damaged damaged) {
+      startsAnew(damaged.why());
     } else if (message == Due.START) {
       events.start(table, this);
     } else if (message instanceof Reach reach) {
@@ -266,11 +280,11 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   }
 
   /**
-   * Goes on with an empty table if this one is damaged: the leader fills that. A single owner keeps
-   * what it can still read.
+   * Goes on with an empty table if this one is damaged: the leader fills that. Who has the only
+   * copy keeps what it can still read.
    */
   private boolean replaces(Throwable why) {
-    if (!Refusals.isDamageOfDisk(why) || isAlone() && shared.store().mark(table).isPresent()) {
+    if (!Refusals.isDamageOfDisk(why) || hasOnlyCopy()) {
       return false;
     }
     getContext()
@@ -284,8 +298,12 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     return true;
   }
 
-  private boolean isAlone() {
-    return shared.members().apply(table.range()).owners().equals(List.of(shared.self()));
+  private boolean hasOnlyCopy() {
+    if (log != null) {
+      return !log.isReplicated();
+    }
+    return shared.members().apply(table.range()).owners().equals(List.of(shared.self()))
+        && shared.store().mark(table).isPresent();
   }
 
   private void stop() {

@@ -349,6 +349,11 @@ final class OpenLog {
     }
   }
 
+  /** See {@link RangeLog#isReplicated}. */
+  boolean isReplicated() {
+    return log.isReplicated();
+  }
+
   /** What a decided entry does that the table lacks; null if that is not known any more. */
   aitta.core.strong.EntryEffects effects(long index) {
     return decided.effects(index);

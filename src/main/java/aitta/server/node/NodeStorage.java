@@ -186,6 +186,7 @@ final class NodeStorage {
   }
 
   private void keepLostLogs(Set<Integer> ranges) {
+    store().flush(); // else a crash brings back a replaced table that nothing says to be lost
     try {
       directory.keepLostLogs(ranges);
     } catch (IOException e) {
