@@ -55,7 +55,8 @@ final class BatchCodec {
           "a batch has at most 1000 operations, not " + operations.size());
     }
     // Without one, the server would take longer than the client waits for one node.
-    Duration timeout = options.timeout() == null ? HttpCall.USUAL_PATIENCE : options.timeout();
+    Duration timeout =
+        options.timeout() == null ? usualTimeout(operations.size()) : options.timeout();
     TargetBuilder target =
         TargetBuilder.at("/v1/batch")
             .with("atomic", isAtomic)
@@ -68,9 +69,15 @@ final class BatchCodec {
       sent.add(operation(operations.get(i), ids.get(i)));
     }
     return HttpCall.change("POST", target.toString(), repeat)
+        .patient(timeout)
         .within(options.timeout())
         .with("Content-Type", "application/json")
         .with(Json.bytes(new BatchRequest(sent)));
+  }
+
+  /** Grows with each hundred operations, as the server's does, but leaves time for another node. */
+  private static Duration usualTimeout(int operations) {
+    return HttpCall.USUAL_PATIENCE.multipliedBy(Math.min(3, 1 + operations / 100));
   }
 
   /** Whether the batch may be repeated: as far as all of its operations may. */

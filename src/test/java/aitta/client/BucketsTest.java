@@ -348,6 +348,15 @@ class BucketsTest {
   }
 
   @Test
+  void aLargeBatchHasMoreTime() {
+    client.batch(Collections.nCopies(99, BatchOperation.get(Key.of("b", "k"))));
+    client.batch(Collections.nCopies(1000, BatchOperation.get(Key.of("b", "k"))));
+    assertThat(cluster.asked("POST"))
+        .extracting(ScriptedNode.Asked::target)
+        .containsExactly("/v1/batch?timeout=2s", "/v1/batch?timeout=6s");
+  }
+
+  @Test
   void reportsOfTheCluster() {
     assertThat(client.cluster().status().nodes()).hasSize(1);
     assertThat(client.cluster().ring().ranges()).hasSize(MemoryCluster.RANGES);
