@@ -155,8 +155,14 @@ final class DurableState {
       return false;
     }
     Set<TableId> all = new TreeSet<>(damage.tables());
+    if (dropped.containsAll(all)) {
+      // Dropping did not help: RocksDB deletes no file of its first level without reading it.
+      all.clear();
+    }
     LOG.error(
-        "The storage accepts no writes any more; {} will be dropped: {}", all, damage.getMessage());
+        "The storage accepts no writes any more; {} will be dropped: {}",
+        all.isEmpty() ? "all tables" : all,
+        damage.getMessage());
     if (!all.isEmpty()) {
       all.addAll(dropped);
     }
