@@ -9,8 +9,6 @@ import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import aitta.server.replica.TestSystem;
 import aitta.server.replica.Writes;
-import aitta.server.storage.CorruptionException;
-import aitta.server.storage.TableId;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -27,11 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Delivery from a table of hints with a damaged block. */
+/** Delivery from a table of hints with a damaged block that compaction has not met. */
 class DamagedHintsTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
-  private static final TableId TABLE = TableId.hints(0);
   private static final int HINTS = 400;
   private static final Duration LOOK_EVERY = Duration.ofMillis(200); // while hints are sent
   private static final List<Siblings> SETS =
@@ -41,7 +38,7 @@ class DamagedHintsTest {
 
   @Test
   void hintsBesideADamagedBlockAreDelivered() throws IOException {
-    try (TestSystem system = TestSystem.real(dir)) {
+    try (TestSystem system = TestSystem.withLargeMemtables(dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
       for (int i = 0; i < HINTS; i += 20) { // the journal of the test takes small events
         List<CompletableFuture<PeerMessage.Reply>> kept = new ArrayList<>();
@@ -50,6 +47,9 @@ class DamagedHintsTest {
         }
         assertThat(kept.stream().map(HintsUnderTest::get))
             .allMatch(PeerMessage.HintStored.class::isInstance);
+        if (i == 0) {
+          system.store().flush(); // RocksDB rewrites its oldest file; the damage goes into another
+        }
       }
       system.store().flush();
     }
@@ -57,32 +57,22 @@ class DamagedHintsTest {
     // At each interval the store finds its way round the damage, with some hundred scans. At the
     // usual 50 ms of tests, a busy machine gets to nothing else.
     targets.setInterval(Duration.ofSeconds(1));
-    TestSystem system = TestSystem.real(dir);
-    try {
+    try (TestSystem system = TestSystem.withLargeMemtables(dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
       targets.reach(A);
       targets.reach(B);
       await()
           .atMost(HintsUnderTest.PATIENCE)
           .pollInterval(LOOK_EVERY)
-          .until(
-              () ->
-                  metByCompaction(system)
-                      || delivered() > HINTS && hints.statistics.damagedPlaces() > 0);
+          .until(() -> delivered() > HINTS && hints.statistics.damagedPlaces() > 0);
       await()
           .atMost(HintsUnderTest.PATIENCE)
           .pollInterval(LOOK_EVERY)
           .until(
               () -> {
                 int sent = targets.sent();
-                return metByCompaction(system)
-                    || delivered() > 3 * HINTS / 2 && sent == targets.sent();
+                return delivered() > 3 * HINTS / 2 && sent == targets.sent();
               });
-      if (metByCompaction(system)) {
-        // Compaction was faster: the store takes no writes until it is opened without this table.
-        assertThat(system.store().damage().orElseThrow().tables()).containsExactly(TABLE);
-        return;
-      }
       assertThat(delivered()).isLessThan(2 * HINTS);
       Key fresh = Key.of("z-bucket", "fresh");
       assertThat(HintsUnderTest.get(hints.store(fresh, set(0), A)))
@@ -90,22 +80,7 @@ class DamagedHintsTest {
       await()
           .atMost(HintsUnderTest.PATIENCE)
           .until(() -> targets.siblings(A, fresh).equals(set(0)));
-    } finally {
-      close(system);
     }
-  }
-
-  /** Closes the system. The last flush fails if compaction has met the damage. */
-  private static void close(TestSystem system) {
-    try {
-      system.close();
-    } catch (CorruptionException e) {
-      assertThat(e).hasMessageContaining("block checksum mismatch").hasMessageContaining(".sst");
-    }
-  }
-
-  private static boolean metByCompaction(TestSystem system) {
-    return system.store().statistics().backgroundErrors() > 0;
   }
 
   private int delivered() {

@@ -30,8 +30,8 @@ public final class TestSystem implements AutoCloseable {
   private final StateStore store;
   private final ActorTestKit kit;
 
-  private TestSystem(Path dir, TestJournal journal) {
-    store = StateStore.open(dir.resolve("state"), STATE);
+  private TestSystem(Path dir, TestJournal journal, StateSettings state) {
+    store = StateStore.open(dir.resolve("state"), state);
     StorageSetup storage = new StorageSetup(store);
     String plugin = journal == null ? JournalMonitor.PLUGIN_ID : TestJournal.PLUGIN;
     Config config =
@@ -55,12 +55,20 @@ public final class TestSystem implements AutoCloseable {
 
   /** Opens a system with the journal that nodes use. */
   public static TestSystem real(Path dir) {
-    return new TestSystem(dir, null);
+    return new TestSystem(dir, null, STATE);
+  }
+
+  /**
+   * As {@link #real}, but some megabytes of rows make no file until a test flushes them. RocksDB
+   * compacts from four files on.
+   */
+  public static TestSystem withLargeMemtables(Path dir) {
+    return new TestSystem(dir, null, STATE.withMemtableBytes(64 << 20));
   }
 
   /** Opens a system with a journal that a test controls. */
   public static TestSystem with(TestJournal journal, Path dir) {
-    return new TestSystem(dir, journal);
+    return new TestSystem(dir, journal, STATE);
   }
 
   /**
