@@ -72,7 +72,8 @@ final class HintState {
    */
   void store(HintId id, Hint current, Siblings incoming, long nowMillis) {
     boolean fresh = current == null || current.isDeleted();
-    if (!fresh && current.siblings().includes(incoming)) {
+    // A field that was never written comes with its object alone, and would pass for a deletion.
+    if (fresh ? incoming.isEmpty() : current.siblings().includes(incoming)) {
       return;
     }
     Hint next =

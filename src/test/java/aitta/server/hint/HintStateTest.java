@@ -50,6 +50,14 @@ class HintStateTest {
     assertThat(state.nextBatch(1000)).isNull();
   }
 
+  /** A condition on it may fail while owners differ on its object. */
+  @Test
+  void aFieldThatWasNeverWrittenMakesNoHint() {
+    store(new HintId(A, KEY.inMap("f")), Siblings.EMPTY.withObject(Writes.set(PEER, 1, "one")), 10);
+    assertThat(state.counts()).isEmpty();
+    assertThat(state.bytes()).isZero();
+  }
+
   @Test
   void hintsAreCountedPerTarget() {
     store(FOR_A, Writes.set(PEER, 1, "one"), 10);
