@@ -22,7 +22,6 @@ import aitta.server.http.message.HttpDates;
 import aitta.server.http.message.Problems;
 import aitta.server.http.message.SiblingsJson;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -57,7 +56,7 @@ final class FieldAnswers {
     long now = answers.clock().getAsLong();
     return hasLive(read, now)
         ? BatchAnswer.Result.of(
-            document(read.page(), kindOf(read.page(), now), answers.latest(), now),
+            show(read.page(), kindOf(read.page(), now), answers.latest(), now).document(),
             token(read, answers, now))
         : BatchAnswer.Result.of(404, null, null);
   }
@@ -107,15 +106,17 @@ final class FieldAnswers {
     headers.add(RawHeader.create("Aitta-Quorum", read.answered() + "/" + read.n()));
     PartKind shown = kind == null ? kindOf(read.page(), nowMillis) : kind;
     headers.add(RawHeader.create("Aitta-Kind", shown.label()));
-    FieldPage document = document(read.page(), shown, latest, nowMillis);
-    if (document.expires() != null) {
-      long expires = Instant.parse(document.expires()).toEpochMilli();
-      headers.add(RawHeader.create("Aitta-Expires", HttpDates.header(expires)));
+    Shown page = show(read.page(), shown, latest, nowMillis);
+    if (page.expiresAtMillis() != 0) {
+      headers.add(RawHeader.create("Aitta-Expires", HttpDates.header(page.expiresAtMillis())));
     }
-    return AnswerBuilder.json(200, headers, document);
+    return AnswerBuilder.json(200, headers, page.document());
   }
 
-  private static FieldPage document(PartPage page, PartKind kind, boolean latest, long nowMillis) {
+  /** A page as a client gets it, and when its object ends; 0 for never. */
+  private record Shown(FieldPage document, long expiresAtMillis) {}
+
+  private static Shown show(PartPage page, PartKind kind, boolean latest, long nowMillis) {
     List<FieldPage.Field> fields = new ArrayList<>();
     long expires = 0;
     for (PartPage.Part part : page.parts()) {
@@ -125,13 +126,16 @@ final class FieldAnswers {
         expires = view instanceof ClientView.One one ? one.version().expiresAtMillis() : expires;
       }
     }
-    return new FieldPage(
-        kind.label(),
-        fields,
-        expires == 0 ? null : HttpDates.json(expires),
-        page.hasMore()
-            ? Cursor.encode(new String(PartOrder.next(page.last()), StandardCharsets.ISO_8859_1))
-            : null);
+    FieldPage document =
+        new FieldPage(
+            kind.label(),
+            fields,
+            expires == 0 ? null : HttpDates.json(expires),
+            page.hasMore()
+                ? Cursor.encode(
+                    new String(PartOrder.next(page.last()), StandardCharsets.ISO_8859_1))
+                : null);
+    return new Shown(document, expires);
   }
 
   private static PartKind kindOf(PartPage page, long nowMillis) {
