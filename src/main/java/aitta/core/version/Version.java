@@ -84,6 +84,22 @@ public record Version(
     return with(new Dot(dot.writer(), counter), firstDot, deleted, value);
   }
 
+  /** Copies a version that was not sent yet with another timestamp. */
+  public Version writtenAt(long other) {
+    return new Version(
+        dot,
+        firstDot,
+        other,
+        latest,
+        deleted,
+        expiresAtMillis,
+        contentType,
+        contentEncoding,
+        additions,
+        value,
+        more);
+  }
+
   private Version with(Dot name, Dot first, boolean isDeleted, byte[] bytes) {
     return new Version(
         name,

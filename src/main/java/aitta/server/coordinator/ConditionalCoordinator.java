@@ -7,10 +7,13 @@ import aitta.core.quorum.Request;
 import aitta.core.quorum.WriteRound;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
+import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
+import aitta.server.replica.RangeReplica;
 import aitta.server.replica.VersionAssignment;
+import aitta.server.replica.WaitingWrite;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -23,12 +26,32 @@ import java.util.Set;
  * <p>Once it knows what the write replaces, it asks the client's node whether to go on: the client
  * may have gone, or the node may have given the write to another leader.
  *
+ * <p>The time to live of a field is in the row of its object, where only replicas give out dots. So
+ * this node's replica sets it once the write goes on, and that row is sent with the field: no owner
+ * has the field without it, and a write that is refused sets none.
+ *
  * <p>Owners answer only while they serve this leader. Where too few do, another one leads by now,
  * and gets the write, unless a version was sent already.
  */
 final class ConditionalCoordinator implements Coordinator {
   /** Outcome of a write for which nothing was done, and which its node may send again. */
   static final Outcome FOR_NEXT_LEADER = null;
+
+  /** This write, as the replica sees it that gives its object the time to live. */
+  private final class Waiting implements WaitingWrite {
+    @Override
+    public boolean isWanted() {
+      return !isLate();
+    }
+
+    @Override
+    public void assigned(Assignment reply) {
+      running.tell(new VersionAssigned(reply));
+    }
+
+    @Override
+    public void stored(PeerMessage.Reply reply) {} // the field is stored when it is sent
+  }
 
   /** Time between two checks whether the client's node can still say that it goes on. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
@@ -49,6 +72,7 @@ final class ConditionalCoordinator implements Coordinator {
 
   private boolean isLed = true; // as far as the owners say
   private AssignedVersion version; // null before there is one
+  private boolean prolongs; // whether this node's replica was asked for the time to live
   private SentVersion sent; // null before that is on its way
   private WriteRound round; // of the same; null before
   private final Set<NodeId> answered = new HashSet<>(); // nodes that have answered it
@@ -106,7 +130,7 @@ final class ConditionalCoordinator implements Coordinator {
       return onWake();
     }
     if (version != null) {
-      return onGoOn(reply);
+      return prolongs ? this : onGoOn(reply);
     }
     if (reply instanceof PeerMessage.DataReply data) {
       if (data.isOther() && data.caughtUp() && write.content() != null) {
@@ -179,7 +203,35 @@ final class ConditionalCoordinator implements Coordinator {
   private Coordinator onGoOn(PeerMessage.Reply reply) {
     return isRefusedAsLate(reply)
         ? end(WriteOutcomes.UNWANTED)
-        : reply instanceof PeerMessage.GoOn ? send() : this;
+        : reply instanceof PeerMessage.GoOn ? goOn() : this;
+  }
+
+  private Coordinator goOn() {
+    if (!write.key().isPart() || write.untilMillis() == 0) {
+      return send();
+    }
+    prolongs = true;
+    running.wakeAt(running.deadlineNanos());
+    RangeReplica.AssignVersion request =
+        new RangeReplica.AssignVersion(
+            route.epoch(), write, Context.EMPTY, 0, version, false, new Waiting());
+    shared.assigner().assign(route.range(), request);
+    return this;
+  }
+
+  @Override
+  public Coordinator onVersionAssigned(VersionAssigned message) {
+    if (sent != null) {
+      return this;
+    }
+    if (isLate()) {
+      return onWake();
+    }
+    if (message.reply() instanceof WaitingWrite.Assigned assigned) {
+      version = (AssignedVersion) assigned.outcome();
+      return send();
+    }
+    return end(FOR_NEXT_LEADER);
   }
 
   private static boolean isRefusedAsLate(PeerMessage.Reply reply) {
@@ -261,7 +313,7 @@ final class ConditionalCoordinator implements Coordinator {
       return this;
     }
     if (sent == null) {
-      return end(isLate() && cameLate ? FOR_NEXT_LEADER : notMet());
+      return end(isLate() && cameLate && !prolongs ? FOR_NEXT_LEADER : notMet());
     }
     round.slow().forEach(sent::send);
     long next = running.deadlineNanos();
@@ -293,7 +345,7 @@ final class ConditionalCoordinator implements Coordinator {
             + " is checked against and written to a strict quorum of its owners "
             + route.owners()
             + WriteOutcomes.catchingUp(read.catchingUp())
-            + (sent == null
+            + (sent == null && !prolongs
                 ? "; nothing was done"
                 : "; it may still take effect, but never over a later winner"));
   }

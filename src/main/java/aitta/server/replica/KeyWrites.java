@@ -124,6 +124,11 @@ final class KeyWrites {
       message.waiting().assigned(new WaitingWrite.Refused(Reason.LATE, "range " + range));
       return;
     }
+    if (message.write().precondition() != null) {
+      AssignedVersion version = prolong(message.write(), message.prepared(), now);
+      message.waiting().assigned(new WaitingWrite.Assigned(version));
+      return;
+    }
     Key conflict = parts.conflict(message.write(), now);
     if (conflict != null) {
       message.waiting().assigned(new WaitingWrite.Assigned(new NextVersion.WrongKind(conflict)));
@@ -167,19 +172,30 @@ final class KeyWrites {
   }
 
   /**
-   * Returns the siblings on which a new version builds. Before a write to a field, an addition, or
-   * a prolonged time to live, the object's expiry is brought up to date, see {@link
-   * ReplicaState#updateExpiry}; it is sent with the field.
+   * Gives an object the time to live of a conditional write to a field, as it would that of a plain
+   * one. The field is not stored yet: owners take it from their leader only.
+   *
+   * @param judged version of the field, with what a quorum knows of the object
+   */
+  private AssignedVersion prolong(Request.Write write, AssignedVersion judged, long now) {
+    Key object = write.key().object();
+    joinObject(object, judged.siblings().related().ends());
+    Siblings row = updateExpiry(object, write.untilMillis(), judged.timestamp());
+    AssignedVersion version = VersionAssignment.withObject(judged, row, now);
+    shared.clock().observe(version.timestamp());
+    return version;
+  }
+
+  /**
+   * Returns the siblings on which a new version builds. Before a write to a field, or an addition,
+   * the object's expiry is brought up to date, see {@link ReplicaState#updateExpiry}; it is sent
+   * with the field.
    */
   private Siblings sendable(Request.Write write, Siblings current, long above, long now) {
     Key key = write.key();
     boolean caughtUp = isCaughtUp.getAsBoolean();
     Siblings own = caughtUp ? current : sent.of(key);
-    boolean prolongs =
-        write.content() != null
-            && write.content().isPresent()
-            && write.supersedes() == Request.Supersedes.Nothing.INSTANCE;
-    if (!key.isPart() && !write.adds() && !prolongs) {
+    if (!key.isPart() && !write.adds()) {
       return own;
     }
     long until = key.isPart() ? write.untilMillis() : 0;

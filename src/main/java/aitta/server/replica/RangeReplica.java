@@ -55,8 +55,8 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
    *
    * @param readContext context that was read from other owners; a plain overwrite supersedes it
    * @param above the version's timestamp is higher than this
-   * @param prepared version to be stored now, of a write with a context; null for none. If it
-   *     cannot be stored any more, another one is prepared
+   * @param prepared version to be stored now if it still can, else another one is prepared; null
+   *     for none. That of a conditional write only gets the time to live of its object
    * @param isStored whether the version is stored at once; else it is only prepared, and stored
    *     later or never
    */

@@ -144,14 +144,25 @@ public final class VersionAssignment {
     return new AssignedVersion(result, dot, superseded, version.timestamp());
   }
 
+  /**
+   * Returns the version of a conditional write of a field with the row of its object, which has got
+   * the write's time to live. It becomes newer than all in that row: the object may have expired
+   * since the condition was judged, and the field then begins the next one.
+   */
+  static AssignedVersion withObject(AssignedVersion judged, Siblings object, long nowMillis) {
+    long floor = Math.max(judged.timestamp(), object.highestTimestamp());
+    Version version =
+        judged.siblings().find(judged.dot()).writtenAt(HybridTime.next(floor, nowMillis));
+    Siblings result = judged.siblings().write(Context.ofDot(judged.dot()), version);
+    return new AssignedVersion(
+        result.joinObject(object), judged.dot(), judged.superseded(), version.timestamp());
+  }
+
   private static Version version(
       Dot dot, Siblings current, long timestamp, Request.Write write, boolean latest) {
     Request.Content content = write.content();
     if (givesTimeToLive(write)) {
-      boolean prolongs = write.supersedes() == Request.Supersedes.Nothing.INSTANCE;
-      long least = prolongs ? ObjectEnd.of(current).expiresAtMillis() : 0;
-      return ObjectLife.timeToLive(
-          current, dot, timestamp, Math.max(least, content.expiresAtMillis()));
+      return ObjectLife.timeToLive(current, dot, timestamp, content.expiresAtMillis());
     }
     Version version =
         content == null

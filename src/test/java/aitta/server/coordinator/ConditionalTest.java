@@ -17,6 +17,7 @@ import aitta.core.version.Precondition;
 import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
+import aitta.server.replica.Writes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -57,6 +58,15 @@ class ConditionalTest {
     assertThat(cluster.node("a").ask(putIf("z", matches(etagOf(second)))))
         .isInstanceOf(Outcome.PreconditionFailed.class);
     assertThat(cluster.readAt("d")).containsExactly("plain");
+  }
+
+  @Test
+  void aFieldIsNotWrittenWhileTheLeaderCannotSetItsTimeToLive() {
+    cluster.node("a").sealed = true;
+    Request.Write lease = Writes.lease(KEY.inMap("lock"), "mine", Long.MAX_VALUE >> 20);
+    assertThat(cluster.node("d").ask(within(lease, Duration.ofSeconds(1))))
+        .isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(cluster.node("b").replica.stored(lease.key()).isEmpty()).isTrue();
   }
 
   /** The first write to a range comes right after the election, which one owner may have missed. */

@@ -100,10 +100,30 @@ class ObjectPartsTest {
   @Test
   void aNewTimeToLiveBringsNothingBackThatHasExpired() {
     write(Writes.put(field("apples"), "2"));
-    write(Writes.prolong(OBJECT, replica.clock.millis() + 100));
+    long now = replica.clock.millis();
+    lease("pears", now, now + 100);
     await().until(() -> page(PartOrder.NAME, 10).isEmpty());
-    write(Writes.prolong(OBJECT, replica.clock.millis() + 3_600_000));
-    assertThat(page(PartOrder.NAME, 10)).isEmpty();
+    lease("plums", now, now + 3_600_000); // judged before the object expired
+    assertThat(page(PartOrder.NAME, 10)).containsExactly("plums");
+  }
+
+  @Test
+  void aConditionalFieldIsSentWithItsTimeToLive() {
+    long now = replica.clock.millis();
+    Siblings sent = lease("pears", now, now + 3_600_000);
+    assertThat(sent.hasLive(now + 3_599_999)).isTrue();
+    assertThat(sent.hasLive(now + 3_600_000)).isFalse();
+  }
+
+  /** Does as the leader for a conditional write of a new field; returns what it sends. */
+  private Siblings lease(String name, long judgedMillis, long untilMillis) {
+    Request.Write write = Writes.lease(field(name), "mine", untilMillis);
+    Dot dot = new Dot(Dot.CONDITIONAL, 1);
+    AssignedVersion judged =
+        VersionAssignment.conditional(Siblings.EMPTY, write, dot, 0, judgedMillis);
+    Siblings sent = replica.prolong(write, judged).siblings();
+    get(replica.store(field(name), sent));
+    return sent;
   }
 
   /** Another owner's total, after one more addition. */

@@ -6,6 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
 import aitta.core.ring.ReplicaSet;
+import aitta.core.version.AssignedVersion;
 import aitta.core.version.Context;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
@@ -232,6 +233,15 @@ final class ReplicaUnderTest {
     NewVersion assign = new NewVersion(isWanted);
     inbox.tell(new RangeReplica.AssignVersion(epoch, write, Context.EMPTY, 0, null, true, assign));
     return assign;
+  }
+
+  /** Asks for the time to live of a conditional write whose condition holds. */
+  AssignedVersion prolong(Request.Write write, AssignedVersion judged) {
+    NewVersion assign = new NewVersion(() -> true);
+    int epoch = PeerMessage.OfReplica.ANY_EPOCH;
+    inbox.tell(
+        new RangeReplica.AssignVersion(epoch, write, Context.EMPTY, 0, judged, false, assign));
+    return assign.outcome();
   }
 
   static <T> T get(CompletableFuture<T> future) {

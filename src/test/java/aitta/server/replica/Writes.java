@@ -6,6 +6,7 @@ import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
+import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -45,9 +46,18 @@ public final class Writes {
     return put(key, number, Request.Supersedes.OwnTotal.INSTANCE);
   }
 
-  /** Creates the write by which a conditional one of a field prolongs the life of its object. */
-  static Request.Write prolong(Key object, long untilMillis) {
-    return write(object, Request.Content.present(untilMillis), Request.Supersedes.Nothing.INSTANCE);
+  /** Creates a write with a time to live, on the condition that there is nothing. */
+  public static Request.Write lease(Key key, String value, long untilMillis) {
+    Request.Write plain = put(key, value);
+    return new Request.Write(
+        key,
+        new Request.Content(bytes(value), "text/plain", "", untilMillis),
+        plain.supersedes(),
+        Precondition.NothingLive.INSTANCE,
+        plain.w(),
+        true,
+        false,
+        plain.timeout());
   }
 
   /** Creates a delete of all known versions. */

@@ -60,11 +60,7 @@ record BatchRequests(
     if (request instanceof Request.Read read) {
       return caller -> fields.readObject(read, caller);
     }
-    Request.Write write = (Request.Write) request;
-    if (operation.kind() == BatchItem.Kind.DELETE) {
-      return caller -> backend.submit(write, caller);
-    }
-    return caller -> new TimeToLive(backend, clock).submit(write, caller);
+    return caller -> backend.submit(request, caller);
   }
 
   /** Translates one operation as it is for a strong bucket: to a read or a write. */
@@ -89,7 +85,7 @@ record BatchRequests(
     if (operation.kind() == BatchItem.Kind.DELETE) {
       return null;
     }
-    long expires = new TimeToLive(backend, clock).endOf(ttl(operation, key));
+    long expires = ObjectRoutes.endOf(ttl(operation, key), clock);
     return operation.kind() == BatchItem.Kind.ADD
         ? FieldValues.addition(
             "number", operation.get("number").getBytes(StandardCharsets.UTF_8), expires)

@@ -107,7 +107,7 @@ public record ObjectRoutes(
     Duration ttl =
         query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
     Duration timeout = query.timeout(settings.defaultTimeout());
-    long expires = timeToLive().endOf(ttl);
+    long expires = endOf(ttl, clock);
     Request.Write write =
         RequestOptions.of(query, settings.replicas())
             .write(
@@ -120,12 +120,17 @@ public record ObjectRoutes(
     ObjectAnswers answers = new ObjectAnswers(key, bucket.latest(), backend.tokens(), clock);
     return backendCall.run(
         timeout,
-        () -> timeToLive().submit(write, call.beginTrace()),
+        () -> backend.submit(write, call.beginTrace()),
         outcome -> answers.toWrite(outcome, true, call.accept()));
   }
 
-  private TimeToLive timeToLive() {
-    return new TimeToLive(backend, clock);
+  /**
+   * Returns when written content ends, ms since 1970; 0 for never.
+   *
+   * @param ttl null for none
+   */
+  static long endOf(Duration ttl, LongSupplier clock) {
+    return ttl == null ? 0 : clock.getAsLong() + ttl.toMillis();
   }
 
   private CompletionStage<HttpResponse> read(ApiCall call, Key key) throws Refusal {
@@ -199,12 +204,12 @@ public record ObjectRoutes(
           } catch (Refusal refusal) {
             return CompletableFuture.failedFuture(refusal);
           }
-          long expires = timeToLive().endOf(ttl);
+          long expires = endOf(ttl, clock);
           Request.Content content = new Request.Content(value, type, encoding, expires);
           Request.Write write = options.write(key, bucket, conditions, content, timeout).withId(id);
           return backendCall.run(
               timeout,
-              () -> timeToLive().submit(write, call.beginTrace()),
+              () -> backend.submit(write, call.beginTrace()),
               outcome -> answers.toWrite(outcome, wantsBody, call.accept()));
         });
   }

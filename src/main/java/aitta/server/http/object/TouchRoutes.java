@@ -113,11 +113,17 @@ public record TouchRoutes(
     }
 
     private CompletionStage<HttpResponse> touchFields(Siblings object) {
-      Request.Supersedes last = new Request.Supersedes.Exactly(ObjectLife.timesToLive(object));
-      long expires = clock.getAsLong() + ttl.toMillis();
-      return backend
-          .submit(TimeToLive.ofFields(key, expires, last, left()), caller)
-          .thenApply(ended -> answers.toWrite(ended, false, null));
+      Request.Write write =
+          new Request.Write(
+              key,
+              Request.Content.present(clock.getAsLong() + ttl.toMillis()),
+              new Request.Supersedes.Exactly(ObjectLife.timesToLive(object)),
+              null,
+              ConsistencyLevel.QUORUM,
+              true,
+              false,
+              left());
+      return backend.submit(write, caller).thenApply(ended -> answers.toWrite(ended, false, null));
     }
 
     /** Has the leader change the end of whatever is there. */
@@ -179,7 +185,8 @@ public record TouchRoutes(
     }
 
     private Duration left() {
-      return TimeToLive.left(deadlineNanos);
+      Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+      return left.compareTo(EdgeSettings.MIN_TIMEOUT) > 0 ? left : EdgeSettings.MIN_TIMEOUT;
     }
 
     private CompletionStage<HttpResponse> answer(HttpResponse answer) {
