@@ -27,11 +27,16 @@ final class FieldScenes {
   static boolean areOf(long seed) {
     return seed >= Plan.FIRST_SEED_WITH_FIELDS
         && seed < Plan.FIRST_SEED_WITH_STRONG
-        && Math.floorMod(seed, 3) == 1;
+        && (Math.floorMod(seed, 3) == 1 || haveLeases(seed));
+  }
+
+  /** Whether conditional writes of fields have times to live. */
+  static boolean haveLeases(long seed) {
+    return seed >= Plan.FIRST_SEED_WITH_LEASES && seed < Plan.FIRST_SEED_WITH_LIVES;
   }
 
   static Plan plan(long seed, SplittableRandom random) {
-    if (seed >= Plan.FIRST_SEED_WITH_LIVES) {
+    if (seed >= Plan.FIRST_SEED_WITH_LEASES) {
       return lives(seed, random);
     }
     if (seed >= Plan.FIRST_SEED_WITH_BURSTS) {

@@ -38,7 +38,9 @@ final class Flaws {
       return Plan.FIRST_SEED_WITH_RACES;
     }
     if (some.containsKey(name)) {
-      return Plan.FIRST_SEED_WITH_LIVES;
+      return name.contains("conditional field")
+          ? Plan.FIRST_SEED_WITH_LEASES
+          : Plan.FIRST_SEED_WITH_LIVES;
     }
     JobFlaws.addTo(some);
     if (some.containsKey(name)) {

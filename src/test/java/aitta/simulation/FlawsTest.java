@@ -41,6 +41,9 @@ class FlawsTest extends SimulationTestBase {
           Map.entry(
               "a field is refused for a value that one owner has not seen deleted", 4000004737L),
           Map.entry("a time to live outlives the delete of its object", 4000003456L),
+          Map.entry("a conditional field sets its time to live though it is refused", 3500000033L),
+          Map.entry(
+              "the time to live of a conditional field brings back what has expired", 3500000073L),
           Map.entry("an addition brings no time to live", 4000000096L),
           Map.entry("an addition brings back what has expired", 4000000078L),
           Map.entry("the end of an object is forgotten before its fields", 4000000000L),

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
+    "3500000098, a refused condition on a field that was never written left a hint that was only counted",
     "4582008614, a range without a log could not begin one after one owner had left and another was lost",
     "7082009869, a comparison from before a crash made an owner count as compared after it",
     "7081001613, after one dead node each living one passed for dead as its questions were held",

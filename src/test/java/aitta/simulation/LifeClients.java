@@ -27,15 +27,18 @@ import java.util.function.Consumer;
 final class LifeClients {
   private static final BigInteger BASE = BigInteger.valueOf(4); // shows what counted twice
   static final Key FIELD = FieldScenes.LIFE.inMap("a");
+  static final Key OTHER_FIELD = FieldScenes.LIFE.inMap("b");
   static final Key NUMBER = FieldScenes.LIFE.inMap("n");
 
   private final SimulatedCluster cluster;
   private final boolean races;
+  private final boolean leases;
   private final LifeWrites writes;
 
   LifeClients(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.races = cluster.seed() >= Plan.FIRST_SEED_WITH_RACES;
+    this.leases = FieldScenes.haveLeases(cluster.seed());
     this.writes = new LifeWrites(cluster.nodes().size() == FieldScenes.MOST_NODES);
   }
 
@@ -50,6 +53,9 @@ final class LifeClients {
     if (races) {
       kind = kind == Kind.NUMBER ? Kind.VALUE : kind == Kind.TOUCH ? Kind.DELETE : kind;
     }
+    if (leases && kind != Kind.DELETE && random.nextBoolean()) {
+      kind = Kind.FIELD;
+    }
     boolean expires = kind == Kind.TOUCH || kind != Kind.DELETE && random.nextInt(3) == 0;
     SimulatedNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     if (!node.isUp()) {
@@ -57,12 +63,22 @@ final class LifeClients {
     }
     boolean isConditional =
         kind == Kind.VALUE && random.nextBoolean()
-            || kind == Kind.FIELD && random.nextInt(4) < (races ? 3 : 1);
-    boolean isBrief = expires && !(isConditional && kind == Kind.FIELD);
+            || kind == Kind.FIELD && random.nextInt(4) < (races || leases ? 3 : 1);
+    boolean isBrief = expires && (leases || !(isConditional && kind == Kind.FIELD));
     long ttl = isBrief ? random.nextLong(100, 3_000) * MILLI : 0;
     String text = kind == Kind.NUMBER ? power(numbers()) : "v" + writes.all.size();
+    Key key =
+        switch (kind) {
+          case FIELD -> leases && random.nextBoolean() ? OTHER_FIELD : FIELD;
+          case NUMBER -> NUMBER;
+          default -> FieldScenes.LIFE;
+        };
+    Precondition condition = isConditional ? Precondition.NothingLive.INSTANCE : null;
+    if (isConditional && leases && kind == Kind.FIELD && random.nextInt(3) == 0) {
+      condition = Precondition.SomethingLive.INSTANCE;
+    }
     Sent sent =
-        new Sent(kind, text, ttl, isConditional, node, cluster.timeline().now(), isCutOff(node));
+        new Sent(kind, key, text, ttl, condition, node, cluster.timeline().now(), isCutOff(node));
     writes.all.add(sent);
     seesNumber(sent, 0);
     if (ttl != 0) {
@@ -113,12 +129,6 @@ final class LifeClients {
   }
 
   private static Request.Write request(Sent sent, long expiresAt) {
-    Key key =
-        switch (sent.kind) {
-          case FIELD -> FIELD;
-          case NUMBER -> NUMBER;
-          default -> FieldScenes.LIFE;
-        };
     Request.Content content =
         sent.kind == Kind.DELETE
             ? null
@@ -127,10 +137,10 @@ final class LifeClients {
     Supersedes supersedes =
         sent.kind == Kind.NUMBER ? Supersedes.OwnTotal.INSTANCE : Supersedes.AllKnown.INSTANCE;
     return new Request.Write(
-        key,
+        sent.key,
         content,
         supersedes,
-        sent.isConditional ? Precondition.NothingLive.INSTANCE : null,
+        sent.condition,
         ConsistencyLevel.QUORUM,
         !sent.wasCutOff,
         false,
@@ -179,11 +189,18 @@ final class LifeClients {
                 + describe(sent)
                 + ": "
                 + (outcome instanceof Outcome.WriteDone done ? done.dot() : outcome));
+    boolean isFound =
+        sent.needsNothing()
+            ? outcome instanceof Outcome.PreconditionFailed
+            : sent.isConditional && outcome instanceof Outcome.WriteDone;
+    if (isFound && sent.kind == Kind.FIELD && !writes.mayBeFound(sent)) {
+      cluster.wrong(describe(sent) + " found a field that had ended");
+    }
     if (outcome instanceof Outcome.WriteDone) {
       sent.done = Math.min(sent.done, now);
-      if (sent.isConditional) {
+      if (sent.needsNothing()) {
         for (Sent field : writes.all) {
-          boolean isSeen = sent.kind == Kind.FIELD ? field.kind == Kind.FIELD : field.isOfField();
+          boolean isSeen = sent.kind == Kind.FIELD ? field.isOfSameField(sent) : field.isOfField();
           if (isSeen && field != sent && writes.mustBeThere(field, sent, now)) {
             cluster.wrong(describe(sent) + " was done over " + describe(field));
           }
@@ -199,10 +216,10 @@ final class LifeClients {
 
   private static String describe(Sent sent) {
     return sent.kind
-        + " "
+        + (sent.key == OTHER_FIELD ? " b " : " ")
         + sent.text
         + (sent.ttl == 0 ? "" : " for " + sent.ttl / MILLI + " ms")
-        + (sent.isConditional ? " if there is nothing" : "");
+        + (sent.isConditional ? " if there is " + (sent.needsNothing() ? "nothing" : "one") : "");
   }
 
   /** Checks what an owner has once the cluster is at rest. */
@@ -219,8 +236,9 @@ final class LifeClients {
     Siblings object = state.held(FieldScenes.LIFE);
     long now = cluster.timeline().now();
     long millis = owner.clock.millis();
-    Siblings field = state.held(FIELD).withObject(object);
-    String fields = values(field, millis);
+    String fields =
+        values(state.held(FIELD).withObject(object), millis)
+            + values(state.held(OTHER_FIELD).withObject(object), millis);
     ClientView number = ClientView.of(state.held(NUMBER).withObject(object), false, millis);
     BigInteger left =
         number instanceof ClientView.One one
@@ -238,6 +256,7 @@ final class LifeClients {
       boolean isWrong =
           times > 1
               || times == 1 && sent.isDone() && writes.mustBeGone(sent, now)
+              || times == 1 && writes.mustHaveExpired(sent, now)
               || times == 0 && writes.mustBeThere(sent, null, now);
       if (isWrong) {
         cluster.wrong(

@@ -17,6 +17,7 @@ import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
 import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.replica.RangeReplica;
+import aitta.server.replica.WaitingWrite;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -28,6 +29,20 @@ final class LifeFlaws {
   private interface Assigned {
     Request.Write instead(SimulatedNode node, Request.Write write, boolean isOwner);
   }
+
+  private static final WaitingWrite UNHEARD =
+      new WaitingWrite() {
+        @Override
+        public boolean isWanted() {
+          return true;
+        }
+
+        @Override
+        public void assigned(Assignment reply) {}
+
+        @Override
+        public void stored(PeerMessage.Reply reply) {}
+      };
 
   private LifeFlaws() {}
 
@@ -45,6 +60,16 @@ final class LifeFlaws {
                 write.adds() && isOwner
                     ? with(write, withExpired(node, write), write.untilMillis())
                     : write));
+    all.put(
+        "a conditional field sets its time to live though it is refused",
+        Flaw.asked(LifeFlaws::settingFirst));
+    all.put(
+        "the time to live of a conditional field brings back what has expired", replacingFirst());
+    all.put(
+        "a conditional field gets no time to live",
+        assigned(
+            (node, write, isOwner) ->
+                write.precondition() != null ? with(write, write.content().value(), 0) : write));
     all.put(
         "a condition does not see the fields of its object",
         Flaw.answered(
@@ -100,6 +125,56 @@ final class LifeFlaws {
                         apply.proposal(),
                         apply.keys().stream().map(dead -> objectOf(node, dead)).toList())
                     : question));
+  }
+
+  /** Gives an object that has none the time to live of a write that is yet to be judged. */
+  private static PeerMessage.Question settingFirst(
+      SimulatedNode node, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+    if (question instanceof PeerMessage.AskLeader ask
+        && ask.request() instanceof Request.Write write
+        && write.key().isPart()
+        && write.untilMillis() != 0
+        && ObjectEnd.of(node.process().state().held(write.key().object())).expiresAtMillis() == 0) {
+      node.process().submit(timeToLiveOf(write), () -> true, outcome -> {});
+    }
+    return question;
+  }
+
+  /** A write that replaces the times to live of a field's object, those that are over as well. */
+  private static Request.Write timeToLiveOf(Request.Write field) {
+    return new Request.Write(
+        field.key().object(),
+        Request.Content.present(field.untilMillis()),
+        Request.Supersedes.Nothing.INSTANCE,
+        null,
+        field.w(),
+        true,
+        false,
+        field.timeout());
+  }
+
+  /** Has the leader's replica replace a time to live before it records what that has ended. */
+  private static Flaw replacingFirst() {
+    return new Flaw() {
+      @Override
+      VersionAssigner assigner(SimulatedNode node, VersionAssigner assigner) {
+        return (VersionAssigner)
+            ReplicaFlaws.wrapped(
+                VersionAssigner.class,
+                assigner,
+                (method, arguments) -> {
+                  if (arguments[arguments.length - 1] instanceof RangeReplica.AssignVersion asked
+                      && asked.write().precondition() != null) {
+                    Request.Write life = timeToLiveOf(asked.write());
+                    assigner.assign(
+                        (Integer) arguments[0],
+                        new RangeReplica.AssignVersion(
+                            asked.epoch(), life, Context.EMPTY, 0, null, true, UNHEARD));
+                  }
+                },
+                "assign");
+      }
+    };
   }
 
   private static DeadKey objectOf(SimulatedNode node, DeadKey dead) {
@@ -160,7 +235,7 @@ final class LifeFlaws {
         write.key(),
         new Request.Content(number, "text/plain", "", untilMillis),
         write.supersedes(),
-        null,
+        write.precondition(),
         write.w(),
         write.strict(),
         false,

@@ -1,5 +1,7 @@
 package aitta.simulation;
 
+import aitta.core.model.Key;
+import aitta.core.version.Precondition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +24,10 @@ final class LifeWrites {
   /** A write, as its client knows it; times in ns. */
   static final class Sent {
     final Kind kind;
+    final Key key;
     final String text;
     final long ttl; // 0 for none
+    final Precondition condition; // null for none
     final boolean isConditional;
     final SimulatedNode node;
     final long asked;
@@ -34,16 +38,19 @@ final class LifeWrites {
 
     Sent(
         Kind kind,
+        Key key,
         String text,
         long ttl,
-        boolean isConditional,
+        Precondition condition,
         SimulatedNode node,
         long asked,
         boolean wasCutOff) {
       this.kind = kind;
+      this.key = key;
       this.text = text;
       this.ttl = ttl;
-      this.isConditional = isConditional;
+      this.condition = condition;
+      this.isConditional = condition != null;
       this.node = node;
       this.asked = asked;
       this.wasCutOff = wasCutOff;
@@ -51,6 +58,14 @@ final class LifeWrites {
 
     boolean isOfField() {
       return kind == Kind.FIELD || kind == Kind.NUMBER;
+    }
+
+    boolean isOfSameField(Sent other) {
+      return kind == Kind.FIELD && key.equals(other.key);
+    }
+
+    boolean needsNothing() {
+      return condition == Precondition.NothingLive.INSTANCE;
     }
 
     boolean endsAll() {
@@ -97,8 +112,7 @@ final class LifeWrites {
       return false;
     }
     for (Sent other : all) {
-      boolean replaces =
-          other.endsAll() || other.kind == Kind.FIELD && field.kind == Kind.FIELD && other != field;
+      boolean replaces = other.endsAll() || other.isOfSameField(field) && other != field;
       if (other == except || other.isRefused) {
         continue;
       }
@@ -139,8 +153,8 @@ final class LifeWrites {
       if (field.kind == Kind.NUMBER && !other.knewAll) {
         continue;
       }
-      boolean replaces = other.endsAll() || other.kind == Kind.FIELD && field.kind == Kind.FIELD;
-      boolean isLater = other.isDone() && other.asked > field.done;
+      boolean replaces = other.endsAll() || other.isOfSameField(field);
+      boolean isLater = other.done <= now && other.asked > field.done;
       boolean knows = other.isSure() && field.isSure() || isSameSide(field, other);
       if (replaces && isLater && knows && other != field && !isRenewed(field, other)) {
         return true;
@@ -150,6 +164,14 @@ final class LifeWrites {
       }
     }
     return false;
+  }
+
+  /** Whether a condition may find the field that it is about. */
+  boolean mayBeFound(Sent by) {
+    return all.stream().anyMatch(one -> one.wasCutOff)
+        || all.stream()
+            .filter(one -> one != by && one.isOfSameField(by) && !one.isRefused)
+            .anyMatch(one -> !one.isDone() || !mustBeGone(one, by.asked));
   }
 
   /**
@@ -196,7 +218,8 @@ final class LifeWrites {
       }
       boolean isBefore =
           other.latest() + SKEW < life.asked && other.latest() + other.ttl + SKEW < life.asked;
-      if (other.ttl != 0 && !isBefore) {
+      boolean isAfter = field.kind == Kind.FIELD && other.asked > latest + SKEW;
+      if (other.ttl != 0 && !isBefore && !isAfter) {
         return false; // the object may have lived longer, or ended earlier
       }
       if (other.endsAll()
@@ -206,6 +229,23 @@ final class LifeWrites {
       }
     }
     return true;
+  }
+
+  /**
+   * Whether a conditional write of a field must have ended by its own time to live, even if it was
+   * never answered: all times to live are over, and no write of the object can have removed it.
+   */
+  boolean mustHaveExpired(Sent field, long now) {
+    return field.isConditional
+        && field.ttl != 0
+        && all.stream()
+            .filter(other -> other == field || !other.isRefused)
+            .noneMatch(
+                other ->
+                    other.ttl != 0 && other.last() >= now
+                        || other.endsAll()
+                            && other.latest() + SKEW >= field.asked
+                            && other.asked <= field.latest() + SKEW);
   }
 
   /**
@@ -224,7 +264,7 @@ final class LifeWrites {
   }
 
   private static boolean isRival(Sent sent) {
-    return sent.isConditional && sent.isSure() && sent.ttl == 0;
+    return sent.needsNothing() && sent.isSure() && sent.ttl == 0;
   }
 
   /**

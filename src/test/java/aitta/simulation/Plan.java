@@ -150,6 +150,9 @@ record Plan(
   /** First seed whose runs may have bursts of writes to fields, and end their objects. */
   static final long FIRST_SEED_WITH_BURSTS = 3_000_000_000L;
 
+  /** First seed of those whose runs all have conditional writes of fields with times to live. */
+  static final long FIRST_SEED_WITH_LEASES = 3_500_000_000L;
+
   /** First seed whose runs may have times to live of objects with fields. */
   static final long FIRST_SEED_WITH_LIVES = 4_000_000_000L;
 
@@ -172,6 +175,7 @@ record Plan(
           FIRST_SEED_WITH_BACKUPS,
           FIRST_SEED_WITH_FIELDS,
           FIRST_SEED_WITH_BURSTS,
+          FIRST_SEED_WITH_LEASES,
           FIRST_SEED_WITH_LIVES,
           FIRST_SEED_WITH_RACES,
           FIRST_SEED_WITH_STRONG,
@@ -359,7 +363,7 @@ record Plan(
   }
 
   private boolean hasLives() {
-    return seed >= FIRST_SEED_WITH_LIVES && FieldScenes.areOf(seed);
+    return seed >= FIRST_SEED_WITH_LEASES && FieldScenes.areOf(seed);
   }
 
   /** Difference of a node's wall clock; in some runs hours, which change every few seconds. */

@@ -39,6 +39,11 @@ class SimulationTest {
   }
 
   @Test
+  void conditionalFieldsBringTheirTimeToLiveOnlyIfTheyAreWritten() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_LEASES, SCHEDULES / 30);
+  }
+
+  @Test
   void ownersOfStrongBucketsMayLoseTheirDisks() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_LOST_LOGS, SCHEDULES / 30);
   }
