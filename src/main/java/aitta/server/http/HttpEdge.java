@@ -109,13 +109,7 @@ public final class HttpEdge {
             system.dispatcher(), System::nanoTime, settings.defaultTimeout().toNanos() / 2);
     RequestHandler handler =
         new RequestHandler(
-            router,
-            guard,
-            bodies,
-            new LargeAnswers(inFlight),
-            telemetry,
-            line,
-            settings.defaultTimeout());
+            router, guard, bodies, new LargeAnswers(inFlight), telemetry, line, settings);
     BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers =
         Http.get(system).serverLayer(serverSettings(system, settings)).atop(encryption(protection));
     ConnectionServer.Handler serve =

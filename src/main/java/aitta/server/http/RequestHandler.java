@@ -9,6 +9,7 @@ import aitta.server.http.connection.WaitingLine;
 import aitta.server.http.message.AccessGuard;
 import aitta.server.http.message.ApiCall;
 import aitta.server.http.message.BodyReader;
+import aitta.server.http.message.EdgeSettings;
 import aitta.server.http.message.InFlightRequests;
 import aitta.server.http.message.LargeAnswers;
 import aitta.server.http.message.Problems;
@@ -39,6 +40,9 @@ final class RequestHandler {
   /** Time between its last byte and its turn that a request's timeout does not feel. */
   private static final Duration SHORT = Duration.ofMillis(100);
 
+  /** Bytes that a head may have beside the longest URI and the longest context. */
+  private static final int OTHER_HEADERS = 48 << 10;
+
   private final Router router;
   private final AccessGuard guard;
   private final BodyReader bodies;
@@ -47,6 +51,7 @@ final class RequestHandler {
   private final SlowRequests slow;
   private final WaitingLine line;
   private final Duration defaultTimeout;
+  private final int maxHeadBytes;
   private final Map<CompletableFuture<HttpResponse>, ApiCall> open = new ConcurrentHashMap<>();
   private volatile boolean closing;
 
@@ -57,14 +62,15 @@ final class RequestHandler {
       LargeAnswers large,
       Telemetry telemetry,
       WaitingLine line,
-      Duration defaultTimeout) {
+      EdgeSettings settings) {
     this.router = router;
     this.guard = guard;
     this.bodies = bodies;
     this.large = large;
     this.telemetry = telemetry;
     this.line = line;
-    this.defaultTimeout = defaultTimeout;
+    this.defaultTimeout = settings.defaultTimeout();
+    this.maxHeadBytes = settings.maxUriLength() + settings.maxContextLength() + OTHER_HEADERS;
     this.slow = new SlowRequests(telemetry.slowRequest());
   }
 
@@ -122,11 +128,20 @@ final class RequestHandler {
 
   private CompletionStage<HttpResponse> route(ApiCall call) {
     try {
+      checkHead(call);
       return router.answer(call).exceptionally(failure -> refused(call, failure));
     } catch (Refusal refusal) {
       return CompletableFuture.completedFuture(Problems.answer(refusal));
     } catch (RuntimeException defect) {
       return CompletableFuture.completedFuture(refused(call, defect));
+    }
+  }
+
+  /** The parser limits each header alone, and a head stays in memory as long as its request. */
+  private void checkHead(ApiCall call) throws Refusal {
+    if (call.headBytes() > maxHeadBytes) {
+      String detail = "URI and headers are longer than the limit of " + maxHeadBytes + " bytes";
+      throw new Refusal(Problem.of(ProblemType.HEADERS_TOO_LARGE, detail));
     }
   }
 

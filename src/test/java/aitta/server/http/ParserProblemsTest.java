@@ -54,6 +54,15 @@ class ParserProblemsTest {
   }
 
   @Test
+  void headersThatAreTooLargeTogetherAre431() throws Exception {
+    String[] long8 = new String[8];
+    java.util.Arrays.fill(long8, "X: " + "x".repeat(8_000));
+    assertThat(edge.ask("GET /health/live", long8).status()).isEqualTo(200);
+    java.util.Arrays.fill(long8, "X: " + "x".repeat(9_000));
+    isProblem(edge.ask("GET /health/live", long8), 431, "headers-too-large");
+  }
+
+  @Test
   void longestContextGetsPastTheParser() throws Exception {
     RawConnection.Answer answer =
         edge.askWithBody("PUT " + PATH + "k", "x", "Aitta-Context: " + "A".repeat(8192));

@@ -53,6 +53,7 @@ public final class ClientConnection {
   private WaitingLine.Turn turn; // of the request that comes next; null for none
   private long headNanos; // when its first byte was taken
   private volatile long usedNanos = System.nanoTime();
+  private volatile long sentNanos = usedNanos; // when the socket last took bytes
 
   /**
    * @param key registration of the channel, with interest in reading
@@ -253,10 +254,16 @@ public final class ClientConnection {
   }
 
   /**
-   * Ends a connection that has not been used for long, and the input of one whose client does not
-   * complete the head of its next request. The HTTP layer answers that with 400.
+   * Ends a connection that has not been used for long, or whose client takes nothing of an answer
+   * for as long; and the input of one whose client does not complete the head of its next request.
+   * The HTTP layer answers that with 400.
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
+    boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
+    if (isStuck && !isLasting && nowNanos - sentNanos >= idleTimeout.toNanos()) {
+      close(); // whatever it sends meanwhile: its answer holds memory that others need
+      return;
+    }
     boolean isIdle = nowNanos - usedNanos >= idleTimeout.toNanos();
     boolean isLate =
         awaitsHead
@@ -342,7 +349,9 @@ public final class ClientConnection {
     usedNanos = System.nanoTime();
     while (!rest.isEmpty()) {
       rest.copyToBuffer(buffer.clear());
-      rest = rest.drop(channel.write(buffer.flip()));
+      int sent = channel.write(buffer.flip());
+      sentNanos = sent > 0 ? usedNanos : sentNanos;
+      rest = rest.drop(sent);
       if (buffer.hasRemaining()) {
         await(SelectionKey.OP_WRITE);
         break;

@@ -319,4 +319,13 @@ public final class ApiCall {
   BodySink bodySink() {
     return bodySink;
   }
+
+  /** Length of all headers; the raw URI is one of them. */
+  public int headBytes() {
+    int bytes = 0;
+    for (HttpHeader header : request.getHeaders()) {
+      bytes += header.name().length() + header.value().length();
+    }
+    return bytes;
+  }
 }

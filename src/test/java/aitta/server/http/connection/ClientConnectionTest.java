@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,5 +125,22 @@ class ClientConnectionTest {
     assertThat(woken).hasValue(1);
     assertThat(connection.take().size()).isPositive();
     assertThat(connection.begun()).isNull();
+  }
+
+  @Test
+  void aClientThatTakesNothingOfItsAnswerIsEndedThoughItGoesOnSending() throws IOException {
+    AtomicInteger ended = new AtomicInteger();
+    connection.atEnd(ended::incrementAndGet);
+    ByteString part = ByteString.fromArray(new byte[1 << 20]);
+    while (connection.send(part).isEmpty()) {
+      // until the socket takes no more
+    }
+    connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
+    assertThat(ended).hasValue(0);
+
+    send("GET /health/live HTTP/1.1\r\n\r\n");
+    long later = System.nanoTime() + Duration.ofHours(2).toNanos();
+    connection.endIfOverdue(later, SECOND, Duration.ofHours(1));
+    assertThat(ended).hasValue(1);
   }
 }
