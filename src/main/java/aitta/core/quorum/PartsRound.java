@@ -138,10 +138,10 @@ public final class PartsRound {
       return new GiveUp(strict ? r : 1, counted.size());
     }
     List<Slot> used = counted.isEmpty() ? List.copyOf(slots.values()) : counted;
-    if (!late && askMissing(used, asks)) {
-      return new Asking(asks);
+    if (late && !strict || !askMissing(used, asks)) {
+      return answer(used);
     }
-    return answer(used);
+    return late ? new GiveUp(r, r - 1) : new Asking(asks); // what is missing may be a delete
   }
 
   private long newlyAsked() {

@@ -1,7 +1,5 @@
 package aitta.server.replica;
 
-import aitta.core.codec.Input;
-import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.version.HybridTime;
 import aitta.core.version.ObjectEnd;
@@ -38,31 +36,9 @@ final class BucketSizes {
    */
   private record Counted(boolean isThere, long bytes, long end) {
     static final Counted NONE = new Counted(false, 0, 0);
-  }
 
-  /**
-   * Fields of an object, as its row has them.
-   *
-   * @param parts number of all parts, deleted ones included
-   * @param live number of fields that are neither deleted nor replaced with the object
-   */
-  private record Fields(long parts, long live, long bytes, long end) {
-    static final Fields NONE = new Fields(0, 0, 0, 0);
-
-    static Fields decode(byte[] row) {
-      Input in = new Input(row).optional();
-      return new Fields(in.getVarint(), in.getVarint(), in.getVarint(), in.getVarint());
-    }
-
-    byte[] encode() {
-      Output out = new Output(24).putVarint(parts);
-      return live == 0
-          ? out.toBytes()
-          : out.putVarint(live).putVarint(bytes).putVarint(end).toBytes();
-    }
-
-    Counted counted() {
-      return live == 0 ? Counted.NONE : new Counted(true, bytes, end);
+    static Counted of(PartCount fields) {
+      return fields.live() == 0 ? NONE : new Counted(true, fields.bytes(), fields.end());
     }
   }
 
@@ -186,8 +162,7 @@ final class BucketSizes {
       Map<String, RangeStatistics> growth,
       List<RowChange> rows) {
     byte[] row = RowNames.partCount(object);
-    byte[] stored = store.get(table, row);
-    Fields before = stored == null ? Fields.NONE : Fields.decode(stored);
+    PartCount before = PartCount.of(object, table, store);
     long parts = before.parts();
     for (Key part : changed) {
       boolean had = !batch.before().get(part).isEmpty();
@@ -211,14 +186,14 @@ final class BucketSizes {
     }
     boolean keepsEnd = rowBefore == null && before.live() > 0;
     long end = rounded(count.end.expiresAtMillis(), count.object.highestTimestamp());
-    Fields after =
-        new Fields(
+    PartCount after =
+        new PartCount(
             parts,
             Math.max(0, count.live),
             Math.max(0, count.bytes),
             count.live <= 0 || count.hasEndless ? 0 : keepsEnd ? before.end() : end);
-    add(object.bucket(), before.counted(), -1, growth);
-    add(object.bucket(), after.counted(), 1, growth);
+    add(object.bucket(), Counted.of(before), -1, growth);
+    add(object.bucket(), Counted.of(after), 1, growth);
     if (!after.equals(before)) {
       rows.add(new RowChange(row, after.parts() <= 0 ? null : after.encode()));
     }

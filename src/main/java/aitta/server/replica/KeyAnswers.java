@@ -8,6 +8,7 @@ import aitta.core.quorum.PartRange;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;
 import aitta.core.version.Newest;
+import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.clock.NodeClock;
@@ -28,6 +29,9 @@ record KeyAnswers(
     ObjectParts parts,
     LargeRows large) {
   private static final byte[] END = new byte[0];
+
+  /** Number of dead fields above which paging through them takes too long. */
+  private static final int MAX_DEAD = 1_000;
 
   PeerMessage.Reply to(PeerMessage.Fetch fetch, boolean caughtUp) {
     if (large.exceed(fetch)) {
@@ -86,6 +90,9 @@ record KeyAnswers(
     if (!own.siblings().isEmpty()) {
       page.add(own);
     }
+    if (isLeftOut(object, own.siblings())) {
+      return new PartPage(page, END);
+    }
     int most = page.size() + range.limit();
     long bytes = 0;
     byte[] last = END;
@@ -105,6 +112,15 @@ record KeyAnswers(
       }
     }
     return new PartPage(page, END);
+  }
+
+  /**
+   * Whether the fields of an object are many, and dead for good. The coordinator asks for those
+   * that other owners list. What has ended by an expiry may have been prolonged elsewhere.
+   */
+  private boolean isLeftOut(Key object, Siblings own) {
+    PartCount count = PartCount.of(object, table, store);
+    return count.isAllDead() && count.parts() > MAX_DEAD && ObjectEnd.of(own).endedMillis(0) == 0;
   }
 
   private PartPage.Part stored(Key key) {

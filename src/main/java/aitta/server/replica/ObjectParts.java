@@ -49,6 +49,11 @@ final class ObjectParts {
         && (state.hasPendingParts(object) || store.get(table, RowNames.partCount(object)) != null);
   }
 
+  /** Whether a written field may be live. Spares reading the many of a deleted object. */
+  private boolean mayHaveLive(Key object) {
+    return exist() && PartCount.of(object, table, store).live() > 0;
+  }
+
   /** Returns the context of all parts of an object, written or not. */
   Context contextOf(Key object) {
     Context context = Context.EMPTY;
@@ -70,7 +75,7 @@ final class ObjectParts {
   /** Sums up the fields of an object, to judge a condition on all of it. */
   Related fieldsOf(Key object, long nowMillis) {
     Version newest = null;
-    if (has(object)) {
+    if (mayHaveLive(object)) {
       byte[] from = RowNames.parts(object, null);
       try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
         while (scan.next()) {
@@ -165,7 +170,7 @@ final class ObjectParts {
    * Returns the kind of an object that is {@linkplain #showsFields shown} with fields; else null.
    */
   PartKind kindShown(Key object, Siblings value, long nowMillis) {
-    if (!has(object)) {
+    if (!mayHaveLive(object)) {
       return null;
     }
     long newest = value.hasLive(nowMillis) ? ObjectEnd.of(value).replacedAt() : 0;

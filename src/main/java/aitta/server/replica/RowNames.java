@@ -129,7 +129,8 @@ public final class RowNames {
         : object.part(PartKind.of(row[at + 2]), Arrays.copyOfRange(row, at + 3, row.length));
   }
 
-  static byte[] partCount(Key object) {
+  /** Returns the row that counts the parts of an object. */
+  public static byte[] partCount(Key object) {
     return joined(PART_COUNTS, of(object));
   }
 

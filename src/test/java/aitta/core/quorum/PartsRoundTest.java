@@ -62,4 +62,17 @@ class PartsRoundTest {
         .extracting(PartPage.Part::key)
         .containsExactly(first.key());
   }
+
+  /** B may have left the field out as it is deleted. */
+  @Test
+  void aStrictReadGivesUpIfAnOwnerDoesNotTellOfAFieldInTime() {
+    PartRange all = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 100);
+    PartsRound round = new PartsRound(all, nodes("a", "b"), 2, true);
+    round.step();
+    round.replied(node("a"), page(with(Siblings.EMPTY, 1, 5)), true);
+    round.replied(node("b"), page(), true);
+    round.step();
+    round.late();
+    assertThat(round.step()).isInstanceOf(PartsRound.GiveUp.class);
+  }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.PartOrder;
+import aitta.core.quorum.PartPage;
 import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
@@ -15,6 +16,7 @@ import aitta.core.version.ClientView;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
@@ -23,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -241,5 +244,41 @@ class ObjectPartsTest {
     CompletableFuture<List<DeadKey>> dead = new CompletableFuture<>();
     replica.actor.tell(new RangeReplica.FindDead(10, dead::complete));
     assertThat(get(dead)).extracting(DeadKey::key).containsExactly(field("apples"));
+  }
+
+  @Test
+  void theFieldsOfALargeDeletedObjectAreNotSentPageByPage() {
+    IntStream.rangeClosed(1, 1_001)
+        .mapToObj(i -> replica.store(field("f" + i), Writes.set(PEER, i, "x")))
+        .toList()
+        .forEach(ReplicaUnderTest::get);
+    write(Writes.delete(OBJECT));
+    PartRange range = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 10);
+    PeerMessage.Reply reply =
+        get(replica.ask(new PeerMessage.FetchParts(9, OBJECT, range, List.of(), 0)));
+    PartPage page = ((PeerMessage.PartsReply) reply).page();
+    assertThat(page.hasMore()).isFalse();
+    assertThat(page.parts()).extracting(PartPage.Part::key).containsExactly(OBJECT);
+
+    write(Writes.put(field("apples"), "2"));
+    assertThat(page(PartOrder.NAME, 10)).containsExactly("apples");
+  }
+
+  @Test
+  void aReadOfADeletedObjectLooksAtNoneOfItsFields() {
+    IntStream.range(0, 20).forEach(i -> write(Writes.put(field("f" + i), "x")));
+    write(Writes.delete(OBJECT));
+    await().until(() -> system.store().get(ReplicaUnderTest.TABLE, RowNames.of(OBJECT)) != null);
+    CountedRows rows = new CountedRows(system.store(), system.store());
+    ReplicaState state = new ReplicaState(PEER, RangeStatistics.NONE, Writes.NO_LIMITS);
+    ReplicaSiblings siblings =
+        new ReplicaSiblings(
+            ReplicaUnderTest.TABLE, rows, state, new RowCache(1 << 20).ofReplica(0));
+    ObjectParts parts = new ObjectParts(ReplicaUnderTest.TABLE, rows, state, siblings, 1);
+    long now = replica.clock.millis();
+
+    assertThat(parts.showsFields(OBJECT, replica.fetch(OBJECT), now)).isFalse();
+    assertThat(parts.fieldsOf(OBJECT, now)).isEqualTo(Related.NOTHING);
+    assertThat(rows.read()).isLessThan(10);
   }
 }

@@ -5,6 +5,7 @@ import aitta.core.model.PartKind;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
+import aitta.server.replica.PartCount;
 import aitta.server.replica.RowNames;
 import aitta.server.storage.RowScan;
 import aitta.server.storage.RowStore;
@@ -29,6 +30,9 @@ final class ObjectFields {
   static Found find(RowScan scan, TableId table, RowStore store, long nowMillis) {
     Key part = RowNames.keyOf(scan.row());
     Key object = part.object();
+    if (PartCount.of(object, table, store).isAllDead()) {
+      return new Found(null, 0, 0);
+    }
     Siblings own = stored(object, table, store);
     long bytes = 0;
     while (true) {
