@@ -11,7 +11,8 @@ import aitta.core.codec.Output;
 public record BucketSize(long keys, long bytes) {
   static final BucketSize NONE = new BucketSize(0, 0);
 
-  static BucketSize decode(byte[] row) {
+  /** Reads the row of a bucket; null is an empty one. */
+  public static BucketSize decode(byte[] row) {
     if (row == null) {
       return NONE;
     }

@@ -1,12 +1,21 @@
 package aitta.server.log;
 
 import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
 import aitta.core.log.HardState;
 import aitta.core.model.Key;
+import aitta.core.strong.BucketSize;
+import aitta.core.strong.RangeListing;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
+import aitta.server.replica.RangeStatistics;
+import aitta.server.replica.RowNames;
+import aitta.server.storage.RowScan;
 import aitta.server.storage.RowStore;
+import aitta.server.storage.StorageException;
 import aitta.server.storage.TableId;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.function.IntFunction;
 
 /**
@@ -35,5 +44,22 @@ public record LogTables(RowStore store, IntFunction<TableId> tables) {
     byte[] row = store.get(of(range), LogTable.STATE);
     HardState state = row == null ? HardState.fresh() : LogFormat.readState(new Input(row));
     return state.table() == HardState.Table.WHOLE && !state.isLost();
+  }
+
+  /** Number and size of the objects of some ranges, without those that cannot be read now. */
+  public RangeStatistics size(Collection<Integer> ranges) {
+    byte[] from = RangeListing.SIZES.getBytes(StandardCharsets.ISO_8859_1);
+    RangeStatistics sum = RangeStatistics.NONE;
+    for (int range : ranges) {
+      try (RowScan scan = store.scan(of(range), from, RowNames.endOf(from))) {
+        while (scan.next()) {
+          BucketSize bucket = BucketSize.decode(scan.value());
+          sum = sum.plus(new RangeStatistics(bucket.keys(), bucket.bytes()));
+        }
+      } catch (StorageException | MalformedException e) {
+        // The status has to go out all the same; damage is for the log to deal with.
+      }
+    }
+    return sum;
   }
 }

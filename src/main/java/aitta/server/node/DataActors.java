@@ -73,6 +73,8 @@ final class DataActors {
   private final Channels channels;
   private final LostLogs lostLogs;
   private final RangeLogs logs;
+  private final LogTables logTables;
+  private final LogHandoff logHandoff;
   private final Coordination coordination;
   private final ListingPlane listings;
   private final FeedPlane feeds;
@@ -109,7 +111,8 @@ final class DataActors {
     throttling = new ThrottlingSources(system, clock, node.runtimeSettings());
     local =
         new LocalData(guardian, node, shared, storage, routes, throttling.hints(), this::mayVote);
-    LogTables logTables = new LogTables(storage.store(), storage::logTable);
+    logTables = new LogTables(storage.store(), storage::logTable);
+    logHandoff = new LogHandoff(owners, peers);
     channels = ChannelPlane.start(system, node, peers);
     lostLogs = storage.lostLogs(owners);
     logs =
@@ -260,12 +263,18 @@ final class DataActors {
   void report(ClusterView view) {
     healing.compareReturned(reports.hinted(view).keySet());
     NodeReport report =
-        local.report(healing.toCompare(), healing.transfers(), reimporter.count().kept(), logs);
+        local.report(
+            healing.toCompare(), healing.transfers(), reimporter.count().kept(), logs, logTables);
     for (NodeId node : view.peers().keySet()) {
       if (view.isReachable(node)) {
         shared.peers().ask(node, report, 0);
       }
     }
+  }
+
+  /** Whether others have all that this node had, strong objects included. */
+  boolean isEmptied() {
+    return local.isEmptied() && logHandoff.isDone(logs.running().keySet());
   }
 
   /** Last readings of another node's metrics. */

@@ -74,7 +74,7 @@ public final class DataPlane implements Part {
     JournalMonitor journal = JournalMonitor.get(system);
     Checkpointer checkpointer =
         new Checkpointer(storage.store(), journal, settings.journal().maxBytes());
-    Decommission decommission = new Decommission(context, system, local::isEmptied);
+    Decommission decommission = new Decommission(context, system, started::isEmptied);
     timers =
         List.of(
             every(system, LOOK_INTERVAL, () -> look(context, journal)),

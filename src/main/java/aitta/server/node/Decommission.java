@@ -51,7 +51,8 @@ public final class Decommission {
   private boolean saidItIsHeldBack;
 
   /**
-   * @param emptied whether this node has no replica and no hint left
+   * @param emptied whether this node has no replica and no hint left, and the new owners have its
+   *     strong objects
    */
   Decommission(NodeContext context, ActorSystem<?> system, BooleanSupplier emptied) {
     this.context = context;

@@ -13,6 +13,7 @@ import aitta.server.hint.HintDelivery;
 import aitta.server.hint.HintSetup;
 import aitta.server.hint.HintStatistics;
 import aitta.server.hint.HintStore;
+import aitta.server.log.LogTables;
 import aitta.server.log.RangeLogs;
 import aitta.server.membership.directory.DataDirectory;
 import aitta.server.peer.Inbox;
@@ -24,6 +25,7 @@ import aitta.server.replica.LocalDisk;
 import aitta.server.replica.LogStarts;
 import aitta.server.replica.MemoryReads;
 import aitta.server.replica.RangeReplica;
+import aitta.server.replica.RangeStatistics;
 import aitta.server.replica.ReplicaSetup;
 import aitta.server.replica.ReplicaState;
 import aitta.server.replica.ReplicaStatistics;
@@ -210,13 +212,15 @@ final class LocalData {
       Map<NodeId, Long> toCompare,
       List<RangeTransfer> transfers,
       int orphanedFolders,
-      RangeLogs logs) {
+      RangeLogs logs,
+      LogTables logTables) {
     Map<NodeId, Long> counted = hintStatistics.counts();
     ReplicaStatistics statistics = router.statistics();
+    RangeStatistics held = statistics.total().plus(logTables.size(logs.running().keySet()));
     return new NodeReport(
         0,
-        statistics.total().keys(),
-        statistics.total().bytes(),
+        held.keys(),
+        held.bytes(),
         counted == null ? Map.of() : counted,
         toCompare,
         Math.max(

@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * Status that each node sends to all others every few seconds. Not answered.
  *
- * @param keys number of keys in all its replicas
+ * @param keys number of keys in all its replicas, and of its strong objects
  * @param bytes size of their values
  * @param hintsFor number of hints that it holds, by target
  * @param toCompare number of ranges that it has yet to compare with each owner since one of the two

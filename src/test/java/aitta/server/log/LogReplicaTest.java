@@ -7,6 +7,7 @@ import aitta.core.log.Members;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
+import aitta.server.replica.RangeStatistics;
 import aitta.server.replica.TestSystem;
 import aitta.server.storage.TableId;
 import java.nio.file.Path;
@@ -45,6 +46,16 @@ class LogReplicaTest {
     // The leader's first entry, the write, and the delete.
     await().atMost(PATIENCE).until(() -> log.statistics.decidedCount() == 3);
     await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+  }
+
+  @Test
+  void objectsOfAllBucketsAreCountedForTheStatus() {
+    log.write(Key.of("barn", "rye"), "12", 0);
+    log.write(Key.of("shed", "oats"), "345", 0);
+    LogTables tables = new LogTables(system.store(), range -> TABLE);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> tables.size(List.of(TABLE.range())), new RangeStatistics(2, 5)::equals);
   }
 
   @Test

@@ -1,0 +1,74 @@
+package aitta.server.node;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
+import aitta.server.peer.OwnerMessage;
+import aitta.server.peer.Peers;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Finds out whether the owners have the strong objects of the ranges that this node has handed off.
+ * Its own logs cannot tell: when {A,B,C} has become {A,B,D}, C gives up its table as soon as A and
+ * B have everything, and D may copy for long after that.
+ */
+final class LogHandoff {
+  private static final int MAX_ASKED = 500; // in one look
+  private static final int ANSWER_MILLIS = 5_000;
+
+  private record Replica(int range, int epoch, NodeId owner) {}
+
+  private final Owners owners;
+  private final Peers peers;
+  private final Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
+
+  LogHandoff(Owners owners, Peers peers) {
+    this.owners = owners;
+    this.peers = peers;
+  }
+
+  /**
+   * Whether all reachable owners, a majority at least, have said that they have caught up. Asks
+   * those that have not.
+   *
+   * @param ranges whose logs this node has
+   */
+  boolean isDone(Collection<Integer> ranges) {
+    boolean isDone = true;
+    int asked = 0;
+    for (int range : ranges) {
+      ReplicaSet set = owners.replicaSet(range);
+      if (!set.before().contains(owners.self())) {
+        continue; // it has changed again, for which its owners had to have everything
+      }
+      List<NodeId> there = set.owners().stream().filter(owners::isReachable).toList();
+      isDone &= there.size() > set.n() / 2;
+      for (NodeId owner : there) {
+        Replica replica = new Replica(range, set.epoch(), owner);
+        if (!caughtUp.contains(replica)) {
+          isDone = false;
+          if (asked++ < MAX_ASKED) {
+            ask(replica);
+          }
+        }
+      }
+    }
+    return isDone;
+  }
+
+  private void ask(Replica replica) {
+    peers
+        .request(
+            replica.owner(), id -> new OwnerMessage.AskStands(id, replica.range()), ANSWER_MILLIS)
+        .thenAccept(
+            reply -> {
+              if (reply instanceof OwnerMessage.Stands stands && stands.caughtUp()) {
+                caughtUp.add(
+                    new Replica(replica.range(), stands.replicaSet().epoch(), replica.owner()));
+              }
+            });
+  }
+}
