@@ -56,17 +56,21 @@ final class KeyspaceRequests {
   }
 
   /**
-   * First slots of the ranges that a scan goes through. With a tag in its pattern, clients ask the
+   * First slots of the ranges that are searched for a pattern. With a tag in it, clients ask the
    * node that they take for that of its slot, and no other: so each node answers for that.
    */
-  private static List<Integer> scanned(Invocation call) {
+  private static List<Integer> searched(Invocation call, byte[] pattern) {
     if (!call.session().isOfCluster()) {
       return List.of(0);
     }
-    byte[] prefix = new Glob(patternOf(call)).prefix();
+    byte[] prefix = new Glob(pattern).prefix();
     return Spread.hasTag(prefix)
         ? List.of(Spread.slotOf(prefix))
         : call.session().nodes().ownRanges();
+  }
+
+  private static byte[] place(Session session, int slot) {
+    return session.isOfCluster() ? SlotNames.of(slot) : ascii("0");
   }
 
   /** Pattern of a scan; empty for none. */
@@ -89,7 +93,8 @@ final class KeyspaceRequests {
   private static CompletionStage<Reply> keys(Invocation call) {
     String bucket = call.session().bucket();
     return InParallel.each(
-            places(call.session()), place -> call.ask(bucket, place, true, call.arguments()))
+            searched(call, call.bytes(1)),
+            slot -> call.ask(bucket, place(call.session(), slot), true, call.arguments()))
         .thenApply(
             all -> {
               int count = all.stream().mapToInt(some -> (int) some.number()).sum();
@@ -124,7 +129,7 @@ final class KeyspaceRequests {
   /** A cursor of a cluster begins with the first slot of the range in which it is. */
   private static CompletionStage<Reply> scan(Invocation call) {
     Session session = call.session();
-    List<Integer> ranges = scanned(call);
+    List<Integer> ranges = searched(call, patternOf(call));
     long cursor;
     try {
       cursor = Long.parseUnsignedLong(call.text(1));
@@ -140,9 +145,8 @@ final class KeyspaceRequests {
     List<byte[]> command = new ArrayList<>(call.arguments());
     long within = range == next ? cursor & (1L << Cursors.BITS) - 1 : 0;
     command.set(1, ascii(Long.toString(within)));
-    byte[] place = session.isOfCluster() ? SlotNames.of(range) : ascii("0");
     int after = ranges.stream().filter(one -> one > range).findFirst().orElse(0);
-    return call.ask(session.bucket(), place, true, command)
+    return call.ask(session.bucket(), place(session, range), true, command)
         .thenCompose(
             reply -> {
               reply.number();

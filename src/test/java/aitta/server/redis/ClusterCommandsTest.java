@@ -115,10 +115,11 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void aScanWithATagFindsItsKeysAtAnyNode() {
+  void aPatternWithATagFindsItsKeysAtAnyNode() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SET", "{c}:rye", "1"); // slot 7365, of n2
       assertThat(client.ask("SCAN", "0", "MATCH", "{c}:*")).isEqualTo("[\"0\", [\"{c}:rye\"]]");
+      assertThat(client.ask("KEYS", "{c}:*")).isEqualTo("[\"{c}:rye\"]");
     }
   }
 }
