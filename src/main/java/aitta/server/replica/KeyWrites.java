@@ -138,7 +138,7 @@ final class KeyWrites {
     if (!key.isPart() && message.write().replacesAll()) {
       readContext = readContext.join(parts.contextOf(key));
     }
-    Siblings sendable = sendable(message.write(), current, above, now);
+    Siblings sendable = sendable(message, current, above, now);
     current = siblings.newest(key);
     NextVersion outcome = null;
     if (message.prepared() != null) {
@@ -191,14 +191,18 @@ final class KeyWrites {
    * the object's expiry is brought up to date, see {@link ReplicaState#updateExpiry}; it is sent
    * with the field.
    */
-  private Siblings sendable(Request.Write write, Siblings current, long above, long now) {
+  private Siblings sendable(
+      RangeReplica.AssignVersion message, Siblings current, long above, long now) {
+    Request.Write write = message.write();
     Key key = write.key();
     boolean caughtUp = isCaughtUp.getAsBoolean();
     Siblings own = caughtUp ? current : sent.of(key);
     if (!key.isPart() && !write.adds()) {
       return own;
     }
-    long until = key.isPart() ? write.untilMillis() : 0;
+    // An addition that is only prepared is judged again, and if refused must have set no expiry.
+    boolean isFinal = message.isStored() || !write.adds();
+    long until = key.isPart() && isFinal ? write.untilMillis() : 0;
     Siblings row = updateExpiry(key.object(), until, Math.max(above, current.highestTimestamp()));
     return key.isPart() ? own.withObject(row).withoutEnded(now) : row;
   }
