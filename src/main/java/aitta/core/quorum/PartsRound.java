@@ -43,6 +43,7 @@ public final class PartsRound {
   /**
    * Answer the client.
    *
+   * @param answered owners that have told of all fields of the page; 1 at least
    * @param repairs fields that owners lack or have in an older state
    */
   public record Answer(PartPage page, int answered, Map<NodeId, List<PartPage.Part>> repairs)
@@ -138,18 +139,19 @@ public final class PartsRound {
       return new GiveUp(strict ? r : 1, counted.size());
     }
     List<Slot> used = counted.isEmpty() ? List.copyOf(slots.values()) : counted;
-    if (late && !strict || !askMissing(used, asks)) {
-      return answer(used);
+    int whole = used.size() - askMissing(used, asks);
+    if (whole >= Math.min(r, used.size()) || late && !strict) {
+      return answer(used, Math.max(1, whole));
     }
-    return late ? new GiveUp(r, r - 1) : new Asking(asks); // what is missing may be a delete
+    return late ? new GiveUp(r, whole) : new Asking(asks); // what is missing may be a delete
   }
 
   private long newlyAsked() {
     return waiting.stream().filter(node -> !slots.containsKey(node)).count();
   }
 
-  /** Asks owners for fields that others have listed; returns whether some are missing. */
-  private boolean askMissing(List<Slot> used, List<Ask> asks) {
+  /** Asks owners for fields that others have listed; returns how many lack some. */
+  private int askMissing(List<Slot> used, List<Ask> asks) {
     Set<Key> all = new HashSet<>();
     byte[] end = range.order() == PartOrder.NAME ? endOf(used) : new byte[0];
     for (Slot slot : used) { // values behind the shortest page are not needed, and may be large
@@ -162,20 +164,20 @@ public final class PartsRound {
             }
           });
     }
-    boolean missing = false;
+    int lacking = 0;
     for (Map.Entry<NodeId, Slot> entry : slots.entrySet()) {
       Slot slot = entry.getValue();
       if (!used.contains(slot) || slot.parts.keySet().containsAll(all)) {
         continue;
       }
-      missing = true;
+      lacking++;
       if (waiting.add(entry.getKey())) {
         asks.add(
             new Ask(
                 entry.getKey(), all.stream().filter(key -> !slot.parts.containsKey(key)).toList()));
       }
     }
-    return missing;
+    return lacking;
   }
 
   /** Where the shortest page ends; empty if all are the last ones. */
@@ -189,7 +191,7 @@ public final class PartsRound {
   }
 
   /** Merges pages up to where the shortest one ends. */
-  private Answer answer(List<Slot> used) {
+  private Answer answer(List<Slot> used, int answered) {
     byte[] end = endOf(used);
     Map<Key, Siblings> merged = new HashMap<>();
     for (Slot slot : used) {
@@ -210,7 +212,7 @@ public final class PartsRound {
     }
     Collection<PartPage.Part> parts =
         (end.length == 0 ? placed : placed.headMap(end, true)).values();
-    return new Answer(new PartPage(List.copyOf(parts), end), used.size(), repairs);
+    return new Answer(new PartPage(List.copyOf(parts), end), answered, repairs);
   }
 
   private Map<NodeId, List<PartPage.Part>> repairs(Map<Key, Siblings> merged) {

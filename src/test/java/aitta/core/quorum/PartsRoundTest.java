@@ -66,13 +66,34 @@ class PartsRoundTest {
   /** B may have left the field out as it is deleted. */
   @Test
   void aStrictReadGivesUpIfAnOwnerDoesNotTellOfAFieldInTime() {
+    PartsRound round = lackingAtB(true);
+    round.late();
+    assertThat(round.step()).isInstanceOf(PartsRound.GiveUp.class);
+  }
+
+  @Test
+  void anOwnerThatHangsIsNotWaitedForOnceOthersHaveToldOfAllFields() {
+    PartsRound round = lackingAtB(true);
+    round.slow();
+    round.step();
+    round.replied(node("c"), page(with(Siblings.EMPTY, 1, 5)), true);
+    assertThat(((PartsRound.Answer) round.step()).answered()).isEqualTo(2);
+  }
+
+  @Test
+  void anOwnerThatHasNotToldOfAllFieldsDoesNotCountAsAnswered() {
+    PartsRound round = lackingAtB(false);
+    round.late();
+    assertThat(((PartsRound.Answer) round.step()).answered()).isEqualTo(1);
+  }
+
+  private static PartsRound lackingAtB(boolean strict) {
     PartRange all = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 100);
-    PartsRound round = new PartsRound(all, nodes("a", "b"), 2, true);
+    PartsRound round = new PartsRound(all, nodes("a", "b", "c"), 2, strict);
     round.step();
     round.replied(node("a"), page(with(Siblings.EMPTY, 1, 5)), true);
     round.replied(node("b"), page(), true);
     round.step();
-    round.late();
-    assertThat(round.step()).isInstanceOf(PartsRound.GiveUp.class);
+    return round;
   }
 }
