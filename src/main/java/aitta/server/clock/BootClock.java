@@ -11,8 +11,9 @@ import java.util.function.LongSupplier;
  * does. {@link System#nanoTime} stands still then: what waited in a suspended node would seem new,
  * and the node's messages late ever after. Safe for use by many threads.
  *
- * <p>Compares {@link System#nanoTime} with the machine's uptime at most once a millisecond. Without
- * an uptime to read, as on other systems, it is {@link System#nanoTime} alone.
+ * <p>Compares {@link System#nanoTime} with the wall clock at most once a millisecond, and with the
+ * machine's uptime, which takes far longer to read, once the wall clock has leapt. Without an
+ * uptime to read, as on other systems, it is {@link System#nanoTime} alone.
  */
 public final class BootClock implements LongSupplier {
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -22,11 +23,14 @@ public final class BootClock implements LongSupplier {
 
   private static final long UNKNOWN = -1;
 
-  public static final BootClock OF_THIS_MACHINE = new BootClock(System::nanoTime, new Uptime());
+  public static final BootClock OF_THIS_MACHINE =
+      new BootClock(System::nanoTime, System::currentTimeMillis, new Uptime());
 
   private final LongSupplier awake;
+  private final LongSupplier wallMillis;
   private final LongSupplier uptime;
   private final long uptimeAtZero; // uptime when the awake clock would have been 0
+  private long wallAtZero; // the same of the wall clock, in ns, as of the last uptime
   private volatile long suspendedNanos;
   private volatile long nextCheckNanos;
 
@@ -34,8 +38,9 @@ public final class BootClock implements LongSupplier {
    * @param awake monotonic clock that may stand still during a suspension
    * @param uptime time since the machine was started, in ns; {@link #UNKNOWN} if unknown
    */
-  BootClock(LongSupplier awake, LongSupplier uptime) {
+  BootClock(LongSupplier awake, LongSupplier wallMillis, LongSupplier uptime) {
     this.awake = awake;
+    this.wallMillis = wallMillis;
     this.uptime = uptime;
     long up = uptime.getAsLong();
     long now = awake.getAsLong();
@@ -57,12 +62,16 @@ public final class BootClock implements LongSupplier {
     if (before - nextCheckNanos < 0) {
       return; // another thread was first
     }
-    long up = uptime.getAsLong();
-    nextCheckNanos = before + CHECK_NANOS;
-    long suspended = up - uptimeAtZero - awake.getAsLong();
-    if (up != UNKNOWN && suspended - suspendedNanos >= MIN_SUSPENSION_NANOS) {
-      suspendedNanos = suspended;
+    long wall = TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong()) - before;
+    if (Math.abs(wall - wallAtZero) >= MIN_SUSPENSION_NANOS / 5) {
+      wallAtZero = wall;
+      long up = uptime.getAsLong();
+      long suspended = up - uptimeAtZero - awake.getAsLong();
+      if (up != UNKNOWN && suspended - suspendedNanos >= MIN_SUSPENSION_NANOS) {
+        suspendedNanos = suspended;
+      }
     }
+    nextCheckNanos = before + CHECK_NANOS;
   }
 
   /** Uptime of this machine, from {@code /proc/uptime}. For one thread at a time. */

@@ -11,11 +11,19 @@ class BootClockTest {
 
   private final AtomicLong awake = new AtomicLong(700 * MILLI);
   private final AtomicLong uptime = new AtomicLong(90_000 * MILLI);
-  private final BootClock clock = new BootClock(awake::get, uptime::get);
+  private final AtomicLong wall = new AtomicLong(1_700_000_000_000L);
+  private final AtomicLong readings = new AtomicLong();
+  private final BootClock clock = new BootClock(awake::get, wall::get, this::readUptime);
+
+  private long readUptime() {
+    readings.incrementAndGet();
+    return uptime.get();
+  }
 
   private void pass(long awakeMillis, long suspendedMillis) {
     awake.addAndGet(awakeMillis * MILLI);
     uptime.addAndGet((awakeMillis + suspendedMillis) * MILLI);
+    wall.addAndGet(awakeMillis + suspendedMillis);
   }
 
   private long millisPassed(Runnable what) {
@@ -39,8 +47,19 @@ class BootClockTest {
   }
 
   @Test
+  void theUptimeIsReadOnlyWhenTheWallClockLeapsAndDecidesWhetherThatCounts() {
+    millisPassed(() -> pass(2, 0));
+    readings.set(0);
+    millisPassed(() -> pass(500, 0));
+    assertThat(readings).hasValue(0);
+    wall.addAndGet(60_000);
+    assertThat(millisPassed(() -> pass(2, 0))).isEqualTo(2);
+    assertThat(readings).hasValue(1);
+  }
+
+  @Test
   void withoutAnUptimeItIsTheMonotonicClock() {
-    BootClock elsewhere = new BootClock(awake::get, () -> -1);
+    BootClock elsewhere = new BootClock(awake::get, wall::get, () -> -1);
     long before = elsewhere.getAsLong();
     pass(2, 3_000);
     assertThat(elsewhere.getAsLong() - before).isEqualTo(2 * MILLI);
