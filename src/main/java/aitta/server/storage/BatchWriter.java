@@ -1,6 +1,7 @@
 package aitta.server.storage;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -11,9 +12,15 @@ import org.rocksdb.WriteOptions;
 /**
  * Writes rows and their table's mark in one batch, without RocksDB's log. The caller keeps the
  * database open and holds the table's lock.
+ *
+ * @param heldWeight of the rows that all tables hold
  */
 record BatchWriter(
-    RocksDB rocks, ColumnFamilyHandle family, WriteOptions withoutLog, WriteErrors errors) {
+    RocksDB rocks,
+    ColumnFamilyHandle family,
+    WriteOptions withoutLog,
+    WriteErrors errors,
+    AtomicLong heldWeight) {
   private static final int BATCH_OVERHEAD_BYTES = 256;
   private static final int ROW_OVERHEAD_BYTES = 32;
 
@@ -21,17 +28,27 @@ record BatchWriter(
   void apply(TableId table, TableState state, List<RowChange> changes, TableMark mark, int tables)
       throws RocksDBException {
     HeldRows all = state.held().with(changes);
-    if (all.isTooMuch(tables)) {
+    if (!mayHold(table, state, all, tables)) {
       // Not in one batch with the event: until that returns, a reader would find new values of
       // some of its rows in RocksDB, and old ones of others among those that are held.
       writeHeld(table, state);
       all = HeldRows.NONE.with(changes);
     }
-    if (all.isTooMuch(tables)) {
+    if (!mayHold(table, state, all, tables)) {
       write(table, state, changes, mark);
     } else {
-      state.applied(mark, all);
+      hold(state, mark, all);
     }
+  }
+
+  private boolean mayHold(TableId table, TableState state, HeldRows rows, int tables) {
+    return !rows.isTooMuch(tables)
+        || table.kind() == TableId.LOG && rows.fitsLog(heldWeight.get() - state.held().weight());
+  }
+
+  private void hold(TableState state, TableMark mark, HeldRows rows) {
+    heldWeight.addAndGet(rows.weight() - state.held().weight());
+    state.applied(mark, rows);
   }
 
   /** Writes the rows that a table holds, if any. */
@@ -47,7 +64,7 @@ record BatchWriter(
       add(table, changes, batch);
       batch.put(RowKeys.section(table, RowKeys.MARK), mark.encode());
       rocks.write(withoutLog, batch);
-      state.applied(mark, HeldRows.NONE);
+      hold(state, mark, HeldRows.NONE);
       errors.succeeded();
     }
   }
@@ -65,8 +82,10 @@ record BatchWriter(
   }
 
   /** Deletes all rows of the table and its mark. */
-  void drop(TableId table) throws RocksDBException {
+  void drop(TableId table, TableState state) throws RocksDBException {
     rocks.deleteRange(family, withoutLog, RowKeys.start(table), RowKeys.end(table));
+    heldWeight.addAndGet(-state.held().weight());
+    state.drop();
   }
 
   private static int bytes(List<RowChange> changes, TableMark mark) {

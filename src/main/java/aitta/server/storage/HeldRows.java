@@ -22,18 +22,28 @@ final class HeldRows {
   /** Most for one table: 128 small rows, or those of 15 writes of 1 KiB. */
   private static final int MAX_WEIGHT = 32 << 10;
 
-  /** About the most for all tables together. */
+  /** About the most for all tables together; logs may take as much again. */
   private static final int MAX_STORE_WEIGHT = 16 << 20;
+
+  /** Most for a table of a log, see {@link #fitsLog}. */
+  private static final int MAX_LOG_WEIGHT = 1 << 20;
+
+  private static final int MAX_LOG_ROWS = 512;
 
   private static final Comparator<RowChange> BY_ROW =
       (one, other) -> Arrays.compareUnsigned(one.row(), other.row());
 
   private final List<RowChange> newest;
+  private final int[] hashes; // of the names of the newest rows
   private final HeldRows earlier;
+  private final int rows;
   private final long weight;
 
   private HeldRows(List<RowChange> newest, HeldRows earlier, long weight) {
     this.newest = newest;
+    this.hashes = new int[newest.size()];
+    Arrays.setAll(hashes, i -> Arrays.hashCode(newest.get(i).row()));
+    this.rows = earlier == null ? 0 : earlier.rows + Math.max(1, newest.size());
     this.earlier = earlier;
     this.weight = weight;
   }
@@ -52,11 +62,29 @@ final class HeldRows {
     return weight > Math.min(MAX_WEIGHT, MAX_STORE_WEIGHT / tables);
   }
 
+  /**
+   * Whether a log's table may hold these although they are too much. A busy log deletes an entry a
+   * few events after it has written it, and RocksDB then never gets the entry. Not for small rows:
+   * their entries cost little, and each scan passes all that is held.
+   *
+   * @param others weight of the rows that all other tables hold
+   */
+  boolean fitsLog(long others) {
+    return rows <= MAX_LOG_ROWS
+        && weight >= 2L * ROW_WEIGHT * rows
+        && weight <= Math.min(MAX_LOG_WEIGHT, MAX_STORE_WEIGHT - others);
+  }
+
+  long weight() {
+    return weight;
+  }
+
   /** Last change of a row; null if there is none. */
   RowChange find(byte[] row) {
+    int hash = this == NONE ? 0 : Arrays.hashCode(row);
     for (HeldRows event = this; event != NONE; event = event.earlier) {
-      for (int i = event.newest.size() - 1; i >= 0; i--) {
-        if (Arrays.equals(event.newest.get(i).row(), row)) {
+      for (int i = event.hashes.length - 1; i >= 0; i--) {
+        if (event.hashes[i] == hash && Arrays.equals(event.newest.get(i).row(), row)) {
           return event.newest.get(i);
         }
       }

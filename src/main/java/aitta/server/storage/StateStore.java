@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
@@ -56,7 +57,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     family = rocks.getDefaultColumnFamily();
     reader = new RowReader(rocks, family);
     errors = new WriteErrors(rocks);
-    writer = new BatchWriter(rocks, family, withoutLog, errors);
+    writer = new BatchWriter(rocks, family, withoutLog, errors, new AtomicLong());
     guard = new NativeGuard("the state in " + directory);
   }
 
@@ -234,8 +235,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     try {
       TableState state = tables.computeIfAbsent(table, any -> new TableState(null));
       synchronized (state) {
-        writer.drop(table);
-        state.drop();
+        writer.drop(table, state);
       }
       droppedUnflushed.add(table);
     } catch (RocksDBException e) {
