@@ -111,6 +111,11 @@ class Flaw {
     return lost;
   }
 
+  /** Whether a log is noted as lost on the disk before its damaged table is dropped. */
+  boolean recordsDamage() {
+    return true;
+  }
+
   /** Chooses the first request id after a start. */
   RandomGenerator numbers(RandomGenerator random) {
     return random;

@@ -29,6 +29,9 @@ final class Flaws {
     if (name.startsWith("an owner of a strong bucket that lost its disk")) {
       return Plan.FIRST_SEED_WITH_LOST_LOGS;
     }
+    if (name.startsWith("a log whose damaged table")) {
+      return Plan.FIRST_SEED_WITH_LOG_FAULTS;
+    }
     if (name.endsWith("before it is saved")) {
       return Plan.FIRST_SEED_WITH_BACKUPS;
     }

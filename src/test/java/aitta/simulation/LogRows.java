@@ -17,7 +17,7 @@ final class LogRows implements Rows {
 
   LogRows(OpenDisk disk, int range) {
     this.disk = disk;
-    this.table = TableId.log(range);
+    this.table = LogStorage.tableOf(disk, range);
   }
 
   /** Index of the last applied entry. */
@@ -33,7 +33,7 @@ final class LogRows implements Rows {
       return this + " instead of " + other;
     }
     try (RowScan one = disk.scan(table, FIRST, END);
-        RowScan two = other.disk.scan(table, FIRST, END)) {
+        RowScan two = other.disk.scan(other.table, FIRST, END)) {
       while (true) {
         boolean isThere = one.next();
         boolean isOtherThere = two.next();

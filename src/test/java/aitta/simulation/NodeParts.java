@@ -28,12 +28,10 @@ import aitta.server.hint.HintSetup;
 import aitta.server.hint.HintStatistics;
 import aitta.server.hint.HintStore;
 import aitta.server.log.LogReplica;
-import aitta.server.log.LogRoom;
 import aitta.server.log.LogSetup;
 import aitta.server.log.LogStates;
 import aitta.server.log.LogStatistics;
 import aitta.server.log.LogSupervisor;
-import aitta.server.log.LostLogs;
 import aitta.server.log.RangeLogs;
 import aitta.server.node.LocalAnswers;
 import aitta.server.node.ReplicaRouter;
@@ -58,12 +56,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -79,7 +77,6 @@ final class NodeParts {
   }
 
   private static final long BUDGET = 64L << 20;
-  private static final long MAX_LOG_BYTES = 1 << 20;
 
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
@@ -244,33 +241,36 @@ final class NodeParts {
    */
   private void startLogs(ActorContext<Nothing> context) {
     LogStates states = new LogStates();
+    LogStorage storage = new LogStorage(node, cluster, disk, dropped);
     LogSetup setup =
         new LogSetup(
             node.id,
-            disk,
+            new LogDisk(disk),
             node.clock,
             peers,
             new SplittableRandom(31 * cluster.seed() + node.id.hashCode() + disk.disk().start),
             range -> LogSetup.membersOf(owners, range),
-            cluster.flaw().judge(node, cluster.strongJudge()),
+            cluster
+                .strongJudge()
+                .watch(cluster.flaw().judge(node, cluster.strongJudge()), storage::isFull),
             new LedWrites(SimulatedCluster::isStrong, this::lead),
-            lostLogs(),
+            storage.lostLogs(owners),
             states,
-            new LogRoom(0, MAX_LOG_BYTES, () -> false),
+            storage.room(),
             SimulatedCluster.GRACE,
             starts(),
             new LogStatistics(),
             new ChangeSignals());
     ConcurrentHashMap<Integer, Inbox<LogReplica.Command>> running = new ConcurrentHashMap<>();
     ActorRef<LogSupervisor.Command> supervisor =
-        part(
-            context,
-            LogSupervisor.create(running, range -> LogReplica.create(TableId.log(range), setup)));
+        part(context, LogSupervisor.create(running, range -> storage.replica(range, setup)));
     for (TableId table : disk.tables()) {
       if (table.kind() == TableId.LOG) {
         supervisor.tell(new LogSupervisor.Begin(table.range(), null));
       }
     }
+    new TreeSet<>(storage.missed())
+        .forEach(range -> supervisor.tell(new LogSupervisor.Begin(range, null)));
     logs = new RangeLogs(running, states, supervisor);
     tellReachable();
   }
@@ -278,26 +278,6 @@ final class NodeParts {
   private LogStarts starts() {
     long process = 31 * cluster.seed() + node.id.hashCode();
     return new LogStarts(new SplittableRandom(process).nextLong() + cluster.timeline().now());
-  }
-
-  /** Logs that the disk has lost, or may have in an older state, as production finds them. */
-  private LostLogs lostLogs() {
-    SimulatedDisk directory = disk.disk();
-    if (directory.lostLogs == null) {
-      boolean isTrusted = !directory.isNew && !directory.isCopied;
-      directory.lostLogs =
-          isTrusted
-              ? Set.of()
-              : IntStream.of(cluster.ranges())
-                  .filter(
-                      range ->
-                          owners.owns(range) || owners.replicaSet(range).before().contains(node.id))
-                  .boxed()
-                  .collect(Collectors.toSet());
-    }
-    LostLogs lost =
-        new LostLogs(directory.lostLogs, ranges -> directory.lostLogs = ranges, TableId::next);
-    return cluster.flaw().lostLogs(lost);
   }
 
   private void lead(Coordinators.Lead write) {

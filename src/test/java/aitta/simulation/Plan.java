@@ -65,6 +65,10 @@ record Plan(
     STRONG(0),
     /** A client pushes a job to a list of a strong bucket, or waits for one. */
     JOB(0),
+    /** A block of the table of a log cannot be read any more. */
+    DAMAGE_LOG(0),
+    /** The logs of a node, or of all, find the disk full. */
+    FILL_DISK(0),
     /** An absent node joins. */
     JOIN(0),
     /** A member hands off its data and leaves. */
@@ -168,6 +172,9 @@ record Plan(
   /** First seed whose runs have clients that wait for jobs. */
   static final long FIRST_SEED_WITH_JOBS = 7_000_000_000L;
 
+  /** First seed whose runs have logs with damaged tables, full disks and little memory. */
+  static final long FIRST_SEED_WITH_LOG_FAULTS = 8_000_000_000L;
+
   /** First seeds of all themes; each has 500 million seeds or more. */
   static final List<Long> FIRST_SEEDS =
       List.of(
@@ -180,7 +187,8 @@ record Plan(
           FIRST_SEED_WITH_RACES,
           FIRST_SEED_WITH_STRONG,
           FIRST_SEED_WITH_LOST_LOGS,
-          FIRST_SEED_WITH_JOBS);
+          FIRST_SEED_WITH_JOBS,
+          FIRST_SEED_WITH_LOG_FAULTS);
 
   /** Base for naming a certain node, see {@link #itself}. */
   static final int NODES = -10;

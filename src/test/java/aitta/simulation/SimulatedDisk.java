@@ -38,6 +38,7 @@ final class SimulatedDisk {
 
   final Map<String, Events> journal = new HashMap<>();
   final Map<TableId, Table> flushed = new TreeMap<>();
+  final LogDisk.Faults logFaults = new LogDisk.Faults();
   String incarnation;
   Ring ring; // null before the node has one
   boolean isNew;

@@ -11,10 +11,12 @@ final class SimulatedFaults {
   private static final long MILLI = 1_000_000;
 
   private final SimulatedCluster cluster;
+  private final LogFaults logs;
   private boolean lostDisk;
 
   SimulatedFaults(SimulatedCluster cluster) {
     this.cluster = cluster;
+    this.logs = new LogFaults(cluster, this::crash);
   }
 
   /** Whether a node has lost its disk, or its newest data, in this run. */
@@ -79,6 +81,9 @@ final class SimulatedFaults {
       }
       case RESTORE -> restore(node, random.nextBoolean(), lasts(action, random));
       case LOSE_DISK -> loseDisk(node, lasts(action, random));
+      case DAMAGE_LOG ->
+          logs.damage(node, cluster.keyOf(action, random).range(SimulatedCluster.RANGES), random);
+      case FILL_DISK -> logs.fill(node, lasts(action, random), random);
       case REPAIR -> {
         if (node.isUp()) {
           node.process().repairAll();
@@ -232,7 +237,7 @@ final class SimulatedFaults {
 
   /** Loses a disk, once per run at most: no quorum would survive more. */
   private void loseDisk(SimulatedNode node, long down) {
-    if (!lostDisk && isHeldTwice()) {
+    if (mayLoseDisk()) {
       loseWhatOneHas();
       cluster.tell(() -> node.id + " loses its disk");
       node.loseDisk();
@@ -243,12 +248,16 @@ final class SimulatedFaults {
   private void restore(SimulatedNode node, boolean noticed, long down) {
     boolean silent = !noticed && !cluster.isStrong() && DiskRollback.isFoundOut(cluster, node);
     boolean sound = DiskRollback.isExact(node) && DiskRollback.asksOthers(cluster, node);
-    if (!lostDisk && isHeldTwice() && sound && node.restoreBackup(!silent)) {
+    if (mayLoseDisk() && sound && node.restoreBackup(!silent)) {
       loseWhatOneHas();
       cluster.tell(
           () -> node.id + " is restored from its backup" + (silent ? " without noticing it" : ""));
       startLater(node, down);
     }
+  }
+
+  private boolean mayLoseDisk() {
+    return !lostDisk && isHeldTwice() && !logs.isMending();
   }
 
   /** Notes that data of a single node may be lost from now on. */
@@ -265,6 +274,7 @@ final class SimulatedFaults {
   void heal() {
     cluster.network().calm();
     cluster.slowDisks(0);
+    logs.heal();
     for (SimulatedNode node : cluster.nodes()) {
       node.disksAreFine();
       thaw(node);

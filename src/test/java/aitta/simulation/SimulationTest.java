@@ -54,6 +54,11 @@ class SimulationTest {
   }
 
   @Test
+  void logsOutlastDamagedTablesFullDisksAndLittleMemory() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_LOG_FAULTS, SCHEDULES / 30);
+  }
+
+  @Test
   void restoresHaveWhatTheOwnersHave() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_BACKUPS, SCHEDULES / 30);
   }

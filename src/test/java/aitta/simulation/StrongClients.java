@@ -163,6 +163,9 @@ final class StrongClients {
       }
       return;
     }
+    if (judge.hadNoRoom(done)) {
+      cluster.wrong(request + " was done by a leader whose disk was full");
+    }
     String[] answer = judge.textOf(done).split("\\|", -1);
     cluster.tell(() -> "  " + request + ": " + answer[2] + after(answer[0]));
     StrongModel after =

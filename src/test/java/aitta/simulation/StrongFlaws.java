@@ -90,6 +90,14 @@ final class StrongFlaws {
 
   private static void addLostDisks(Map<String, Flaw> all) {
     all.put(
+        "a log whose damaged table was dropped counts as a new one after a crash",
+        new ForgottenPromises() {
+          @Override
+          boolean recordsDamage() {
+            return false;
+          }
+        });
+    all.put(
         "an owner of a strong bucket that lost its disk counts as a new one",
         new ForgottenPromises() {
           @Override

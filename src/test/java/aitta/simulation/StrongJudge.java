@@ -3,6 +3,7 @@ package aitta.simulation;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.strong.Bucket;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RequestJudge;
 import aitta.core.version.ClientView;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs requests at the leader as production does, and notes each write in one more object, together
@@ -27,6 +29,7 @@ final class StrongJudge implements Judge {
   private final List<StrongRequest> requests = new ArrayList<>();
   private final CommandJudge commands;
   private final List<String> answers = new ArrayList<>();
+  private final Set<String> withoutRoom = new HashSet<>(); // answers to what a full disk refuses
   private final Map<String, Set<JobClients.Turn>> taken = new HashMap<>();
 
   StrongJudge(Key history, long seed) {
@@ -84,6 +87,27 @@ final class StrongJudge implements Judge {
     answers.add(answer); // it may be long, and leaders keep short ones only
     byte[] place = String.valueOf(answers.size()).getBytes(StandardCharsets.US_ASCII);
     return new Outcome.CommandsDone(place);
+  }
+
+  /** Returns a judge that notes the requests which make the bucket grow while a disk is full. */
+  Judge watch(Judge judge, BooleanSupplier isFull) {
+    return (request, objects, n) -> {
+      if (!isFull.getAsBoolean() || !request.key().equals(history)) {
+        return judge.run(request, objects, n);
+      }
+      Bucket bucket = objects.bucket(history.bucket());
+      long before = bucket.size().bytes();
+      Outcome outcome = judge.run(request, objects, n);
+      if (bucket.size().bytes() > before && outcome instanceof Outcome.CommandsDone done) {
+        withoutRoom.add(new String(done.reply(), StandardCharsets.US_ASCII));
+      }
+      return outcome;
+    };
+  }
+
+  /** Whether an answer is that to a request for which its leader had no room. */
+  boolean hadNoRoom(Outcome.CommandsDone done) {
+    return withoutRoom.contains(new String(done.reply(), StandardCharsets.US_ASCII));
   }
 
   /** What a leader has answered, with parts between bars. */

@@ -10,7 +10,8 @@ import java.util.SplittableRandom;
 /**
  * Plans in which clients use objects of a strong bucket, which lie in the range of the plan's first
  * key, beside that and other keys. From {@link Plan#FIRST_SEED_WITH_LOST_LOGS} on, disks are lost,
- * or restored to an earlier state.
+ * or restored to an earlier state. From {@link Plan#FIRST_SEED_WITH_LOG_FAULTS} on, tables of logs
+ * are damaged and disks fill up as well.
  */
 final class StrongScenes {
   private static final String BUCKET = "strong";
@@ -34,6 +35,10 @@ final class StrongScenes {
     Kind.LOSE_DISK, Kind.LOSE_DISK, Kind.BACK_UP, Kind.BACK_UP, Kind.RESTORE, Kind.RESTORE
   };
 
+  private static final Kind[] FAULTS_OF_LOGS = {
+    Kind.DAMAGE_LOG, Kind.DAMAGE_LOG, Kind.DAMAGE_LOG, Kind.FILL_DISK, Kind.FILL_DISK
+  };
+
   /** Duration of an action that only reads. */
   static final long READ = 1;
 
@@ -50,7 +55,8 @@ final class StrongScenes {
     List<Key> keys = Plan.keys(random, 0);
     Scenes scenes = new Scenes(random, keys);
     boolean isMoving = random.nextInt(4) == 0;
-    boolean hasJobs = seed >= Plan.FIRST_SEED_WITH_JOBS;
+    boolean hasLogFaults = seed >= Plan.FIRST_SEED_WITH_LOG_FAULTS;
+    boolean hasJobs = hasLogFaults ? random.nextInt(4) == 0 : seed >= Plan.FIRST_SEED_WITH_JOBS;
     int founders = 3 + (random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0);
     for (int bursts = 4 + random.nextInt(8); bursts > 0; bursts--) {
       if (random.nextInt(5) == 0) {
@@ -58,7 +64,9 @@ final class StrongScenes {
       } else {
         burst(scenes, random, FAULTS);
       }
-      if (seed >= Plan.FIRST_SEED_WITH_LOST_LOGS && !hasJobs) {
+      if (hasLogFaults) {
+        burst(scenes, random, random.nextInt(6) == 0 ? FAULTS_OF_DISKS : FAULTS_OF_LOGS);
+      } else if (seed >= Plan.FIRST_SEED_WITH_LOST_LOGS && !hasJobs) {
         burst(scenes, random, FAULTS_OF_DISKS);
       }
       if (random.nextInt(4) == 0) {

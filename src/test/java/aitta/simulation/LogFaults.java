@@ -1,0 +1,134 @@
+package aitta.simulation;
+
+import aitta.server.log.LogTables;
+import aitta.server.storage.TableId;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+
+/** Damages the tables of logs, and fills the disks under them. */
+final class LogFaults {
+  private static final long MILLI = 1_000_000;
+
+  /** All rows, entries, the log's state, all objects, and some of their rows. */
+  private static final List<LogDisk.Block> BLOCKS =
+      List.of(
+          new LogDisk.Block(new byte[] {0}, new byte[] {1}),
+          new LogDisk.Block(new byte[] {0, 'e'}, new byte[] {0, 'f'}),
+          new LogDisk.Block(new byte[] {0, 'f'}, new byte[] {1}),
+          new LogDisk.Block(new byte[] {0, 'S'}, new byte[] {0, 'T'}),
+          new LogDisk.Block(new byte[] {0, 'S', 'b'}, new byte[] {0, 'S', 'o'}),
+          new LogDisk.Block(new byte[] {0, 'S', 'o'}, new byte[] {0, 'S', 'p'}));
+
+  /** Most milliseconds from a step of a replacement to a crash. */
+  private static final int[] UNTIL_CRASH = {1, 1, 5, 30, 300, 1_500};
+
+  private final SimulatedCluster cluster;
+  private final BiConsumer<SimulatedNode, Long> crash;
+  private int damagedRange = -1; // of the last damage
+
+  /**
+   * @param crash kills a node for so many nanoseconds
+   */
+  LogFaults(SimulatedCluster cluster, BiConsumer<SimulatedNode, Long> crash) {
+    this.cluster = cluster;
+    this.crash = crash;
+  }
+
+  /** Whether a damaged table is not replaced and filled yet. */
+  boolean isMending() {
+    return damagedRange >= 0 && !isSound(damagedRange);
+  }
+
+  /** Damages a block of a log's table. Often the node crashes while it replaces that. */
+  void damage(SimulatedNode node, int range, SplittableRandom random) {
+    if (!node.isUp() || !isSound(range)) {
+      return;
+    }
+    OpenDisk disk = node.process().state().disk();
+    TableId table = LogStorage.tableOf(disk, range);
+    if (disk.mark(table).isEmpty()) {
+      return;
+    }
+    disk.flush(); // rows in memory take no damage
+    int block = random.nextInt(BLOCKS.size());
+    cluster.tell(() -> "block " + block + " of " + table + " is damaged at " + node.id);
+    damagedRange = range;
+    LogDisk.Faults faults = node.disk().logFaults;
+    faults.damaged.put(table, BLOCKS.get(block));
+    int[] crashes = {random.nextInt(4)};
+    faults.atStep =
+        () -> {
+          if (crashes[0]-- > 0 && random.nextInt(4) > 0) {
+            crashSoon(node, random);
+          }
+        };
+    if (random.nextInt(3) == 0) {
+      crashSoon(node, random); // a start reads what else nobody does
+    }
+  }
+
+  private void crashSoon(SimulatedNode node, SplittableRandom random) {
+    long until = random.nextLong(UNTIL_CRASH[random.nextInt(UNTIL_CRASH.length)] * MILLI);
+    long down = random.nextLong(20, random.nextBoolean() ? 100 : 3_000) * MILLI;
+    LogDisk.Faults faults = node.disk().logFaults;
+    Runnable asked = faults.atStep;
+    cluster
+        .timeline()
+        .after(
+            until,
+            () -> {
+              if (faults.atStep == asked) { // else all has healed
+                crash.accept(node, down);
+              }
+            });
+  }
+
+  /**
+   * Whether a log may lose one more table: no node has a damaged one, and all owners have a whole
+   * one. No majority would survive two losses.
+   */
+  private boolean isSound(int range) {
+    for (SimulatedNode node : cluster.nodes()) {
+      if (node.isAbsent()) {
+        continue;
+      }
+      SimulatedDisk directory = node.disk();
+      OpenDisk disk = node.isUp() ? node.process().state().disk() : new OpenDisk(directory);
+      boolean isLost =
+          directory.lostLogs == null
+              || directory.lostLogs.contains(range)
+              || directory.flushed.keySet().stream()
+                  .anyMatch(directory.logFaults.damaged::containsKey);
+      boolean isWhole = new LogTables(disk, one -> LogStorage.tableOf(disk, one)).isWhole(range);
+      if (isLost || !isWhole && cluster.ownersOf(range).contains(node)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Fills the disk of a node for a while, or those of all. */
+  void fill(SimulatedNode node, long lasts, SplittableRandom random) {
+    LogDisk.Room room = random.nextInt(4) == 0 ? LogDisk.Room.NONE : LogDisk.Room.RESERVE;
+    for (SimulatedNode one : random.nextInt(3) == 0 ? cluster.nodes() : List.of(node)) {
+      leave(one, room);
+      cluster.timeline().after(lasts, () -> leave(one, LogDisk.Room.ENOUGH));
+    }
+  }
+
+  private void leave(SimulatedNode node, LogDisk.Room room) {
+    if (node.disk().logFaults.room != room) {
+      cluster.tell(() -> "room on the disk of " + node.id + ": " + room);
+      node.disk().logFaults.room = room;
+    }
+  }
+
+  /** Makes room. Damage stays until it is found. */
+  void heal() {
+    for (SimulatedNode node : cluster.nodes()) {
+      leave(node, LogDisk.Room.ENOUGH);
+      node.disk().logFaults.atStep = () -> {};
+    }
+  }
+}

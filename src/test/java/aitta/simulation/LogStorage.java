@@ -1,0 +1,165 @@
+package aitta.simulation;
+
+import aitta.core.ring.Owners;
+import aitta.server.log.LogReplica;
+import aitta.server.log.LogRoom;
+import aitta.server.log.LogSetup;
+import aitta.server.log.LostLogs;
+import aitta.server.storage.CorruptionException;
+import aitta.server.storage.TableId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.BehaviorInterceptor;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.TypedActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** Tables, memory and losses of the logs of one process, as production's storage keeps them. */
+final class LogStorage {
+  private static final long KEEP_NANOS = 1_000_000_000;
+  private static final long[] MAX_BYTES = {0, 400, 3_000, 1 << 20};
+  private static final SupervisorStrategy RESTART =
+      SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0);
+
+  private final SimulatedNode node;
+  private final SimulatedCluster cluster;
+  private final OpenDisk disk;
+  private final SimulatedDisk directory;
+  private final DroppedTablesCheck dropped;
+  private final boolean hasFaults;
+  private final Map<Integer, TableId> tables = new HashMap<>();
+
+  LogStorage(
+      SimulatedNode node, SimulatedCluster cluster, OpenDisk disk, DroppedTablesCheck dropped) {
+    this.node = node;
+    this.cluster = cluster;
+    this.disk = disk;
+    this.directory = disk.disk();
+    this.dropped = dropped;
+    this.hasFaults = cluster.seed() >= Plan.FIRST_SEED_WITH_LOG_FAULTS;
+  }
+
+  /** Newest table that a disk has of a range's log; else the first one. */
+  static TableId tableOf(OpenDisk disk, int range) {
+    return disk.tables().stream()
+        .filter(table -> table.kind() == TableId.LOG && table.range() == range)
+        .reduce(TableId.log(range), (earlier, later) -> later);
+  }
+
+  /** With faults, mostly too small for the entries that an owner misses while it is away. */
+  LogRoom room() {
+    return hasFaults
+        ? new LogRoom(
+            MAX_BYTES[(int) (cluster.seed() >> 8 ^ cluster.seed() >> 2) & 3], 0, this::isFull)
+        : new LogRoom(0, 1 << 20, this::isFull);
+  }
+
+  boolean isFull() {
+    return directory.logFaults.room != LogDisk.Room.ENOUGH;
+  }
+
+  /** Behavior of a range's log. Damage that it cannot get rid of restarts it; all else is a bug. */
+  Behavior<LogReplica.Command> replica(int range, LogSetup setup) {
+    if (!hasFaults) {
+      return LogReplica.create(TableId.log(range), setup);
+    }
+    Behavior<LogReplica.Command> replica =
+        Behaviors.setup(
+            again ->
+                LogReplica.create(tables.computeIfAbsent(range, one -> tableOf(disk, one)), setup));
+    return Behaviors.supervise(
+            Behaviors.intercept(Failures::new, replica.<Object>unsafeCast())
+                .<LogReplica.Command>narrow())
+        .onFailure(RESTART);
+  }
+
+  private final class Failures extends BehaviorInterceptor<Object, Object> {
+    Failures() {
+      super(Object.class);
+    }
+
+    @Override
+    public Behavior<Object> aroundReceive(
+        TypedActorContext<Object> context, Object message, ReceiveTarget<Object> log) {
+      try {
+        return log.apply(context, message);
+      } catch (CorruptionException | UncheckedIOException e) {
+        cluster.tell(() -> node.id + " restarts a log: " + e.getMessage());
+        throw e;
+      } catch (RuntimeException e) {
+        if (!disk.isClosed()) {
+          cluster.wrong(
+              "a log of " + node.id + " has failed: " + e + " at " + e.getStackTrace()[0]);
+        }
+        throw e;
+      }
+    }
+  }
+
+  /** Logs that the disk has lost, or may have in an older state, as production finds them. */
+  LostLogs lostLogs(Owners owners) {
+    if (directory.lostLogs == null) {
+      boolean isTrusted = !directory.isNew && !directory.isCopied;
+      directory.lostLogs =
+          isTrusted
+              ? Set.of()
+              : IntStream.of(cluster.ranges())
+                  .filter(
+                      range ->
+                          owners.owns(range) || owners.replicaSet(range).before().contains(node.id))
+                  .boxed()
+                  .collect(Collectors.toSet());
+    }
+    LostLogs lost =
+        cluster.flaw().lostLogs(new LostLogs(directory.lostLogs, this::store, this::replace));
+    if (hasFaults) {
+      keepLater(lost);
+    }
+    return lost;
+  }
+
+  /** Ranges whose logs begin at the start, though they may have no table. */
+  Set<Integer> missed() {
+    return hasFaults ? directory.lostLogs : Set.of();
+  }
+
+  private void keepLater(LostLogs lost) {
+    Runnable keep =
+        () -> {
+          if (!disk.isClosed()) {
+            try {
+              lost.keep();
+            } catch (UncheckedIOException e) {
+              cluster.tell(() -> node.id + " cannot record which logs are lost");
+            }
+            keepLater(lost);
+          }
+        };
+    cluster.timeline().after(KEEP_NANOS, () -> node.run(keep));
+  }
+
+  private void store(Set<Integer> ranges) {
+    if (directory.logFaults.room == LogDisk.Room.NONE) {
+      throw new UncheckedIOException(new IOException("no room"));
+    }
+    disk.flush();
+    if (cluster.flaw().recordsDamage() || directory.lostLogs.containsAll(ranges)) {
+      directory.lostLogs = ranges;
+    }
+    directory.logFaults.atStep.run();
+  }
+
+  private TableId replace(TableId damaged) {
+    cluster.tell(() -> node.id + " replaces " + damaged);
+    tables.put(damaged.range(), damaged.next());
+    dropped.drop(damaged);
+    return damaged.next();
+  }
+}
