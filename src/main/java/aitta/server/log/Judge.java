@@ -7,6 +7,8 @@ import aitta.core.strong.ObjectStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs requests on strong buckets, at the leader of their range. What they change is decided as one
@@ -30,10 +32,15 @@ public interface Judge {
    * Runs a request in a thread of its own, as soon as there is one.
    *
    * @param objects which that thread alone uses until the end
+   * @param around given the work in that thread; does it, or undoes it and has another outcome
    * @param done called once by that thread, in any case; the outcome is null after {@link
    *     Aside#stop}
    */
-  default Aside runAside(Request request, ObjectStore objects, Consumer<Outcome> done) {
+  default Aside runAside(
+      Request request,
+      ObjectStore objects,
+      Function<Supplier<Outcome>, Outcome> around,
+      Consumer<Outcome> done) {
     throw new UnsupportedOperationException("no request takes long here");
   }
 

@@ -60,6 +60,7 @@ final class Judging {
   private final Judge judge;
   private final PendingAnswers pending;
   private final ConditionalWrites conditions;
+  private final AllOrNothing whole;
   private final AtMostOnce once;
   private final Cleaning cleaning;
   private final Waiters waiters;
@@ -90,9 +91,8 @@ final class Judging {
       LongSupplier terms,
       LongConsumer silence,
       Consumer<LogReplica.Command> log) {
-    this.once =
-        new AtMostOnce(
-            shared.judge(), n, shared.room(), why -> log.accept(new LogReplica.Damaged(why)));
+    this.whole = new AllOrNothing(n, shared.room(), why -> log.accept(new LogReplica.Damaged(why)));
+    this.once = new AtMostOnce(shared.judge(), n, whole);
     this.self = shared.self();
     this.log = log;
     this.cleaning = cleaning;
@@ -104,7 +104,11 @@ final class Judging {
     this.conditions = shared.conditions();
     this.waiters =
         new Waiters(
-            shared.self(), (request, objects) -> judge.run(request, objects, n), clock, silence);
+            shared.self(),
+            (request, objects) -> judge.run(request, objects, n),
+            whole,
+            clock,
+            silence);
   }
 
   void add(LogRequest request) {
@@ -239,7 +243,7 @@ final class Judging {
       return BeginTerm.INSTANCE;
     }
     if (aside == null && slow != null && slow == waiting.peek()) {
-      aside = LongRun.begin(waiting.remove(), turn, rows.copy(), millis, judge, log);
+      aside = LongRun.begin(waiting.remove(), turn, rows.copy(), millis, judge, whole, log);
       slow = null;
       waiting.removeIf(aside::answers);
     }

@@ -38,12 +38,14 @@ final class LongRun {
       DecidedRows rows,
       long millis,
       Judge judge,
+      AllOrNothing whole,
       Consumer<LogReplica.Command> log) {
     LongRun run = new LongRun(request, turn, rows, millis);
     run.aside =
         judge.runAside(
             request.request(),
             run.objects,
+            work -> whole.run(request.request(), run.objects, work),
             outcome -> {
               rows.rest();
               log.accept(new LogReplica.Ran(run, outcome));

@@ -59,6 +59,7 @@ final class Waiters {
 
   private final NodeId self;
   private final BiFunction<Request, ObjectStore, Outcome> judge;
+  private final AllOrNothing whole;
   private final NodeClock clock;
   private final LongConsumer alarm;
   private final Map<Long, Waiting> byClient = new HashMap<>();
@@ -76,10 +77,12 @@ final class Waiters {
   Waiters(
       NodeId self,
       BiFunction<Request, ObjectStore, Outcome> judge,
+      AllOrNothing whole,
       NodeClock clock,
       LongConsumer alarm) {
     this.self = self;
     this.judge = judge;
+    this.whole = whole;
     this.clock = clock;
     this.alarm = alarm;
   }
@@ -174,7 +177,8 @@ final class Waiters {
     if (known != null) {
       return new Outcome.CommandsDone(known);
     }
-    return AtMostOnce.orTooLarge(
+    return whole.run(
+        run,
         objects,
         () -> {
           long before = objects.changes();

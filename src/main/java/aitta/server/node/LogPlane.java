@@ -36,6 +36,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -59,8 +61,12 @@ final class LogPlane {
     }
 
     @Override
-    public Aside runAside(Request request, ObjectStore objects, Consumer<Outcome> done) {
-      return commands.runAside((Request.RunCommands) request, objects, done);
+    public Aside runAside(
+        Request request,
+        ObjectStore objects,
+        Function<Supplier<Outcome>, Outcome> around,
+        Consumer<Outcome> done) {
+      return commands.runAside((Request.RunCommands) request, objects, around, done);
     }
 
     @Override

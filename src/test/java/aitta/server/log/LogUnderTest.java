@@ -36,17 +36,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Log of a range with a single owner, and a clock that a test moves. */
 final class LogUnderTest {
   static final int RANGE = 3;
+  static final long MAX_BYTES = 1 << 20; // of the entries of all logs
   static final String EVENTUAL = "eventual";
   private static final NodeId SELF = new NodeId("self");
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   final LogStatistics statistics = new LogStatistics();
   final AtomicBoolean isDiskFull = new AtomicBoolean();
+  final LogRoom room = new LogRoom(MAX_BYTES, 0, isDiskFull::get);
   final AtomicLong aheadMillis = new AtomicLong();
   final Queue<Coordinators.Lead> led = new ConcurrentLinkedQueue<>();
   private final TestSystem system;
@@ -69,8 +73,12 @@ final class LogUnderTest {
     }
 
     @Override
-    public Aside runAside(Request request, ObjectStore objects, Consumer<Outcome> done) {
-      return commands.runAside((Request.RunCommands) request, objects, done);
+    public Aside runAside(
+        Request request,
+        ObjectStore objects,
+        Function<Supplier<Outcome>, Outcome> around,
+        Consumer<Outcome> done) {
+      return commands.runAside((Request.RunCommands) request, objects, around, done);
     }
   }
 
@@ -95,7 +103,7 @@ final class LogUnderTest {
             new LedWrites(bucket -> !bucket.equals(EVENTUAL), led::add),
             lost,
             new LogStates(),
-            new LogRoom(1 << 20, 0, isDiskFull::get),
+            room,
             Duration.ofDays(1),
             new LogStarts(7),
             statistics,

@@ -124,6 +124,16 @@ class LongScriptTest {
   }
 
   @Test
+  void aLongOneAddsNothingToAFullDiskButMayDelete() {
+    log.isDiskFull.set(true);
+    String slowly = "for i = 1, 1e7 do end return ";
+    assertThat(log.run(command("EVAL", slowly + "redis.call('APPEND', KEYS[1], 2)", "1", "rye")))
+        .isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(run("GET", "rye")).isEqualTo("$1\r\n1\r\n");
+    assertThat(run("EVAL", slowly + "redis.call('DEL', KEYS[1])", "1", "rye")).isEqualTo(":1\r\n");
+  }
+
+  @Test
   void itsClientIsSentToTheNextLeader() {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
     List<NodeId> others = List.of(new NodeId("other"));

@@ -77,6 +77,16 @@ class WaitersTest {
   }
 
   @Test
+  void aClientThatMayWaitAddsNothingToAFullDiskButMayTakeSomething() {
+    log.run(command(null, "RPUSH", "jobs", "a", "b"));
+    log.isDiskFull.set(true);
+    assertThat(log.run(command(waiter(5, 11), "BLMOVE", "jobs", "begun", "LEFT", "LEFT", "0")))
+        .isInstanceOf(Outcome.QuorumNotMet.class);
+    Outcome taken = log.run(command(waiter(6, 12), "BLPOP", "jobs", "0"));
+    assertThat(((Outcome.CommandsDone) taken).reply()).asString().endsWith("\r\na\r\n");
+  }
+
+  @Test
   void whatWasTakenForAClientIsTakenOnceWhoeverAsksAgain() throws InterruptedException {
     log.run(command(null, "DEL", "jobs")); // once it leads
     ask(1, SELF, command(waiter(5, 11), "BLPOP", "jobs", "0"));

@@ -21,6 +21,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,13 +91,16 @@ public final class CommandJudge {
 
   /** Runs commands in a thread of their own, see {@link Judge#runAside}. */
   public Judge.Aside runAside(
-      Request.RunCommands request, ObjectStore objects, Consumer<Outcome> done) {
+      Request.RunCommands request,
+      ObjectStore objects,
+      Function<Supplier<Outcome>, Outcome> around,
+      Consumer<Outcome> done) {
     RunningScripts running = new RunningScripts(scripts, longest, true);
     threads.execute(
         () -> {
           Outcome outcome = failed(DEFECT);
           try {
-            outcome = run(request, objects, running.begin());
+            outcome = around.apply(() -> run(request, objects, running.begin()));
           } catch (TakesLongException e) {
             outcome = null;
           } finally {
