@@ -74,11 +74,11 @@ public enum Spread {
    * is something in it. As the specification of Redis Cluster has it.
    */
   public static int slotOf(byte[] name) {
-    int from = indexOf('{', name, 0) + 1;
-    int to = from == 0 ? 0 : indexOf('}', name, from);
-    boolean hasTag = to > from;
+    int end = endOfTag(name);
+    int from = end < 0 ? 0 : indexOf('{', name, 0) + 1;
+    int to = end < 0 ? name.length : end;
     int crc = 0; // CRC-16/XMODEM
-    for (int i = hasTag ? from : 0; i < (hasTag ? to : name.length); i++) {
+    for (int i = from; i < to; i++) {
       crc ^= (name[i] & 0xff) << 8;
       for (int bit = 0; bit < 8; bit++) {
         crc = (crc & 0x8000) == 0 ? crc << 1 : crc << 1 ^ 0x1021;
@@ -89,8 +89,14 @@ public enum Spread {
 
   /** Whether a name has a part in braces that decides its slot, whatever follows. */
   public static boolean hasTag(byte[] name) {
+    return endOfTag(name) >= 0;
+  }
+
+  /** Place of the brace that closes a name's tag; -1 if it has none. */
+  private static int endOfTag(byte[] name) {
     int from = indexOf('{', name, 0) + 1;
-    return from > 0 && indexOf('}', name, from) > from;
+    int end = from == 0 ? -1 : indexOf('}', name, from);
+    return end > from ? end : -1;
   }
 
   /** Place of the first such byte from a place on; -1 for none. */

@@ -4,8 +4,6 @@ import aitta.core.strong.Rows.Row;
 
 /** Work that waits for an entry with room for it: a bounded part of it at a time. */
 public final class Cleaner {
-  private static final int MAX_BYTES = Transaction.MAX_BYTES / 2; // so that one more row fits
-
   private final ObjectStore store;
   private final Transaction rows;
 
@@ -24,7 +22,7 @@ public final class Cleaner {
     int left = max;
     byte[] to = Layout.numbered(Layout.TIMES, rows.millis() + 1);
     for (Row end : new Scan<>(rows, Layout.TIMES, to, false, row -> row)) {
-      if (left-- == 0 || rows.bytes() > MAX_BYTES) {
+      if (left-- == 0 || rows.isHalfFull()) {
         return true;
       }
       byte[] ended = Layout.endingRow(end.name());
@@ -76,7 +74,7 @@ public final class Cleaner {
     for (Row ended : Scan.of(rows, Layout.ENDED)) {
       for (byte[] prefix : Layout.OF_GENERATIONS) {
         for (Row row : Scan.of(rows, Layout.numbered(prefix, Layout.numberOf(ended.name())))) {
-          if (left-- == 0 || rows.bytes() > MAX_BYTES) {
+          if (left-- == 0 || rows.isHalfFull()) {
             return true;
           }
           rows.put(row.name(), null);

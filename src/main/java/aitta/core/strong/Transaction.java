@@ -140,7 +140,7 @@ public final class Transaction implements Rows {
     return bytes;
   }
 
-  /** Whether work that can go on in a later entry should stop. */
+  /** Whether work that can go on in a later entry should stop, while one more row still fits. */
   boolean isHalfFull() {
     return bytes > MAX_BYTES / 2;
   }
