@@ -3,10 +3,6 @@ package aitta.core.log;
 import aitta.core.log.Effects.Answer;
 import aitta.core.log.Effects.Sending;
 import aitta.core.log.Message.Body;
-import aitta.core.log.Message.Recall;
-import aitta.core.log.Message.Recalled;
-import aitta.core.log.Message.RequestVote;
-import aitta.core.log.Message.Signal;
 import aitta.core.model.NodeId;
 import java.util.Collections;
 import java.util.HashSet;
@@ -46,7 +42,7 @@ public final class RangeLog {
   static final int ANSWER_MILLIS = 500;
 
   final NodeId self;
-  private long mostBytes;
+  private long mostBytes = Long.MAX_VALUE;
   final RandomGenerator random;
 
   Members members;
@@ -67,17 +63,14 @@ public final class RangeLog {
 
   /**
    * @param members of the newest epoch that the shell knows
-   * @param mostBytes size from which on applied entries are dropped although an owner lacks them
    * @param random for the time until an election
    */
-  public RangeLog(
-      NodeId self, Members members, Saved saved, long mostBytes, RandomGenerator random) {
+  public RangeLog(NodeId self, Members members, Saved saved, RandomGenerator random) {
     if (members.epoch() < saved.state().epoch()) {
       throw new IllegalArgumentException(saved.state() + " is newer than " + members);
     }
     this.self = self;
     this.members = members;
-    this.mostBytes = mostBytes;
     this.random = random;
     state = saved.state().epoch(members.epoch());
     entries = Entries.after(saved.base());
@@ -191,7 +184,7 @@ public final class RangeLog {
   public Effects on(Fact fact, long nowMillis) {
     reaction = new Reaction(nowMillis);
     if (fact instanceof Fact.Received received) {
-      receive(received.from(), received.message());
+      Receiving.take(this, received.from(), received.message());
     } else if (fact instanceof Fact.Persisted persisted) {
       disk = disk.persisted(persisted.number());
       held = held.release(disk.number(), reaction.messages);
@@ -202,7 +195,7 @@ public final class RangeLog {
     } else if (fact instanceof Fact.Copied copied) {
       TableCopy.end(this, copied.at());
     } else if (fact instanceof Fact.Reconfigured reconfigured) {
-      reconfigured(reconfigured.members());
+      Epochs.learn(this, reconfigured.members());
     } else if (fact instanceof Fact.PeerGone peer) {
       reachable(peer.peer(), false);
     } else if (fact instanceof Fact.PeerBack peer) {
@@ -265,28 +258,6 @@ public final class RangeLog {
     }
   }
 
-  /** Begins an epoch. Its first leader needs votes of a majority of the epoch before. */
-  private void reconfigured(Members next) {
-    if (next.epoch() > state.epoch()) {
-      promises = next.epoch() == state.epoch() + 1 ? promises : Map.of();
-      members = next;
-      state = state.epoch(next.epoch());
-      if (phase instanceof Recalling) {
-        wakeIn(0);
-      } else if (next.all().contains(self)) {
-        Election.begin(this);
-      } else {
-        become(Follower.OF_NOBODY);
-        TableCopy.leave(this);
-      }
-    } else if (next.epoch() == state.epoch() && !next.equals(members)) {
-      members = next;
-      if (phase.equals(Follower.OF_NOBODY) && next.all().contains(self)) {
-        Election.await(this);
-      }
-    }
-  }
-
   private void read(long number) {
     if (phase instanceof Leader leader) {
       leader.read(this, number);
@@ -295,7 +266,7 @@ public final class RangeLog {
     }
   }
 
-  private void reachable(NodeId peer, boolean isReachable) {
+  void reachable(NodeId peer, boolean isReachable) {
     if (!isOther(peer)) {
       return;
     }
@@ -307,45 +278,6 @@ public final class RangeLog {
     }
     gone = Set.copyOf(changed);
     phase.reachable(this, peer, isReachable);
-  }
-
-  // ---- messages
-
-  private void receive(NodeId from, Message message) {
-    if (!isOther(from) || message.epoch() != state.epoch()) {
-      return;
-    }
-    if (isGone(from)) {
-      reachable(from, true);
-    }
-    Body body = message.body();
-    if (body.isOfSeeker() && phase instanceof Follower follower && from.equals(follower.leader())) {
-      Election.begin(this); // it has restarted
-    }
-    if (body instanceof Recall recall) {
-      Recalling.answer(this, from, message.term(), recall);
-    } else if (phase instanceof Recalling recalling) {
-      if (body instanceof Recalled recalled) {
-        phase = recalling.with(from, message.term(), recalled);
-      }
-    } else if (message.term() < state.term()) {
-      if (body.isOfLeader() || body.isOfSeeker()) {
-        reply(from, Signal.NEWER_TERM);
-      }
-    } else {
-      if (message.term() > state.term()) {
-        state = state.vote(message.term(), null);
-        Election.begin(this);
-      }
-      if (body.isOfVoter()) {
-        Promise.note(this, from, promise -> promise.vote(state.term()));
-      }
-      if (body instanceof RequestVote request) {
-        Election.vote(this, from, request);
-      } else {
-        phase.received(this, from, body);
-      }
-    }
   }
 
   // ---- what phases do
@@ -407,7 +339,7 @@ public final class RangeLog {
     return members.all().stream().filter(owner -> !owner.equals(self));
   }
 
-  private boolean isOther(NodeId node) {
+  boolean isOther(NodeId node) {
     return !node.equals(self)
         && (members.owners().contains(node) || members.before().contains(node));
   }

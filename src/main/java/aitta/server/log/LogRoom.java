@@ -30,7 +30,8 @@ public final class LogRoom {
   }
 
   /**
-   * Notes the size of a log's entries, and returns the size that they may have.
+   * Notes the size of a log's entries, and returns the size that they may have. To be called after
+   * each fact, not before: the next one may not come for long.
    *
    * @param isOwnerAway whether they wait for a node that may never come back. Such logs leave half
    *     of the memory to those with an owner that is merely behind
@@ -39,6 +40,11 @@ public final class LogRoom {
     Long before = held.put(range, bytes);
     long ofOthers = allHeld.addAndGet(bytes - (before == null ? 0 : before)) - bytes;
     return Math.max(leastBytes, (isOwnerAway ? maxBytes / 2 : maxBytes) - ofOthers);
+  }
+
+  /** Notes that a log holds no entries any more. */
+  void release(int range) {
+    allow(range, 0, false);
   }
 
   boolean isDiskFull() {

@@ -80,7 +80,7 @@ final class OpenLog {
     this.timers = timers;
     this.events = events;
     this.rows = rows;
-    log = new RangeLog(shared.self(), members, saved, Long.MAX_VALUE, shared.random());
+    log = new RangeLog(shared.self(), members, saved, shared.random());
     writes = new TableEvents(table, shared.store(), rows, saved.applied());
     decided = new DecidedRows(new StoredRows(table, shared.store()), saved.applied());
     clock = new EntryClock(shared.clock());
@@ -184,8 +184,9 @@ final class OpenLog {
   }
 
   private void tell(Fact fact) {
+    Effects effects = log.on(fact, nowMillis());
     log.keepAtMost(shared.room().allow(table.range(), log.bytes(), log.isOwnerAway()));
-    follow(log.on(fact, nowMillis()));
+    follow(effects);
   }
 
   private long nowMillis() {
@@ -390,6 +391,7 @@ final class OpenLog {
     pending.fail();
     judging.fail();
     shared.statistics().leadsNot(table.range());
+    shared.room().release(table.range());
     decided.rest();
     served.close();
     copied.end();

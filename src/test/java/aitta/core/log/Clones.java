@@ -26,7 +26,7 @@ final class Clones {
       return null;
     }
     try {
-      RangeLog clone = new RangeLog(log.self, log.members, Saved.of(HardState.fresh()), 0, () -> 0);
+      RangeLog clone = new RangeLog(log.self, log.members, Saved.of(HardState.fresh()), () -> 0);
       for (Field field : FIELDS) {
         field.set(clone, field.get(log));
       }

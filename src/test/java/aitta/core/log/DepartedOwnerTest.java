@@ -64,7 +64,7 @@ class DepartedOwnerTest {
   }
 
   private void start(Saved saved) {
-    log = new RangeLog(B, members(Set.of()), saved, 1 << 20, () -> 1L << 33);
+    log = new RangeLog(B, members(Set.of()), saved, () -> 1L << 33);
     tell(new Fact.PeerGone(A));
     tell(new Fact.PeerGone(C));
     runTimers();

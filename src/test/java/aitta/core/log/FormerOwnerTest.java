@@ -53,7 +53,7 @@ class FormerOwnerTest {
   private void start(Members members) {
     HardState state = HardState.fresh().epoch(2).vote(5, B);
     Saved saved = new Saved(state, new Position(2, 5, 9), List.of(), 9, Map.of());
-    log = new RangeLog(B, members, saved, 1 << 20, () -> 1L << 33);
+    log = new RangeLog(B, members, saved, () -> 1L << 33);
     Effects effects = log.on(Fact.Signal.TICK, 0);
     log.on(new Fact.Persisted(effects.write().number()), 0);
     for (Effects.Sending sent : effects.messages()) {

@@ -23,7 +23,7 @@ class RecallingTest {
     Position six = new Position(1, 1, 6);
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     Saved saved = new Saved(HardState.fresh().epoch(1).vote(1, A), six, List.of(), 6, Map.of());
-    RangeLog log = new RangeLog(A, members, saved.lost(), 1 << 20, () -> 1L << 33);
+    RangeLog log = new RangeLog(A, members, saved.lost(), () -> 1L << 33);
     Effects started = log.on(Fact.Signal.TICK, 0);
     log.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((Recall) started.messages().get(0).message().body()).id();
@@ -64,7 +64,7 @@ class RecallingTest {
   private static RangeLog emptyAmongEmptyOwners() {
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     Saved saved = Saved.of(HardState.fresh()).lost();
-    RangeLog log = new RangeLog(A, members, saved, 1 << 20, () -> 1L << 33);
+    RangeLog log = new RangeLog(A, members, saved, () -> 1L << 33);
     Effects started = log.on(Fact.Signal.TICK, 0);
     log.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((Recall) started.messages().get(0).message().body()).id();

@@ -146,8 +146,8 @@ final class Story {
   }
 
   private List<String> start(NodeId node) {
-    logs.put(
-        node, new RangeLog(node, members, disks.get(node).saved(), MOST_BYTES, () -> 1L << 33));
+    logs.put(node, new RangeLog(node, members, disks.get(node).saved(), () -> 1L << 33));
+    logs.get(node).keepAtMost(MOST_BYTES);
     return tell(node, Fact.Signal.TICK);
   }
 

@@ -15,7 +15,7 @@ class TermTest {
 
   private static RangeLog start(StoredLog stored) {
     Members alone = new Members(1, List.of(SELF), List.of());
-    return new RangeLog(SELF, alone, stored.saved(), 1 << 20, () -> 1L << 33);
+    return new RangeLog(SELF, alone, stored.saved(), () -> 1L << 33);
   }
 
   /** Wakes the log until it leads; returns the write with its first entry. */

@@ -300,8 +300,8 @@ final class World {
     RandomGenerator chance = () -> random.nextLong() ^ number; // no two starts are the same
     copying[node] = -1;
     StoredLog disk = flaw.found(this, disks[node]);
-    logs[node] =
-        new RangeLog(name(node), flaw.learnt(known[node]), disk.saved(), MOST_BYTES, chance);
+    logs[node] = new RangeLog(name(node), flaw.learnt(known[node]), disk.saved(), chance);
+    logs[node].keepAtMost(MOST_BYTES);
     tell(node, Fact.Signal.TICK);
   }
 

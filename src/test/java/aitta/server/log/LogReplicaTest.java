@@ -98,6 +98,12 @@ class LogReplicaTest {
   }
 
   @Test
+  void aQuietLogLeavesTheMemoryOfDroppedEntriesToOthers() {
+    log.write(KEY, "12", 0);
+    assertThat(log.room.allow(LogUnderTest.RANGE + 1, 0, false)).isEqualTo(LogUnderTest.MAX_BYTES);
+  }
+
+  @Test
   void aLeaderWithAFullDiskTakesNothingNewButReadsAndDeletes() {
     log.write(KEY, "12", 0);
     log.isDiskFull.set(true);

@@ -1,0 +1,30 @@
+package aitta.core.log;
+
+import java.util.Map;
+
+/** What an owner does when the range gets other owners, or one of those before has departed. */
+final class Epochs {
+  private Epochs() {}
+
+  /** Begins an epoch. Its first leader needs votes of a majority of the epoch before. */
+  static void learn(RangeLog log, Members next) {
+    if (next.epoch() > log.state.epoch()) {
+      log.promises = next.epoch() == log.state.epoch() + 1 ? log.promises : Map.of();
+      log.members = next;
+      log.state = log.state.epoch(next.epoch());
+      if (log.phase instanceof Recalling) {
+        log.wakeIn(0);
+      } else if (next.all().contains(log.self)) {
+        Election.begin(log);
+      } else {
+        log.become(Follower.OF_NOBODY);
+        TableCopy.leave(log);
+      }
+    } else if (next.epoch() == log.state.epoch() && !next.equals(log.members)) {
+      log.members = next;
+      if (log.phase.equals(Follower.OF_NOBODY) && next.all().contains(log.self)) {
+        Election.await(log);
+      }
+    }
+  }
+}
