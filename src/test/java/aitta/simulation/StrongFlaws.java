@@ -90,7 +90,7 @@ final class StrongFlaws {
 
   private static void addLostDisks(Map<String, Flaw> all) {
     all.put(
-        "a log whose damaged table was dropped counts as a new one after a crash",
+        "a log whose damaged table comes back with a crash takes it for its newest",
         new ForgottenPromises() {
           @Override
           boolean recordsDamage() {

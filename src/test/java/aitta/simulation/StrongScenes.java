@@ -64,7 +64,9 @@ final class StrongScenes {
       } else {
         burst(scenes, random, FAULTS);
       }
-      if (hasLogFaults) {
+      if (hasLogFaults && random.nextInt(5) == 0) {
+        replaced(scenes, random);
+      } else if (hasLogFaults) {
         burst(scenes, random, random.nextInt(6) == 0 ? FAULTS_OF_DISKS : FAULTS_OF_LOGS);
       } else if (seed >= Plan.FIRST_SEED_WITH_LOST_LOGS && !hasJobs) {
         burst(scenes, random, FAULTS_OF_DISKS);
@@ -118,6 +120,28 @@ final class StrongScenes {
       scenes.after(random.nextInt(250));
       boolean isOfOld = random.nextBoolean();
       scenes.add(Kind.STRONG, 0, isOfOld ? 0 : 1 + random.nextInt(2), isOfOld ? READ : 0);
+    }
+  }
+
+  /**
+   * The leader A replaces its table. With the new one it has entries decided that C misses, and
+   * crashes before that table is flushed. Then B, which has them too, is away.
+   */
+  private static void replaced(Scenes scenes, SplittableRandom random) {
+    scenes.add(Kind.DAMAGE_LOG, 0, 0, 0);
+    requests(scenes, random, Plan.ANY, 100);
+    scenes.add(Kind.ISOLATE, 0, 2, 700);
+    requests(scenes, random, 0, 100);
+    scenes.add(Kind.CRASH, 0, 0, 20 + random.nextLong(300));
+    scenes.add(random.nextBoolean() ? Kind.CRASH : Kind.ISOLATE, 0, 1, 5_000);
+    requests(scenes, random, 2, 1_200);
+  }
+
+  /** Some requests at an owner, up to so many milliseconds apart. */
+  private static void requests(Scenes scenes, SplittableRandom random, int owner, int apart) {
+    for (int i = 0; i < 8; i++) {
+      scenes.add(Kind.STRONG, 0, owner, 0);
+      scenes.after(random.nextInt(apart));
     }
   }
 
