@@ -13,6 +13,7 @@ class FoundSeedsTest extends SimulationTestBase {
   @ParameterizedTest
   @CsvSource({
     "3500000098, a refused condition on a field that was never written left a hint that was only counted",
+    "8000000155, a job was refused for a full disk when it was asked for again and its first question came late",
     "4582008614, a range without a log could not begin one after one owner had left and another was lost",
     "7082009869, a comparison from before a crash made an owner count as compared after it",
     "7081001613, after one dead node each living one passed for dead as its questions were held",

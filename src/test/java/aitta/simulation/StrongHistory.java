@@ -75,6 +75,10 @@ final class StrongHistory {
     }
     int last = writes.isEmpty() ? 0 : writes.get(writes.size() - 1).number();
     boolean isWrite = last == request.number();
+    if (!isWrite) {
+      refused.add(request.number()); // nor may a late question do it
+      check(longest);
+    }
     StrongModel model = after(isWrite ? writes.subList(0, writes.size() - 1) : writes);
     String expected = model.run(request, millis);
     if (!answer.equals(expected)) {

@@ -8,7 +8,8 @@
  *
  * <p>Faults: messages are delayed, reordered, repeated and lost; links are cut, also one way; nodes
  * crash, pause, or believe others unreachable; writes fail, with the event on disk or not; disks
- * are slow, lost, or restored from a backup, noticed or not; clocks differ by hours, leap, and
+ * are slow, lost, or restored from a backup, noticed or not; tables of logs are damaged, and nodes
+ * crash while they replace them; logs run out of disk and memory; clocks differ by hours, leap, and
  * stand still while a machine is suspended. Clients close their connection before the answer, and
  * write something newer. Nodes join, leave and are removed meanwhile. {@link
  * aitta.simulation.DecisionTrigger} places faults at the moment when owners decide. Each seed has

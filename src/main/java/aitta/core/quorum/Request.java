@@ -72,8 +72,17 @@ public sealed interface Request {
    * Linearizability at Large Scale and Low Latency</i>, 2015, section 3.
    *
    * @param node random, anew with each start of the node
+   * @param isRepeated whether an earlier question for this change may still be on its way
    */
-  record Place(long node, int number, long turn) {
+  record Place(long node, int number, long turn, boolean isRepeated) {
+    public Place(long node, int number, long turn) {
+      this(node, number, turn, false);
+    }
+
+    public Place repeated() {
+      return new Place(node, number, turn, true);
+    }
+
     public Place next() {
       return new Place(node, number, turn + 1);
     }

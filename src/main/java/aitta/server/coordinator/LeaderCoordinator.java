@@ -108,12 +108,19 @@ final class LeaderCoordinator implements Coordinator {
     shared.peers().close(id);
     id = shared.peers().open((from, reply) -> running.tell(new Replied(from, reply)));
     int budget = shared.budgetMillis(deadlineNanos);
-    shared.peers().ask(asked, new PeerMessage.AskLeader(id, route.range(), request), budget);
+    Request sent =
+        isRepeatedChange() ? ((Request.RunCommands) request).at(place.repeated()) : request;
+    shared.peers().ask(asked, new PeerMessage.AskLeader(id, route.range(), sent), budget);
     suspectAtNanos =
         shared.clock().nanos()
             + (wasReachable ? SUSPECT_AFTER : SUSPECT_UNREACHABLE_AFTER).toNanos();
     wakeAfter(CHECK_INTERVAL.toNanos());
     return this;
+  }
+
+  /** Whether it is a change for which an earlier question has got no answer, and may still come. */
+  private boolean isRepeatedChange() {
+    return isRepeated && place != null;
   }
 
   /** Whether nothing is done twice if another owner is asked, too. */
@@ -153,7 +160,7 @@ final class LeaderCoordinator implements Coordinator {
     }
     if (message.reply() instanceof PeerMessage.Forwarded answer) {
       shared.leaders().learn(route.range(), message.from());
-      return end(answer.outcome());
+      return end(isRepeatedChange() ? unlessRefused(answer.outcome()) : answer.outcome());
     }
     if (message.reply() instanceof PeerMessage.Underway underway) {
       return underway.back() == 0 ? extendDeadline() : confirmWanted(message.from(), underway);
@@ -169,6 +176,18 @@ final class LeaderCoordinator implements Coordinator {
     referrals = 0;
     shared.leaders().learn(route.range(), null); // it has refused, so nothing was done
     return pause();
+  }
+
+  /**
+   * A leader keeps its answer to a repeated change, but no refusal: one whose disk is full refuses
+   * the second question, and does the first, which comes late, when there is room again.
+   */
+  private Outcome unlessRefused(Outcome outcome) {
+    if (outcome instanceof Outcome.CommandsDone
+        || outcome instanceof Outcome.QuorumNotMet unclear && unclear.received() > 0) {
+      return outcome;
+    }
+    return notMet("were asked twice, and refused it the second time" + whatWasDone(true));
   }
 
   /** Keeps an earlier leader from doing what the next one was asked for. */

@@ -10,6 +10,9 @@ import aitta.core.strong.RecentAnswers;
  * client's node asks the next leader, B, which finds the answer in the {@link RecentAnswers} and
  * repeats it.
  *
+ * <p>The answer to a repeated question is kept also if nothing has changed. Else the first question
+ * could come late, and take a lock that its client was refused.
+ *
  * @param n owners of the range
  */
 record AtMostOnce(Judge judge, int n, AllOrNothing whole) {
@@ -29,7 +32,7 @@ record AtMostOnce(Judge judge, int n, AllOrNothing whole) {
         () -> {
           long before = objects.changes();
           Outcome outcome = judge.run(request, objects, n);
-          if (objects.changes() != before) {
+          if (objects.changes() != before || place != null && place.isRepeated()) {
             keep(request, outcome, objects);
           }
           return outcome;
@@ -40,7 +43,7 @@ record AtMostOnce(Judge judge, int n, AllOrNothing whole) {
     return request instanceof Request.RunCommands run ? run.place() : null;
   }
 
-  /** Stores the answer to a request that has changed something, if it may be repeated. */
+  /** Stores the answer to a request, if that may be repeated. */
   static void keep(Request request, Outcome outcome, ObjectStore objects) {
     Request.Place place = placeOf(request);
     if (place != null && outcome instanceof Outcome.CommandsDone done) {

@@ -22,14 +22,20 @@ final class RequestFormat {
   private static final int WAITING = 18; // commands of a client that may wait
   private static final int PLACED = 19; // commands that may come again
 
+  // What commands are; builds that do not know REPEATED take it for CHANGE.
+  private static final int CHANGE = 0;
+  private static final int READ = 1;
+  private static final int REPEATED = 2;
+
   private RequestFormat() {}
 
   static void write(Request request, Output out) {
     if (request instanceof Request.RunCommands run) {
       int kind = run.waiter() != null ? WAITING : run.place() != null ? PLACED : COMMANDS;
+      boolean isRepeated = kind == PLACED && run.place().isRepeated();
       PeerFormat.writeKey(run.key(), out.putByte(kind))
           .putBytes(run.commands())
-          .putByte(run.isRead() ? 1 : 0)
+          .putByte(run.isRead() ? READ : isRepeated ? REPEATED : CHANGE)
           .putVarint(run.timeout().toMillis());
       if (run.waiter() != null) {
         write(run.waiter(), out);
@@ -52,14 +58,15 @@ final class RequestFormat {
     if (kind == COMMANDS || kind == WAITING || kind == PLACED) {
       Key key = PeerFormat.readKey(in);
       byte[] commands = in.getBytes();
-      boolean isRead = in.getByte() == 1;
+      int what = in.getByte();
       Duration timeout = Duration.ofMillis(in.getVarint());
       Request.Waiter waiter = kind == WAITING ? readWaiter(in) : null;
       Request.Place place =
           kind == PLACED
-              ? new Request.Place(in.getLong(), (int) in.getVarint(), in.getVarint())
+              ? new Request.Place(
+                  in.getLong(), (int) in.getVarint(), in.getVarint(), what == REPEATED)
               : null;
-      return new Request.RunCommands(key, commands, isRead, timeout, waiter, place);
+      return new Request.RunCommands(key, commands, what == READ, timeout, waiter, place);
     }
     if (kind == SEVERAL) {
       Duration timeout = Duration.ofMillis(in.getVarint());

@@ -77,13 +77,28 @@ class WaitersTest {
   }
 
   @Test
+  void aLateQuestionTakesNoLockThatItsRepetitionWasRefused() {
+    Request.Place place = new Request.Place(7, 20, 3);
+    Request.RunCommands lock = command(null, "SETNX", "jobs", "late");
+    log.run(command(null, "SET", "jobs", "other"));
+    assertThat(text(log.run(lock.at(place.repeated())))).isEqualTo(":0\r\n");
+    log.run(command(null, "DEL", "jobs"));
+    log.run(lock.at(place));
+    assertThat(text(log.run(command(null, "EXISTS", "jobs")))).isEqualTo(":0\r\n");
+  }
+
+  private static String text(Outcome outcome) {
+    return new String(((Outcome.CommandsDone) outcome).reply(), StandardCharsets.US_ASCII);
+  }
+
+  @Test
   void aClientThatMayWaitAddsNothingToAFullDiskButMayTakeSomething() {
     log.run(command(null, "RPUSH", "jobs", "a", "b"));
     log.isDiskFull.set(true);
     assertThat(log.run(command(waiter(5, 11), "BLMOVE", "jobs", "begun", "LEFT", "LEFT", "0")))
         .isInstanceOf(Outcome.QuorumNotMet.class);
     Outcome taken = log.run(command(waiter(6, 12), "BLPOP", "jobs", "0"));
-    assertThat(((Outcome.CommandsDone) taken).reply()).asString().endsWith("\r\na\r\n");
+    assertThat(text(taken)).endsWith("\r\na\r\n");
   }
 
   @Test

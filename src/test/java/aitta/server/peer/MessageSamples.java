@@ -166,6 +166,12 @@ final class MessageSamples {
         "ask-leader-again",
         new PeerMessage.AskLeader(
             37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place)));
+    all.put(
+        "ask-leader-repeated",
+        new PeerMessage.AskLeader(
+            37,
+            17,
+            new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place.repeated())));
     writes()
         .forEach(
             (name, write) ->
