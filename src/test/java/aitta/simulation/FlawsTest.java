@@ -29,6 +29,9 @@ class FlawsTest extends SimulationTestBase {
   /** Seeds known to find a mistake, tried first: a search takes up to minutes. */
   private static final Map<String, Long> KNOWN =
       Map.ofEntries(
+          Map.entry(
+              "a log whose damaged table comes back with a crash takes it for its newest",
+              8000000008L),
           Map.entry("a follower applies entries before they are decided", 5000000331L),
           Map.entry("readers are not told that deletes are forgotten", 1000000114L),
           Map.entry("a refusal is answered before that on which it rests is decided", 5000000044L),

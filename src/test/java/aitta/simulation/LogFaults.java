@@ -40,8 +40,12 @@ final class LogFaults {
     return damagedRange >= 0 && !isSound(damagedRange);
   }
 
-  /** Damages a block of a log's table. Often the node crashes while it replaces that. */
-  void damage(SimulatedNode node, int range, SplittableRandom random) {
+  /**
+   * Damages a block of a log's table. Often the node crashes while it replaces that.
+   *
+   * @param isOfScene whether the plan has the crash, and wants a block that a start does not read
+   */
+  void damage(SimulatedNode node, int range, boolean isOfScene, SplittableRandom random) {
     if (!node.isUp() || !isSound(range)) {
       return;
     }
@@ -51,19 +55,19 @@ final class LogFaults {
       return;
     }
     disk.flush(); // rows in memory take no damage
-    int block = random.nextInt(BLOCKS.size());
+    int block = isOfScene ? BLOCKS.size() - 1 : random.nextInt(BLOCKS.size());
     cluster.tell(() -> "block " + block + " of " + table + " is damaged at " + node.id);
     damagedRange = range;
     LogDisk.Faults faults = node.disk().logFaults;
     faults.damaged.put(table, BLOCKS.get(block));
-    int[] crashes = {random.nextInt(4)};
+    int[] crashes = {isOfScene ? 0 : random.nextInt(4)};
     faults.atStep =
         () -> {
           if (crashes[0]-- > 0 && random.nextInt(4) > 0) {
             crashSoon(node, random);
           }
         };
-    if (random.nextInt(3) == 0) {
+    if (!isOfScene && random.nextInt(3) == 0) {
       crashSoon(node, random); // a start reads what else nobody does
     }
   }

@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Tables, memory and losses of the logs of one process, as production's storage keeps them. */
 final class LogStorage {
-  private static final long KEEP_NANOS = 1_000_000_000;
+  private static final long KEEP_NANOS = 3_000_000_000L;
   private static final long[] MAX_BYTES = {0, 400, 3_000, 1 << 20};
   private static final SupervisorStrategy RESTART =
       SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0);
@@ -44,6 +44,8 @@ final class LogStorage {
     this.directory = disk.disk();
     this.dropped = dropped;
     this.hasFaults = cluster.seed() >= Plan.FIRST_SEED_WITH_LOG_FAULTS;
+    // Damage goes with its table; one that gets the same name after a crash has none.
+    directory.logFaults.damaged.keySet().retainAll(directory.flushed.keySet());
   }
 
   /** Newest table that a disk has of a range's log; else the first one. */

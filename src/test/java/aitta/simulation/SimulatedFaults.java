@@ -82,7 +82,11 @@ final class SimulatedFaults {
       case RESTORE -> restore(node, random.nextBoolean(), lasts(action, random));
       case LOSE_DISK -> loseDisk(node, lasts(action, random));
       case DAMAGE_LOG ->
-          logs.damage(node, cluster.keyOf(action, random).range(SimulatedCluster.RANGES), random);
+          logs.damage(
+              node,
+              cluster.keyOf(action, random).range(SimulatedCluster.RANGES),
+              action.lastsMillis() == 0,
+              random);
       case FILL_DISK -> logs.fill(node, lasts(action, random), random);
       case REPAIR -> {
         if (node.isUp()) {

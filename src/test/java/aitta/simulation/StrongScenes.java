@@ -129,9 +129,9 @@ final class StrongScenes {
    */
   private static void replaced(Scenes scenes, SplittableRandom random) {
     scenes.add(Kind.DAMAGE_LOG, 0, 0, 0);
-    requests(scenes, random, Plan.ANY, 100);
+    requests(scenes, random, Plan.ANY, 120);
     scenes.add(Kind.ISOLATE, 0, 2, 700);
-    requests(scenes, random, 0, 100);
+    requests(scenes, random, 0, 60);
     scenes.add(Kind.CRASH, 0, 0, 20 + random.nextLong(300));
     scenes.add(random.nextBoolean() ? Kind.CRASH : Kind.ISOLATE, 0, 1, 5_000);
     requests(scenes, random, 2, 1_200);
