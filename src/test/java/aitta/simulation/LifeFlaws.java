@@ -260,7 +260,7 @@ final class LifeFlaws {
                             asked.readContext(),
                             asked.above(),
                             asked.prepared(),
-                            asked.isStored(),
+                            asked.storeNow(),
                             asked.waiting());
                   } else if (arguments[last] instanceof HintStore.AssignVersion asked) {
                     arguments[last] =

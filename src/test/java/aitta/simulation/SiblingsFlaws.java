@@ -136,7 +136,7 @@ final class SiblingsFlaws {
         Context.EMPTY,
         request.above(),
         request.prepared(),
-        request.isStored(),
+        request.storeNow(),
         request.waiting());
   }
 

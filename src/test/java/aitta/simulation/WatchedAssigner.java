@@ -65,7 +65,7 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
 
   @Override
   public void assign(int range, RangeReplica.AssignVersion request) {
-    boolean prepares = !request.isStored() || request.prepared() != null;
+    boolean prepares = !request.storeNow() || request.prepared() != null;
     real.assign(
         range,
         new RangeReplica.AssignVersion(
@@ -74,7 +74,7 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
             request.readContext(),
             request.above(),
             request.prepared(),
-            request.isStored(),
+            request.storeNow(),
             new Watched(request.waiting(), ledger, request.write(), prepares, request.prepared())));
   }
 

@@ -1,7 +1,7 @@
 package aitta.core.version;
 
 /**
- * New version of a key, not on disk yet.
+ * New version of a key, not on disk yet. It may be only prepared, and never be stored.
  *
  * @param siblings all siblings of the key, to be sent to the other owners
  * @param superseded context that the write replaced

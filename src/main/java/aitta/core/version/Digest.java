@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Summary of {@link Siblings} without values, sufficient to compare what two replicas know of a
- * key. A read asks all owners but one for it.
+ * key. A read asks one owner for the value, and the others of its quorum for this.
  *
  * @param context all dots that the siblings have seen
  * @param dots dots of the present versions, ascending
@@ -74,10 +74,10 @@ public record Digest(Context context, List<Dot> dots, Newest newest, Digest obje
   /**
    * @throws MalformedException unless the bytes are what {@link #writeTo} makes
    */
-  public static Digest readFrom(Input withObject) {
-    Context context = Context.readFrom(withObject);
-    Newest newest = Newest.readFrom(withObject);
-    List<Dot> dots = Dot.readAscending(withObject);
+  public static Digest readFrom(Input in) {
+    Context context = Context.readFrom(in);
+    Newest newest = Newest.readFrom(in);
+    List<Dot> dots = Dot.readAscending(in);
     if (!dots.stream().allMatch(context::covers)) {
       throw new MalformedException("a version that its context does not cover");
     }

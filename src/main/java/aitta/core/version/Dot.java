@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Unique id of one write: the {@code counter}-th of {@code writer}. Never reused, since each start
- * of a replica draws a new writer id. Preguiça et al., <em>Dotted Version Vectors</em>, 2012,
- * section 4.
+ * Unique id of one write: a writer id and a counter. A replica has one counter for all its keys, so
+ * those of one key have gaps. Never reused, since each start of a replica draws a new writer id.
+ * Preguiça et al., <em>Dotted Version Vectors</em>, 2012, section 4.
  *
  * @param writer 64 random bits, {@link #CONDITIONAL} or {@link #DECIDED}
  * @param counter from 1 on

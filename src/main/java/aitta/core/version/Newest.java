@@ -6,7 +6,9 @@ import aitta.core.codec.Output;
 
 /**
  * Newest {@code latest} version that a replica has ever seen of a key; older ones are dropped. Part
- * of the siblings, since otherwise a join would depend on the order of merges.
+ * of the siblings, since otherwise a join would depend on the order of merges: A writes a1, B a
+ * later b1, and C replaces b1 alone. Without this, a1 would survive if it met the state of C first,
+ * and not if it met that of B.
  *
  * @param timestamp hybrid logical time; 0 for none
  * @param dot breaks ties; null for none

@@ -37,7 +37,11 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
         only.latest() ? Newest.of(only) : Newest.NONE);
   }
 
-  /** Merges both states. Preguiça et al., 2012, section 5: {@code sync}. */
+  /**
+   * Merges both states: a version stays unless the other side has seen and dropped it. A has a1; B
+   * has replaced a1 with b1; C has written c1, having seen neither. Joined, b1 and c1 are siblings.
+   * Preguiça et al., 2012, section 5: {@code sync}.
+   */
   public Siblings join(Siblings other) {
     if (this == other || other.isEmpty() && other.related == Related.NOTHING) {
       return this;

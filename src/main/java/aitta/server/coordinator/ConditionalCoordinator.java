@@ -141,7 +141,9 @@ final class ConditionalCoordinator implements Coordinator {
     } else {
       boolean seemsLate = isRefusedAsLate(reply); // after this node's clock has stood still
       isLed &=
-          !(reply instanceof PeerMessage.LeaderIs) && !Retry.isDue(shared, reply) && !seemsLate;
+          !(reply instanceof PeerMessage.LeaderIs)
+              && !Retry.isReplicaSetChanging(shared, reply)
+              && !seemsLate;
       read.failed(from);
     }
     return follow();

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class ContextReader {
   private final CoordinatorContext shared;
   private final Key key;
-  private final boolean isWhole;
+  private final boolean fetchesSiblings;
   private final int range;
   private final int epoch;
   private final RunningRequest running;
@@ -35,7 +35,7 @@ final class ContextReader {
   private boolean isOver;
 
   /**
-   * @param isWhole whether to bring its siblings to this node, too
+   * @param fetchesSiblings whether to bring its siblings to this node, too
    * @param isStrict whether to wait for owners that are starting or catching up, and ask them
    *     again: one of them may be the only reachable owner with the newest version
    * @param latestNanos when the version must be assigned
@@ -45,14 +45,14 @@ final class ContextReader {
       CoordinatorContext shared,
       Route route,
       Key key,
-      boolean isWhole,
+      boolean fetchesSiblings,
       RunningRequest running,
       boolean isStrict,
       long latestNanos,
       Runnable slow) {
     this.shared = shared;
     this.key = key;
-    this.isWhole = isWhole;
+    this.fetchesSiblings = fetchesSiblings;
     this.range = route.range();
     this.epoch = route.epoch();
     this.running = running;
@@ -87,7 +87,7 @@ final class ContextReader {
 
   private void ask(NodeId node) {
     askedNanos.put(node, shared.clock().nanos());
-    PeerMessage.Question question = new PeerMessage.FetchContext(id, key, epoch, isWhole);
+    PeerMessage.Question question = new PeerMessage.FetchContext(id, key, epoch, fetchesSiblings);
     shared.peers().ask(node, question, shared.budgetMillis(running.deadlineNanos()));
   }
 

@@ -19,8 +19,8 @@ final class ForwardedWrite extends WriteCoordinator {
   private final Coordinators.Accept from;
   private final long assignUntil; // then another owner gets the write
   private final long id; // of the forwarding node's answers
-  private AssignedVersion asked; // null for none
-  private AssignedVersion agreed; // null for none
+  private AssignedVersion prepared; // waits for the forwarding node; null for none
+  private AssignedVersion approved; // approved by that node; null for none
 
   private ForwardedWrite(
       CoordinatorContext shared,
@@ -65,17 +65,17 @@ final class ForwardedWrite extends WriteCoordinator {
       assignAsOwner(replaced, above, null, true);
       return;
     }
-    agreed = null;
+    approved = null;
     assignAsOwner(replaced, above, null, false);
   }
 
   /** An addition is the same whatever the number is by now. */
   @Override
   Coordinator assigned(AssignedVersion version) {
-    if (agreed != null && (request.adds() || agreed.dot().equals(version.dot()))) {
+    if (approved != null && (request.adds() || approved.dot().equals(version.dot()))) {
       return super.assigned(version);
     }
-    asked = version;
+    prepared = version;
     Context made = Context.ofDot(version.dot());
     tell(id, new ClientContext(made, version.timestamp()));
     return this;
@@ -95,22 +95,22 @@ final class ForwardedWrite extends WriteCoordinator {
     if (!(message.reply() instanceof PeerMessage.GoOn)) {
       return super.onReplied(message);
     }
-    if (asked == null) {
+    if (prepared == null) {
       return this;
     }
-    agreed = asked;
-    asked = null;
+    approved = prepared;
+    prepared = null;
     if (now() - assignUntil >= 0) {
       return refuse(PeerMessage.Reason.LATE);
     }
     if (request.replacesAll() || !isOwner()) {
-      return assigned(agreed, false);
+      return assigned(approved, false);
     }
     // If the key has changed, the replica prepares another version, which is asked for again.
     if (request.adds()) {
       assignAsOwner(Context.EMPTY, 0, null, true);
     } else {
-      assignAsOwner(agreed.superseded(), 0, agreed, true);
+      assignAsOwner(approved.superseded(), 0, approved, true);
     }
     return this;
   }

@@ -62,7 +62,7 @@ final class PartsCoordinator implements Coordinator {
     if (message.reply() instanceof PeerMessage.PartsReply parts) {
       hold(parts.page());
       round.replied(message.from(), parts.page(), parts.caughtUp());
-    } else if (Retry.isDue(shared, message.reply())
+    } else if (Retry.isReplicaSetChanging(shared, message.reply())
         && Retry.isTime(shared, running.deadlineNanos())) {
       close();
       return Retry.create(shared, running, () -> create(shared, request, running));

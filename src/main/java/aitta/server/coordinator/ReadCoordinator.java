@@ -101,7 +101,7 @@ final class ReadCoordinator implements Coordinator {
     } else if (ReadMemory.isTooLarge(message.reply())) {
       ask(new ReadRound.Ask(from, false, true));
       return this;
-    } else if (Retry.isDue(shared, message.reply())
+    } else if (Retry.isReplicaSetChanging(shared, message.reply())
         && Retry.isTime(shared, running.deadlineNanos())) {
       return restart();
     } else {

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * Restarts a request after a short pause, because the replica set of its range was changing.
- * Nothing was done for it yet.
+ * Restarts a request after a short pause, because the replica set of its range was changing, or
+ * reads had no memory left. Nothing was done for it yet.
  */
 final class Retry implements Coordinator {
   /** Usual time until a new replica set is decided and known. */
@@ -56,15 +56,15 @@ final class Retry implements Coordinator {
    * Whether a replica refused because of a changing replica set. Learns the newer one from the
    * reply.
    */
-  static boolean isDue(CoordinatorContext shared, PeerMessage.Reply reply) {
+  static boolean isReplicaSetChanging(CoordinatorContext shared, PeerMessage.Reply reply) {
     if (reply instanceof OwnerMessage.ReplicaSetIs is) {
       shared.routes().learn(is.replicaSet());
       return true;
     }
-    return reply instanceof PeerMessage.Refused refused && isDue(refused.reason());
+    return reply instanceof PeerMessage.Refused refused && isReplicaSetChanging(refused.reason());
   }
 
-  static boolean isDue(PeerMessage.Reason reason) {
+  static boolean isReplicaSetChanging(PeerMessage.Reason reason) {
     return reason == PeerMessage.Reason.SEALED
         || reason == PeerMessage.Reason.UNAWARE
         || reason == PeerMessage.Reason.NOT_OWNER;

@@ -32,7 +32,8 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
         task,
         running,
         refused ->
-            Retry.isDue(refused.reason()) && Retry.isTime(shared, running.deadlineNanos())
+            Retry.isReplicaSetChanging(refused.reason())
+                    && Retry.isTime(shared, running.deadlineNanos())
                 ? Retry.create(
                     shared, running, () -> start(shared, write, earlierAttempts, running))
                 : WriteForwarder.create(shared, task, running, refused));

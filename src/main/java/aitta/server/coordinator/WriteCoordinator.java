@@ -55,7 +55,7 @@ class WriteCoordinator implements Coordinator {
   private ContextReader reader; // null unless the context is being read
 
   /**
-   * @param assignUntil time after which no version is assigned
+   * @param assignUntil monotonic clock, in ns; no version is assigned from then on
    */
   WriteCoordinator(
       CoordinatorContext shared,
@@ -156,7 +156,8 @@ class WriteCoordinator implements Coordinator {
   }
 
   private Coordinator onVersions(NodeId from, PeerMessage.Reply reply) {
-    if (!Retry.isDue(shared, reply) || !Retry.isTime(shared, running.deadlineNanos())) {
+    if (!Retry.isReplicaSetChanging(shared, reply)
+        || !Retry.isTime(shared, running.deadlineNanos())) {
       reader.replied(from, reply);
       return onceContextIsRead();
     }
@@ -187,7 +188,7 @@ class WriteCoordinator implements Coordinator {
 
   /** See {@link RangeReplica.AssignVersion}. */
   final void assignAsOwner(
-      Context replaced, long above, AssignedVersion prepared, boolean isStored) {
+      Context replaced, long above, AssignedVersion prepared, boolean storeNow) {
     waiting = new Waiting();
     Route route = write.route();
     shared
@@ -195,7 +196,7 @@ class WriteCoordinator implements Coordinator {
         .assign(
             route.range(),
             new RangeReplica.AssignVersion(
-                route.epoch(), request, replaced, above, prepared, isStored, waiting));
+                route.epoch(), request, replaced, above, prepared, storeNow, waiting));
   }
 
   @Override
@@ -225,8 +226,8 @@ class WriteCoordinator implements Coordinator {
     return assigned(version, true);
   }
 
-  final Coordinator assigned(AssignedVersion version, boolean isStored) {
-    write.at(now()).assigned(version, isStored);
+  final Coordinator assigned(AssignedVersion version, boolean storeNow) {
+    write.at(now()).assigned(version, storeNow);
     return follow();
   }
 
@@ -290,7 +291,7 @@ class WriteCoordinator implements Coordinator {
       return this;
     }
     trace("answer of", from);
-    if (Retry.isDue(shared, reply) && write.at(now()).waitsForOwners()) {
+    if (Retry.isReplicaSetChanging(shared, reply) && write.at(now()).waitsForOwners()) {
       return follow();
     }
     write.at(now()).replied(sent.read(from, reply));

@@ -163,7 +163,7 @@ final class WriteForwarder implements Coordinator {
         new RoutedWrite(write, earlierAttempts, route),
         running,
         refused ->
-            Retry.isDue(refused.reason()) && Retry.isTime(shared, deadlineNanos)
+            Retry.isReplicaSetChanging(refused.reason()) && Retry.isTime(shared, deadlineNanos)
                 ? restart()
                 : end(outcomeOf(refused)));
   }
@@ -207,7 +207,7 @@ final class WriteForwarder implements Coordinator {
       return message.from().equals(asked.owner()) ? end(settled) : this;
     }
     waiting--;
-    boolean ownersChanged = waiting == 0 && Retry.isDue(shared, message.reply());
+    boolean ownersChanged = waiting == 0 && Retry.isReplicaSetChanging(shared, message.reply());
     if (ownersChanged && Retry.isTime(shared, deadlineNanos)) {
       return restart();
     }

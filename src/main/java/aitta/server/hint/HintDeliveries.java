@@ -73,7 +73,7 @@ final class HintDeliveries {
   void startWalks(Set<NodeId> targets) {
     for (NodeId target : targets) {
       HintDelivery delivery = deliveries.computeIfAbsent(target, this::delivery);
-      if (!isDue(target)) {
+      if (!canSendTo(target)) {
         delivery.tryAgain();
       } else if (delivery.mayDeliver()) {
         advance(delivery);
@@ -89,7 +89,7 @@ final class HintDeliveries {
    * Whether hints can go out: to a reachable target, to the current owners if the target has left
    * the ring, or to another node if this one is leaving.
    */
-  private boolean isDue(NodeId target) {
+  private boolean canSendTo(NodeId target) {
     return setup.targets().isReachable(target)
         || !setup.targets().isMember(target)
         || setup.targets().isLeaving();
@@ -130,7 +130,7 @@ final class HintDeliveries {
   void resume(NodeId target) {
     HintDelivery delivery = deliveries.get(target);
     boolean more = delivery != null && delivery.isIdle() && delivery.isUnderWay();
-    if (more && isDue(target)) {
+    if (more && canSendTo(target)) {
       advance(delivery);
     }
   }

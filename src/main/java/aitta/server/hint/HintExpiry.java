@@ -35,7 +35,7 @@ final class HintExpiry {
   private final BiConsumer<NodeId, PeerMessage.Reply> onReply;
   private final Map<Long, Expired> open = new HashMap<>();
   private byte[] after = START;
-  private long read;
+  private long readBytes;
 
   /**
    * @param onReply takes the replies; called on another thread
@@ -49,18 +49,19 @@ final class HintExpiry {
   /** Asks about the next few hints past their age, and gives up unanswered questions. */
   void advance() {
     giveUp();
-    read = 0;
+    readBytes = 0;
     byte[] last =
         rows.walk(
             after == START ? START : HintRows.successor(after),
             null,
             (id, hint, bytes) -> {
-              read += bytes;
+              readBytes += bytes;
               if (setup.clock().millis() - hint.sinceMillis()
                   > setup.limits().maxAge().toMillis()) {
                 ask(id, hint.siblings());
               }
-              return open.size() < setup.throttling().get().batchCount() && read < MAX_READ_BYTES;
+              return open.size() < setup.throttling().get().batchCount()
+                  && readBytes < MAX_READ_BYTES;
             });
     after = last == null ? START : last;
   }

@@ -88,7 +88,8 @@ final class HintState {
 
   /**
    * Deletes a hint whose target has acknowledged {@code acknowledged}, unless the hint has grown
-   * since.
+   * since. Say A sends C a hint with b1, and meanwhile b2 joins it: C acknowledges b1, and the hint
+   * stays.
    *
    * @return false if the hint stays, or was deleted before
    */

@@ -4,7 +4,9 @@ import org.slf4j.Logger;
 
 /**
  * Drops hints that tombstone garbage collection did not see, because they were in a copied
- * directory or a damaged table. Their versions may have been deleted since.
+ * directory or a damaged table. Say A is restored from a copy with a hint x = 1 for C, and x was
+ * deleted and its tombstone collected since: delivery would bring x back. So hints older than the
+ * grace period go.
  */
 record OutdatedHints(HintSetup setup, Logger log) {
   /** Drops the outdated hints of a copied directory. */

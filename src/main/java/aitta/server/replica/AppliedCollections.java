@@ -22,7 +22,7 @@ final class AppliedCollections {
   enum Outcome {
     /** Was applied before. */
     ALREADY_APPLIED,
-    /** Is applied with the next event. */
+    /** Is applied in memory, and on disk with the next event. */
     APPLIED,
     /** Was refused, as this replica has missed an earlier collection or writes. */
     MISSED_EARLIER

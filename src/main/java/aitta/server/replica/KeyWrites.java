@@ -143,7 +143,7 @@ final class KeyWrites {
     NextVersion outcome = null;
     if (message.prepared() != null) {
       outcome = state.assign(current, sendable, message.write(), message.prepared());
-    } else if (message.isStored()) {
+    } else if (message.storeNow()) {
       outcome = state.assign(current, sendable, message.write(), readContext, above, now);
     }
     if (outcome == null) {
@@ -201,7 +201,7 @@ final class KeyWrites {
       return own;
     }
     // An addition that is only prepared is judged again, and if refused must have set no expiry.
-    boolean isFinal = message.isStored() || !write.adds();
+    boolean isFinal = message.storeNow() || !write.adds();
     long until = key.isPart() && isFinal ? write.untilMillis() : 0;
     Siblings row = updateExpiry(key.object(), until, Math.max(above, current.highestTimestamp()));
     return key.isPart() ? own.withObject(row).withoutEnded(now) : row;

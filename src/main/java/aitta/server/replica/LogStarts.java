@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Names the starts of ranges' logs on a node, for readers of changes. Names are the same for all
- * ranges that were started equally often since the node's process began, so that cursors are short:
- * they have a place for each range. Safe for use by many threads.
+ * Gives an id to each start of a replica or of a range's log, for cursors of the feed of changes.
+ * Ids are the same for all ranges that were started equally often since the node's process began,
+ * so that cursors are short: they have a place for each range. Safe for use by many threads.
  */
 public final class LogStarts {
   private final long first;

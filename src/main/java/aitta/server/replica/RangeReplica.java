@@ -57,7 +57,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
    * @param above the version's timestamp is higher than this
    * @param prepared version to be stored now if it still can, else another one is prepared; null
    *     for none. That of a conditional write only gets the time to live of its object
-   * @param isStored whether the version is stored at once; else it is only prepared, and stored
+   * @param storeNow whether the version is stored at once; else it is only prepared, and stored
    *     later or never
    */
   public record AssignVersion(
@@ -66,7 +66,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
       Context readContext,
       long above,
       AssignedVersion prepared,
-      boolean isStored,
+      boolean storeNow,
       WaitingWrite waiting)
       implements Command {}
 

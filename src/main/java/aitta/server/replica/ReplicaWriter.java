@@ -15,8 +15,8 @@ import aitta.core.version.Siblings;
  */
 final class ReplicaWriter {
   private final ReplicaState.Limits limits;
-  private long others; // fields, and additions
-  private long ofObjects; // with a context, and those of the store itself
+  private long ofFields; // fields, and additions
+  private long ofObjects; // writes with a context, and records of expiry
   private long ofOverwrites;
   private long counter;
 
@@ -34,14 +34,14 @@ final class ReplicaWriter {
       throw new IllegalArgumentException("writer id " + fresh + " is reserved");
     }
     ofOverwrites = fresh;
-    others = fresh ^ 1;
+    ofFields = fresh ^ 1;
     ofObjects = fresh ^ 2;
     counter = 0;
   }
 
   /** Writer id of a write that replaces a client's context. */
   long id(Request.Write write) {
-    return write.key().isPart() ? others : ofObjects;
+    return write.key().isPart() ? ofFields : ofObjects;
   }
 
   /** Returns the dot for a version that the store itself writes to the row of an object. */
@@ -60,11 +60,11 @@ final class ReplicaWriter {
     long floor = Math.max(above, current.highestTimestamp());
     NextVersion next;
     if (write.adds()) {
-      Dot dot = new Dot(others, counter + 1);
+      Dot dot = new Dot(ofFields, counter + 1);
       next = VersionAssignment.add(dot, sent, write, readContext, floor, nowMillis);
     } else {
       Context superseded = VersionAssignment.superseded(current, write, readContext);
-      long named = Math.max(superseded.highestOf(others), superseded.highestOf(ofOverwrites));
+      long named = Math.max(superseded.highestOf(ofFields), superseded.highestOf(ofOverwrites));
       named = Math.max(named, superseded.highestOf(ofObjects));
       if (named > counter) {
         return new NextVersion.NeverAssigned(named, counter);

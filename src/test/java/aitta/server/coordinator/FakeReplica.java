@@ -115,7 +115,7 @@ final class FakeReplica {
     NextVersion outcome = null;
     if (message.prepared() != null) {
       outcome = state.assign(current, current, write, message.prepared());
-    } else if (message.isStored()) {
+    } else if (message.storeNow()) {
       outcome = state.assign(current, write, context, floor, clock.millis());
     }
     if (outcome == null) {
