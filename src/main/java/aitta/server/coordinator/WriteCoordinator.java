@@ -50,6 +50,7 @@ class WriteCoordinator implements Coordinator {
   private final OnRefusal onRefusal;
   private final long assignUntil;
   private final PlainWrite write;
+  private final boolean mayBeStored; // by an owner that was asked before
   private Waiting waiting = new Waiting(); // for the newest version
   private SentVersion sent; // the newest one; null before the first
   private ContextReader reader; // null unless the context is being read
@@ -68,6 +69,7 @@ class WriteCoordinator implements Coordinator {
     this.running = running;
     this.onRefusal = onRefusal;
     this.assignUntil = assignUntil;
+    this.mayBeStored = !task.earlierAttempts().context().isEmpty();
     long fallbackAfter = shared.fallbackAfter().toNanos();
     this.write =
         new PlainWrite(
@@ -214,7 +216,10 @@ class WriteCoordinator implements Coordinator {
       return follow();
     }
     if (write.isPreparing()) {
-      running.answer(WriteOutcomes.ofRejected(outcome));
+      running.answer(
+          mayBeStored
+              ? WriteOutcomes.notMet(write.route(), request, 0)
+              : WriteOutcomes.ofRejected(outcome));
       return end();
     }
     write.at(now()).notAssigned();

@@ -65,6 +65,7 @@ final class WriteForwarder implements Coordinator {
   private final Deque<NodeId> candidates;
   private Asked asked;
   private Outcome settled; // outcome from an owner asked earlier
+  private NodeId goesOn; // last owner that was told to go on; null for none
   private int waiting;
   private Outcome lastRefusal;
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
@@ -156,7 +157,7 @@ final class WriteForwarder implements Coordinator {
   private Coordinator fallback() {
     shared.peers().close(id);
     if (route.isOwner(shared.self())) {
-      return end(nothingDone() ? lastRefusal : uncoordinated());
+      return end(lastRefusal != null && nothingDone() ? lastRefusal : uncoordinated());
     }
     return WriteCoordinator.create(
         shared,
@@ -169,19 +170,22 @@ final class WriteForwarder implements Coordinator {
   }
 
   private Outcome uncoordinated() {
-    boolean allRefused = waiting == 0 && refusals.keySet().containsAll(route.owners());
+    boolean allRefused = nothingDone() && refusals.keySet().containsAll(route.owners());
     return allRefused
         ? WriteOutcomes.refused(route, write, refusals)
         : WriteOutcomes.unanswered(route, write, null);
   }
 
-  /** Whether a refusal may be returned: only if no silent owner may still be writing. */
+  /**
+   * Whether a refusal may be returned: only if no silent owner may still be writing, and none has
+   * stored a version before it handed the write back.
+   */
   private boolean nothingDone() {
-    return lastRefusal != null && waiting == 0;
+    return waiting == 0 && earlierAttempts.context().isEmpty();
   }
 
   private Outcome outcomeOf(WaitingWrite.Refused refused) {
-    return refused.reason() == PeerMessage.Reason.OVERLOADED && waiting == 0
+    return refused.reason() == PeerMessage.Reason.OVERLOADED && nothingDone()
         ? new Outcome.Overloaded(refused.detail())
         : WriteOutcomes.notMet(route, write, 0);
   }
@@ -217,12 +221,16 @@ final class WriteForwarder implements Coordinator {
   /**
    * Accepts an outcome. If another owner was asked since, that one may still assign a version,
    * which would stay beside the client's next write; so the answer waits until its deadline. A
-   * successful write stays successful, whatever the other owner answers.
+   * successful write stays successful, whatever the other owner answers. A refusal says nothing of
+   * what the other owner does: A is slow, B is told to go on and adds, then A finds no number.
    */
   private Coordinator settle(NodeId by, Outcome outcome) {
     boolean isDone = settled instanceof Outcome.WriteDone;
     if (!isDone || outcome instanceof Outcome.WriteDone) {
-      settled = outcome;
+      boolean isRefusal =
+          !(outcome instanceof Outcome.WriteDone || outcome instanceof Outcome.QuorumNotMet);
+      boolean isUnclear = isRefusal && goesOn != null && !goesOn.equals(by);
+      settled = isUnclear ? WriteOutcomes.unanswered(route, write, goesOn) : outcome;
     }
     if (by.equals(asked.owner())) {
       return end(settled);
@@ -252,6 +260,7 @@ final class WriteForwarder implements Coordinator {
       } else {
         earlierAttempts = earlierAttempts.join(underway.made());
       }
+      goesOn = asked.owner();
       shared.peers().tell(asked.owner(), new PeerMessage.GoOn(underway.back()));
     }
     wakeBy(asked.untilNanos());

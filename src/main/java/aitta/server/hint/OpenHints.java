@@ -3,6 +3,7 @@ package aitta.server.hint;
 import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
@@ -141,13 +142,11 @@ final class OpenHints {
     if (!key.isPart() && message.write().replacesAll()) {
       readContext = readContext.join(lookup.fieldsOf(key, message.owners()));
     }
-    if (key.isPart() || message.write().adds()) {
-      current = updateExpiry(message, current, above, now);
+    NextVersion outcome = next(message, current, readContext, 0, above, now);
+    long until = key.isPart() ? message.write().untilMillis() : 0;
+    if (until != 0 && outcome instanceof AssignedVersion) { // what is refused sets no time to live
+      outcome = next(message, current, readContext, until, above, now);
     }
-    long writer = state.writerOf(key, current, Dot.drawWriter(setup.random()));
-    NextVersion outcome =
-        VersionAssignment.onFallback(
-            writer, current, message.write(), readContext, above, now, setup.limits().ofKey());
     waiting.assigned(new WaitingWrite.Assigned(outcome));
     if (outcome instanceof AssignedVersion assigned) {
       state.assigned(key, assigned.dot());
@@ -157,6 +156,24 @@ final class OpenHints {
     }
   }
 
+  /** Makes the version of a write, without storing it. */
+  private NextVersion next(
+      HintStore.AssignVersion message,
+      Siblings known,
+      Context readContext,
+      long until,
+      long above,
+      long now) {
+    Request.Write write = message.write();
+    Siblings current =
+        write.key().isPart() || write.adds()
+            ? updateExpiry(message, known, until, above, now)
+            : known;
+    long writer = state.writerOf(write.key(), current, Dot.drawWriter(setup.random()));
+    return VersionAssignment.onFallback(
+        writer, current, write, readContext, above, now, setup.limits().ofKey());
+  }
+
   /**
    * Records that an object has expired, or its new time to live, before a write to one of its
    * fields or to its number.
@@ -164,14 +181,13 @@ final class OpenHints {
    * @return the siblings on which the write builds
    */
   private Siblings updateExpiry(
-      HintStore.AssignVersion message, Siblings current, long above, long now) {
+      HintStore.AssignVersion message, Siblings current, long until, long above, long now) {
     Key key = message.write().key();
     Key object = key.object();
     Siblings before =
         key.isPart() ? HintLookup.joined(object, message.owners(), lookup::newest) : current;
     long writer = state.writerOf(object, before, Dot.drawWriter(setup.random()));
     long[] last = {before.context().highestOf(writer)};
-    long until = key.isPart() ? message.write().untilMillis() : 0;
     Siblings row = ObjectLife.updated(before, () -> new Dot(writer, ++last[0]), until, above, now);
     if (row != before) {
       state.assigned(object, new Dot(writer, last[0]));

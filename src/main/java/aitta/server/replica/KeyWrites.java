@@ -7,6 +7,7 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
+import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -119,7 +120,6 @@ final class KeyWrites {
     Key key = message.write().key();
     long above = Math.max(message.above(), shared.clock().hybrid());
     long now = shared.clock().millis();
-    Siblings current = siblings.newest(key);
     if (!message.waiting().isWanted()) {
       message.waiting().assigned(new WaitingWrite.Refused(Reason.LATE, "range " + range));
       return;
@@ -129,7 +129,8 @@ final class KeyWrites {
       message.waiting().assigned(new WaitingWrite.Assigned(version));
       return;
     }
-    Key conflict = parts.conflict(message.write(), now);
+    // What was prepared has been judged, and has its time to live: a value since is concurrent.
+    Key conflict = message.prepared() == null ? parts.conflict(message.write(), now) : null;
     if (conflict != null) {
       message.waiting().assigned(new WaitingWrite.Assigned(new NextVersion.WrongKind(conflict)));
       return;
@@ -138,8 +139,17 @@ final class KeyWrites {
     if (!key.isPart() && message.write().replacesAll()) {
       readContext = readContext.join(parts.contextOf(key));
     }
-    Siblings sendable = sendable(message, current, above, now);
-    current = siblings.newest(key);
+    Siblings sendable = sendable(message.write(), 0, above, now);
+    if (setsExpiry(message)) {
+      NextVersion trial =
+          state.prepare(siblings.newest(key), sendable, message.write(), readContext, above, now);
+      if (!(trial instanceof AssignedVersion)) { // what is refused sets no time to live
+        message.waiting().assigned(new WaitingWrite.Assigned(trial));
+        return;
+      }
+      sendable = sendable(message.write(), message.write().untilMillis(), above, now);
+    }
+    Siblings current = siblings.newest(key);
     NextVersion outcome = null;
     if (message.prepared() != null) {
       outcome = state.assign(current, sendable, message.write(), message.prepared());
@@ -171,6 +181,14 @@ final class KeyWrites {
     message.waiting().assigned(new WaitingWrite.Assigned(outcome));
   }
 
+  /** Not an addition that is only prepared: it is judged again, and may be refused then. */
+  private static boolean setsExpiry(RangeReplica.AssignVersion message) {
+    Request.Write write = message.write();
+    return write.key().isPart()
+        && write.untilMillis() != 0
+        && (message.storeNow() || !write.adds());
+  }
+
   /**
    * Gives an object the time to live of a conditional write to a field, as it would that of a plain
    * one. The field is not stored yet: owners take it from their leader only.
@@ -190,19 +208,17 @@ final class KeyWrites {
    * Returns the siblings on which a new version builds. Before a write to a field, or an addition,
    * the object's expiry is brought up to date, see {@link ReplicaState#updateExpiry}; it is sent
    * with the field.
+   *
+   * @param until see {@link ObjectLife#updated}
    */
-  private Siblings sendable(
-      RangeReplica.AssignVersion message, Siblings current, long above, long now) {
-    Request.Write write = message.write();
+  private Siblings sendable(Request.Write write, long until, long above, long now) {
     Key key = write.key();
+    Siblings current = siblings.newest(key);
     boolean caughtUp = isCaughtUp.getAsBoolean();
     Siblings own = caughtUp ? current : sent.of(key);
     if (!key.isPart() && !write.adds()) {
       return own;
     }
-    // An addition that is only prepared is judged again, and if refused must have set no expiry.
-    boolean isFinal = message.storeNow() || !write.adds();
-    long until = key.isPart() && isFinal ? write.untilMillis() : 0;
     Siblings row = updateExpiry(key.object(), until, Math.max(above, current.highestTimestamp()));
     return key.isPart() ? own.withObject(row).withoutEnded(now) : row;
   }

@@ -16,7 +16,8 @@ import aitta.core.version.Siblings;
 final class ReplicaWriter {
   private final ReplicaState.Limits limits;
   private long ofFields; // fields, and additions
-  private long ofObjects; // writes with a context, and records of expiry
+  private long ofObjects; // writes with a context
+  private long ofExpiries; // apart from values, so that they can be sent with fields
   private long ofOverwrites;
   private long counter;
 
@@ -36,6 +37,7 @@ final class ReplicaWriter {
     ofOverwrites = fresh;
     ofFields = fresh ^ 1;
     ofObjects = fresh ^ 2;
+    ofExpiries = fresh ^ 3;
     counter = 0;
   }
 
@@ -46,7 +48,7 @@ final class ReplicaWriter {
 
   /** Returns the dot for a version that the store itself writes to the row of an object. */
   Dot ofObject() {
-    return new Dot(ofObjects, ++counter);
+    return new Dot(ofExpiries, ++counter);
   }
 
   /** Makes the next version of a key; see {@link ReplicaState#assign}. */
@@ -66,6 +68,7 @@ final class ReplicaWriter {
       Context superseded = VersionAssignment.superseded(current, write, readContext);
       long named = Math.max(superseded.highestOf(ofFields), superseded.highestOf(ofOverwrites));
       named = Math.max(named, superseded.highestOf(ofObjects));
+      named = Math.max(named, superseded.highestOf(ofExpiries));
       if (named > counter) {
         return new NextVersion.NeverAssigned(named, counter);
       }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +95,30 @@ class AdditionTest {
     cluster.node("a").replica.refuse(PeerMessage.Reason.STARTING);
     cluster.network.silence(new NodeId("b"));
     assertThat(cluster.node("d").ask(add(1))).isInstanceOf(Outcome.WriteDone.class);
+  }
+
+  /** The first owner has missed that the value became a number, and says so late. */
+  @Test
+  void aRefusalIsNoAnswerOnceAnotherOwnerMayHaveAdded() {
+    NodeId stale = new NodeId("b"); // which d asks first
+    cluster.node("c").ask(FakeReplicas.putAt("words", ConsistencyLevel.ALL, true));
+    cluster.network.silence(stale);
+    cluster.node("c").ask(FakeReplicas.putAt("1", ConsistencyLevel.QUORUM, true));
+    cluster.settle();
+    cluster.network.wake(stale);
+    AtomicBoolean goesOn = new AtomicBoolean();
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          if (envelope.message() instanceof PeerMessage.GoOn) {
+            cluster.network.silence(to);
+            goesOn.set(true);
+          }
+          return envelope.message() instanceof PeerMessage.Forwarded;
+        });
+    CompletableFuture<Outcome> addition = cluster.node("d").submit(add(1));
+    cluster.passUntil(() -> goesOn.get() && cluster.network.heldCount() == 1);
+    cluster.network.release();
+    assertThat(cluster.get(addition)).isInstanceOf(Outcome.QuorumNotMet.class);
   }
 
   /** Its owner has missed that the number was set, and its clock is behind. */

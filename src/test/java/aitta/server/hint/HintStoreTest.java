@@ -186,6 +186,19 @@ class HintStoreTest {
   }
 
   @Test
+  void aFieldThatAFallbackNodeRefusesSetsNoTimeToLive() {
+    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+    Key field = KEY.inMap("apples");
+    get(hints.assign(Writes.put(field, "many"), A).stored());
+    get(
+        hints
+            .assign(Writes.until(Writes.addition(field, "1"), Long.MAX_VALUE >> 20), A)
+            .assigned());
+    get(hints.assign(Writes.put(KEY.inMap("pears"), "2"), A).stored());
+    assertThat(hints.fetch(KEY, A).versions()).isEmpty();
+  }
+
+  @Test
   void aFallbackNodeHasAFreshWriterIdForOwnersWithoutHints() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     NewVersion first = hints.assign(Writes.add(KEY, "first"), A);

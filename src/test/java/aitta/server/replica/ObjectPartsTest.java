@@ -15,7 +15,9 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
+import aitta.core.version.ObjectEnd;
 import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
@@ -116,6 +118,37 @@ class ObjectPartsTest {
     Siblings sent = lease("pears", now, now + 3_600_000);
     assertThat(sent.hasLive(now + 3_599_999)).isTrue();
     assertThat(sent.hasLive(now + 3_600_000)).isFalse();
+  }
+
+  @Test
+  void aRefusedWriteOfAFieldSetsNoTimeToLive() {
+    write(Writes.put(field("apples"), "many"));
+    long until = replica.clock.millis() + 3_600_000;
+    NewVersion refused = replica.assign(Writes.until(Writes.addition(field("apples"), "1"), until));
+    assertThat(get(refused.assigned()))
+        .isEqualTo(new WaitingWrite.Assigned(NextVersion.NoNumber.INSTANCE));
+    write(Writes.put(field("pears"), "2"));
+    assertThat(replica.fetch(field("apples")).hasLive(until)).isTrue();
+  }
+
+  /** The value is hidden by the newer field, and is not sent with fields. */
+  @Test
+  void aFieldIsSentWithItsTimeToLiveAlsoBesideAValueOfTheSameReplica() {
+    write(Writes.add(OBJECT, "value"));
+    long now = replica.clock.millis();
+    Version newer =
+        new Version(
+            new Dot(PEER, 1),
+            HybridTime.ofMillis(now + 1_000),
+            false,
+            false,
+            0,
+            "text/plain",
+            "",
+            new byte[1]);
+    get(replica.store(field("pears"), Siblings.EMPTY.write(Context.EMPTY, newer)));
+    Siblings sent = write(Writes.until(Writes.put(field("apples"), "2"), now + 3_600_000));
+    assertThat(ObjectEnd.of(sent.related().ends()).expiresAtMillis()).isEqualTo(now + 3_600_000);
   }
 
   /** Does as the leader for a conditional write of a new field; returns what it sends. */

@@ -125,4 +125,11 @@ public final class Writes {
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
+
+  /** The same write with a time to live. */
+  public static Request.Write until(Request.Write write, long untilMillis) {
+    Request.Content content =
+        new Request.Content(write.content().value(), "text/plain", "", untilMillis);
+    return write(write.key(), content, write.supersedes());
+  }
 }
