@@ -8,7 +8,10 @@ import aitta.server.peer.Peers;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether the owners have the strong objects of the ranges that this node has handed off.
@@ -16,14 +19,19 @@ import java.util.concurrent.ConcurrentHashMap;
  * B have everything, and D may copy for long after that.
  */
 final class LogHandoff {
+  private static final Logger LOG = LoggerFactory.getLogger(LogHandoff.class);
   private static final int MAX_ASKED = 500; // in one look
   private static final int ANSWER_MILLIS = 5_000;
+
+  /** Look at which it says whom it waits for. At the first ones nobody has answered yet. */
+  private static final int TELLING_LOOK = 5;
 
   private record Replica(int range, int epoch, NodeId owner) {}
 
   private final Owners owners;
   private final Peers peers;
   private final Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
+  private int looksWaited;
 
   LogHandoff(Owners owners, Peers peers) {
     this.owners = owners;
@@ -32,11 +40,12 @@ final class LogHandoff {
 
   /**
    * Whether all reachable owners, a majority at least, have said that they have caught up. Asks
-   * those that have not.
+   * those that have not, and logs them once. Never to be called by two threads at once.
    *
    * @param ranges whose logs this node has
    */
   boolean isDone(Collection<Integer> ranges) {
+    Set<NodeId> awaited = new TreeSet<>();
     boolean isDone = true;
     int asked = 0;
     for (int range : ranges) {
@@ -45,16 +54,27 @@ final class LogHandoff {
         continue; // it has changed again, for which its owners had to have everything
       }
       List<NodeId> there = set.owners().stream().filter(owners::isReachable).toList();
-      isDone &= there.size() > set.n() / 2;
+      if (there.size() <= set.n() / 2) {
+        isDone = false;
+        set.owners().stream().filter(owner -> !there.contains(owner)).forEach(awaited::add);
+      }
       for (NodeId owner : there) {
         Replica replica = new Replica(range, set.epoch(), owner);
         if (!caughtUp.contains(replica)) {
           isDone = false;
+          awaited.add(owner);
           if (asked++ < MAX_ASKED) {
             ask(replica);
           }
         }
       }
+    }
+    looksWaited = isDone ? 0 : looksWaited + 1;
+    if (looksWaited == TELLING_LOOK) {
+      LOG.warn(
+          "This node was asked to leave and stays for now: the owners {} have not confirmed that they"
+              + " have its strong objects. It goes once they can be reached and have copied them",
+          awaited);
     }
     return isDone;
   }

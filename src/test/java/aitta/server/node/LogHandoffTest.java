@@ -11,12 +11,16 @@ import aitta.server.clock.NodeClock;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.OwnerMessage;
 import aitta.server.peer.Peers;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** C leaves; {A,B,C} has become {A,B,D}. */
 class LogHandoffTest {
@@ -60,6 +64,37 @@ class LogHandoffTest {
     assertThat(isDone()).isFalse();
     caughtUp.add(D);
     assertThat(isDone()).isTrue();
+  }
+
+  /** What this thread logs in so many looks. */
+  private List<String> saidIn(int looks) {
+    Logger logger = (Logger) LoggerFactory.getLogger(LogHandoff.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    String thread = Thread.currentThread().getName();
+    log.start();
+    logger.addAppender(log);
+    try {
+      for (int look = 0; look < looks; look++) {
+        handoff.isDone(List.of(0));
+      }
+    } finally {
+      logger.detachAppender(log);
+    }
+    synchronized (log) { // nodes of other tests may still be writing to it
+      return log.list.stream()
+          .filter(event -> event.getThreadName().equals(thread))
+          .map(ILoggingEvent::getFormattedMessage)
+          .toList();
+    }
+  }
+
+  @Test
+  void saysOnceForWhomItWaits() {
+    assertThat(saidIn(30)).singleElement().asString().contains("[d]", "strong objects");
+    caughtUp.add(D);
+    assertThat(saidIn(30)).isEmpty();
+    reachable.removeAll(Set.of(B, D));
+    assertThat(saidIn(30)).singleElement().asString().contains("[b, d]");
   }
 
   @Test
