@@ -1,6 +1,7 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.ExplainReport;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -38,12 +40,14 @@ class ListVerbsIT {
   private static final WriteOptions TO_ALL = WriteOptions.DEFAULT.w("all").timeout(PATIENCE);
 
   @TempDir Path folder;
+  private final TestClient http;
   private final AittaClient client;
   private final CommandLineRun aitta;
   private final String bucket = Paths.fresh("list");
 
   ListVerbsIT(TestCluster cluster) {
     String[] urls = cluster.nodes().stream().map(TestNode::url).toArray(String[]::new);
+    this.http = cluster.client(0);
     this.client = AittaClient.of(urls);
     this.aitta = new CommandLineRun(urls);
   }
@@ -185,5 +189,52 @@ class ListVerbsIT {
     assertThat(run(in + folder.resolve("bad") + note)).isZero();
     awaitListed(bucket + "-odd", 1000);
     assertThat(folder).isDirectoryNotContaining(path -> Files.isDirectory(path));
+  }
+
+  /** The way by which databases of Redis come over from the time when they were eventual. */
+  @Test
+  void anEventualBucketComesOverIntoAStrongOneByExportAndImport() throws IOException {
+    String strong = bucket + "-strong";
+    String all = "w=all&timeout=30s";
+    http.putJson(Paths.bucket(bucket), "{\"conflicts\":\"latest\"}").expect(200);
+    http.putJson(Paths.bucket(strong), "{\"consistency\":\"strong\",\"together\":true}")
+        .expect(200);
+    http.put(Paths.key(bucket, "brief") + "?ttl=9d&" + all, "x").expect(204);
+    http.put(Paths.key(bucket, "cart") + "/map/apples?" + all, "2").expect(204);
+    http.put(Paths.key(bucket, "cart") + "/map/pears?" + all, "many").expect(204);
+    http.put(Paths.key(bucket, "rye") + "?" + all, "twelve sacks").expect(204);
+    http.post(Paths.key(bucket, "visits") + "/add?number=40&" + all, "").expect(200);
+    http.post(Paths.key(bucket, "visits") + "/add?number=1&" + all, "").expect(200);
+    awaitListed(bucket, 4);
+
+    Path before = folder.resolve("before.ndjson");
+    assertThat(run("export BUCKET " + before)).as(aitta.err()).isZero();
+    assertThat(run("import " + strong + " " + before + " --verify")).as(aitta.err()).isZero();
+    assertThat(http.get(Paths.key(strong, "rye")).expect(200).text()).isEqualTo("twelve sacks");
+    assertThat(http.get(Paths.key(strong, "cart") + "/map/pears").expect(200).text())
+        .isEqualTo("many");
+    ReadResult.Found brief = (ReadResult.Found) client.get(Key.of(strong, "brief"));
+    ReadResult.Found original = (ReadResult.Found) client.get(Key.of(bucket, "brief"));
+    assertThat(brief.version().expires())
+        .isCloseTo(original.version().expires(), within(1, ChronoUnit.HOURS));
+
+    Path after = folder.resolve("after.ndjson");
+    await("the import to be with whichever owner lists")
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              Files.deleteIfExists(after);
+              assertThat(run("export " + strong + " " + after)).as(aitta.err()).isZero();
+              assertThat(withoutTimes(after)).hasSize(5).isEqualTo(withoutTimes(before));
+            });
+    assertThat(http.post(Paths.key(strong, "visits") + "/add?number=1", "").expect(200).text())
+        .isEqualTo("42");
+  }
+
+  /** Lines of an export; of a time just the name stays, as an import writes anew. */
+  private static List<String> withoutTimes(Path file) throws IOException {
+    return Files.readAllLines(file).stream()
+        .map(line -> line.replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", ""))
+        .toList();
   }
 }
