@@ -4,6 +4,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.server.membership.directory.DirectoryClaims;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -16,6 +17,10 @@ import java.util.TreeSet;
  * @param level what all its members can read
  */
 record RingState(Ring ring, DirectoryClaims claims, FeatureLevel level) {
+  RingState {
+    Objects.requireNonNull(level, "level");
+  }
+
   RingState(Ring ring, DirectoryClaims claims) {
     this(ring, claims, FeatureLevel.FIRST);
   }

@@ -119,7 +119,7 @@ public final class Cbor {
   }
 
   /** Allows null for components of this type, and that they are missing. */
-  Cbor nullable(Class<?> type) {
+  public Cbor nullable(Class<?> type) {
     nullable.add(type);
     return this;
   }

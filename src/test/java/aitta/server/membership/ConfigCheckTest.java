@@ -16,6 +16,10 @@ class ConfigCheckTest {
   private final ConfigCheck check = new ConfigCheck();
   private final Config here = ConfigCompatibility.of("test", 128, 3).toConfig();
 
+  private Config with(String difference) {
+    return ConfigFactory.parseString(difference).withFallback(here);
+  }
+
   @Test
   void equalNodesMayJoin() {
     assertThat(check.check(ConfigCompatibility.of("test", 128, 3).toConfig(), here))
@@ -38,12 +42,38 @@ class ConfigCheckTest {
 
   @Test
   void aNodeWithAnotherHashIsRefused() {
-    ConfigCompatibility other = new ConfigCompatibility("test", 128, 3, "sha1-160");
-    ConfigValidation verdict = check.check(other.toConfig(), here);
+    ConfigValidation verdict = check.check(with("aitta-compat.hash = sha1-160"), here);
     assertThat(CollectionConverters.asJava(((Invalid) verdict).errorMessages()))
         .singleElement()
         .satisfies(
             reason -> assertThat(reason).contains("hash", ConfigCompatibility.HASH, "sha1-160"));
+  }
+
+  @Test
+  void aBuildBeforeTheRangeLogsIsRefusedOnEitherSide() {
+    Config old = with("aitta-compat.wire = 1");
+    assertThat(check.check(old, here))
+        .isInstanceOf(Invalid.class)
+        .asString()
+        .contains("the joining node is of a build before the range logs", "export", "import");
+    assertThat(check.check(here, old))
+        .isInstanceOf(Invalid.class)
+        .asString()
+        .contains("the cluster is of a build before the range logs");
+  }
+
+  /** It compares this value with its own, 1, and names both. */
+  @Test
+  void aBuildBeforeTheRangeLogsIsSentAValueThatItRefuses() {
+    assertThat(CollectionConverters.asJava(check.requiredKeys())).contains("aitta-compat.wire");
+    assertThat(here.getInt("aitta-compat.wire")).isEqualTo(2);
+  }
+
+  @Test
+  void aBuildWithLogsThatTellsNoVersionOfMessagesIsAdmittedOnEitherSide() {
+    Config silent = here.withoutPath("aitta-compat.wire");
+    assertThat(check.check(silent, here)).isEqualTo(Valid.getInstance());
+    assertThat(check.check(here, silent)).isEqualTo(Valid.getInstance());
   }
 
   @Test

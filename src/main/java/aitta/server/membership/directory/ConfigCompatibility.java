@@ -11,10 +11,15 @@ import java.util.Map;
  * Settings that must be equal on all nodes of a cluster.
  *
  * @param hash name of the hash that places keys on the ring
+ * @param wire version of the messages between nodes. It only keeps out the builds before the range
+ *     logs; later ones differ by their {@link aitta.core.codec.FeatureLevel}
  */
-public record ConfigCompatibility(String cluster, int ranges, int replicas, String hash) {
+public record ConfigCompatibility(String cluster, int ranges, int replicas, String hash, int wire) {
   /** Hash by which {@code aitta.core.model.Key} places a key. */
   public static final String HASH = "md5-128";
+
+  /** Builds before the range logs have 1, and refuse any other. */
+  private static final int WITH_LOGS = 2;
 
   /** Paths of the values in the configuration that Pekko compares when a node joins. */
   public static final List<String> PATHS =
@@ -22,10 +27,15 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
           "aitta-compat.cluster",
           "aitta-compat.ranges",
           "aitta-compat.replicas",
-          "aitta-compat.hash");
+          "aitta-compat.hash",
+          "aitta-compat.wire");
+
+  public ConfigCompatibility {
+    wire = wire == 0 ? WITH_LOGS : wire; // the first builds with logs tell none
+  }
 
   public static ConfigCompatibility of(String cluster, int ranges, int replicas) {
-    return new ConfigCompatibility(cluster, ranges, replicas, HASH);
+    return new ConfigCompatibility(cluster, ranges, replicas, HASH, WITH_LOGS);
   }
 
   public Config toConfig() {
@@ -34,6 +44,7 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
     values.put(PATHS.get(1), ranges);
     values.put(PATHS.get(2), replicas);
     values.put(PATHS.get(3), hash);
+    values.put(PATHS.get(4), wire);
     return ConfigFactory.parseMap(values, "what all nodes must agree on");
   }
 
@@ -45,7 +56,8 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
         config.getString(PATHS.get(0)),
         config.getInt(PATHS.get(1)),
         config.getInt(PATHS.get(2)),
-        config.getString(PATHS.get(3)));
+        config.getString(PATHS.get(3)),
+        config.hasPath(PATHS.get(4)) ? config.getInt(PATHS.get(4)) : 0);
   }
 
   /**
@@ -57,6 +69,12 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
     refuse(reasons, "the number of ranges (AITTA_RANGES) is", ranges, joining.ranges);
     refuse(reasons, "the number of replicas (AITTA_REPLICAS) is", replicas, joining.replicas);
     refuse(reasons, "the hash of keys is", hash, joining.hash);
+    if (wire != joining.wire) {
+      reasons.add(
+          (wire < joining.wire ? "the cluster" : "the joining node")
+              + " is of a build before the range logs, which cannot work with later ones; its data"
+              + " comes over by 'aitta export' and 'aitta import'");
+    }
     return reasons;
   }
 
