@@ -59,7 +59,8 @@ final class ListCommand extends ClientVerb {
             names.typed(after, this),
             isLong ? Include.META : Include.KEYS,
             (int) Math.max(1, Math.min(limit, PAGE)),
-            null);
+            null,
+            false);
     // Keys alone need no heading, which would be one more key for a shell.
     Printer printer = printer(isLong ? OutputFormat.TABLE : OutputFormat.RAW);
     printer.begin(

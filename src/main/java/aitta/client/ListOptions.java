@@ -12,11 +12,13 @@ import java.time.Duration;
  * @param include what to return for each key
  * @param pageSize keys per request, 1 to 10,000; ignored by {@link Buckets#scan}
  * @param timeout for each request; null for the server's default, 2 s
+ * @param strict see {@link #strictly}
  */
 public record ListOptions(
-    byte[] prefix, byte[] after, Include include, int pageSize, Duration timeout) {
+    byte[] prefix, byte[] after, Include include, int pageSize, Duration timeout, boolean strict) {
   /** All keys, without metadata. */
-  public static final ListOptions DEFAULT = new ListOptions(null, null, Include.KEYS, 1000, null);
+  public static final ListOptions DEFAULT =
+      new ListOptions(null, null, Include.KEYS, 1000, null, false);
 
   /** Content of each entry. */
   public enum Include {
@@ -40,23 +42,31 @@ public record ListOptions(
   }
 
   public ListOptions prefix(byte[] bytes) {
-    return new ListOptions(bytes, after, include, pageSize, timeout);
+    return new ListOptions(bytes, after, include, pageSize, timeout, strict);
   }
 
   public ListOptions after(byte[] key) {
-    return new ListOptions(prefix, key, include, pageSize, timeout);
+    return new ListOptions(prefix, key, include, pageSize, timeout, strict);
   }
 
   public ListOptions include(Include more) {
-    return new ListOptions(prefix, after, more, pageSize, timeout);
+    return new ListOptions(prefix, after, more, pageSize, timeout, strict);
   }
 
   public ListOptions pageSize(int keys) {
-    return new ListOptions(prefix, after, include, keys, timeout);
+    return new ListOptions(prefix, after, include, keys, timeout, strict);
   }
 
   public ListOptions timeout(Duration limit) {
-    return new ListOptions(prefix, after, include, pageSize, limit);
+    return new ListOptions(prefix, after, include, pageSize, limit, strict);
+  }
+
+  /**
+   * Shows all that was acknowledged before, where a listing may else lag by some seconds. Needs a
+   * quorum of each range.
+   */
+  public ListOptions strictly() {
+    return new ListOptions(prefix, after, include, pageSize, timeout, true);
   }
 
   HttpCall call(String bucket, String cursor) {
@@ -68,6 +78,7 @@ public record ListOptions(
             .with("cursor", cursor)
             .with("limit", pageSize)
             .with("include", include.word)
+            .with("strict", strict ? true : null)
             .with("timeout", ObjectRequests.text(timeout));
     return HttpCall.read(target.toString()).within(timeout);
   }
@@ -80,6 +91,7 @@ public record ListOptions(
             .with("prefix", prefix)
             .with("after", after)
             .with("include", include.word)
+            .with("strict", strict ? true : null)
             .with("timeout", ObjectRequests.text(timeout));
     return HttpCall.read(target.toString()).within(timeout).with("Accept", HttpCall.LINES);
   }

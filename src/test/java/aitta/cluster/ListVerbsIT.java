@@ -219,14 +219,8 @@ class ListVerbsIT {
         .isCloseTo(original.version().expires(), within(1, ChronoUnit.HOURS));
 
     Path after = folder.resolve("after.ndjson");
-    await("the import to be with whichever owner lists")
-        .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              Files.deleteIfExists(after);
-              assertThat(run("export " + strong + " " + after)).as(aitta.err()).isZero();
-              assertThat(withoutTimes(after)).hasSize(5).isEqualTo(withoutTimes(before));
-            });
+    assertThat(run("export " + strong + " " + after)).as(aitta.err()).isZero();
+    assertThat(withoutTimes(after)).hasSize(5).isEqualTo(withoutTimes(before));
     assertThat(http.post(Paths.key(strong, "visits") + "/add?number=1", "").expect(200).text())
         .isEqualTo("42");
   }

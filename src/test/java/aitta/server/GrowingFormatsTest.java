@@ -79,7 +79,7 @@ class GrowingFormatsTest {
           Map.entry("server.membership.directory.DirectoryFingerprint", "reads the beginning"),
           Map.entry("server.peer.Cbor", "GrowingMessagesTest"),
           Map.entry("server.peer.PeerFormat", "GrowingMessagesTest"),
-          Map.entry("server.replica.BucketSizes", "reads the beginning: a count"),
+          Map.entry("server.replica.PartCount", "reads the beginning: a count"),
           Map.entry("server.replica.RecoverySources", "needs a directory id: KeptFormatsTest"));
 
   static Stream<String> decoders() {

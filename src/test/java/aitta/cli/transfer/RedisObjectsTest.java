@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.client.AittaClient;
 import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RangeListing;
@@ -70,8 +71,10 @@ class RedisObjectsTest {
             CompletableFuture.completedFuture(
                 decide(objects -> new RequestJudge(objects, 3).run(request)));
     edge.backend.listScript =
-        request ->
-            CompletableFuture.completedFuture(decide(one -> RangeListing.page(one, request)));
+        request -> {
+          assertThat(request.r()).as("else it may lag").isEqualTo(ConsistencyLevel.QUORUM);
+          return CompletableFuture.completedFuture(decide(one -> RangeListing.page(one, request)));
+        };
     decide(
         objects -> {
           fill(objects);
