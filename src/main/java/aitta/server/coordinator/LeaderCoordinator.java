@@ -9,11 +9,17 @@ import aitta.server.log.Judge;
 import aitta.server.peer.PeerMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
  * Has a request on a strong bucket, or a conditional write, answered by the leader of its range,
  * whichever owner that is.
+ *
+ * <pre>
+ * Asking ── refused ──▶ Pausing ── its time is over ──▶ Asking
+ *    └───── another leader is named, or this one is gone ───┘
+ * </pre>
  *
  * <p>A write goes to another owner only if the last one has surely not done it: one whose answer is
  * lost may be decided, and would be done twice. What only reads may ask anybody again, and so may
@@ -21,12 +27,6 @@ import java.util.function.UnaryOperator;
  * buckets a leader asks back before it writes, and does nothing without an answer.
  */
 final class LeaderCoordinator implements Coordinator {
-  /** Time until owners without a leader are asked again, at first. */
-  private static final Duration PAUSE = Duration.ofMillis(10);
-
-  /** Later pauses are 1/8 of the time without a leader so far: many requests wait for one. */
-  private static final int BACKOFF_DIVISOR = 8;
-
   /** Time without an answer after which the others are told that the leader may be gone. */
   private static final Duration SUSPECT_AFTER = Duration.ofMillis(500);
 
@@ -36,26 +36,19 @@ final class LeaderCoordinator implements Coordinator {
   /** Time between two checks whether the leader can still be reached. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
-  /** Redirects that are followed without a pause: A may name B as the leader, and B name A. */
-  private static final int MAX_REFERRALS = 2;
-
   private final CoordinatorContext shared;
   private final Request request;
-  private Request.Place place; // of a change that may come again; null for others, and at the end
+  private final boolean hasPlace; // as a change that may come again
   private final RequestTrace trace;
   private final RunningRequest running;
   private final UnaryOperator<Outcome> translate;
-  private long deadlineNanos;
-  private long lostNanos; // when the first pause without a leader began; 0 for none
+  private final Search search = new Search();
+  private Phase phase;
   private long id; // of the last question, or a repeated refusal would pass for one of the next
-  private Route route;
-  private NodeId asked; // null during a pause
-  private boolean wasReachable; // what was asked, as this node saw it then
+  private long deadlineNanos;
   private boolean isRepeated; // as the first question, or its answer, may be lost
-  private long suspectAtNanos;
   private boolean mayBeDone; // by the owner that is asked
-  private int referrals; // since the last pause
-  private int turn; // counts the owners that were asked without knowing the leader
+  private boolean isClosed;
 
   private LeaderCoordinator(
       CoordinatorContext shared,
@@ -63,15 +56,16 @@ final class LeaderCoordinator implements Coordinator {
       RunningRequest running,
       UnaryOperator<Outcome> translate) {
     this.shared = shared;
-    boolean isPlaced =
+    this.hasPlace =
         request instanceof Request.RunCommands run && !run.isRead() && run.waiter() == null;
-    this.place = isPlaced ? shared.leaders().takePlace() : null;
-    this.request = isPlaced ? ((Request.RunCommands) request).at(place) : request;
+    this.request =
+        hasPlace ? ((Request.RunCommands) request).at(shared.leaders().takePlace()) : request;
     this.deadlineNanos = running.deadlineNanos();
     this.trace = running.caller().trace();
     this.running = running;
     this.translate = translate;
     this.mayBeDone = !request.mayRepeat() && shared.buckets().isStrong(request.key().bucket());
+    ask(null);
   }
 
   static Coordinator create(CoordinatorContext shared, Request request, RunningRequest running) {
@@ -86,64 +80,52 @@ final class LeaderCoordinator implements Coordinator {
       Request request,
       RunningRequest running,
       UnaryOperator<Outcome> translate) {
-    return new LeaderCoordinator(shared, request, running, translate).ask(null);
+    return new LeaderCoordinator(shared, request, running, translate);
   }
 
   /**
    * @param leader as another owner says, who may know better than this node whether it can be
    *     reached; null if it is unknown: then the owners are asked in turn
    */
-  private Coordinator ask(NodeId leader) {
-    route = shared.routes().of(request.key());
+  private void ask(NodeId leader) {
+    Route route = shared.routes().of(request.key());
     NodeId known = leader == null ? shared.leaders().of(route.range()) : leader;
     boolean isGood =
         known != null && (route.reachable().contains(known) || leader != null && mayAskAnother());
-    asked = isGood ? known : next();
+    NodeId asked = isGood ? known : search.next(route, shared.health()::isSilent);
     if (asked == null) {
-      return pause();
+      pause(route);
+      return;
     }
-    wasReachable = route.reachable().contains(asked);
     shared.leaders().learn(route.range(), isGood ? known : null);
     trace.add("asked as leader", asked);
     shared.peers().close(id);
-    id = shared.peers().open((from, reply) -> running.tell(new Replied(from, reply)));
+    id = running.open(shared);
     int budget = shared.budgetMillis(deadlineNanos);
     Request sent =
-        isRepeatedChange() ? ((Request.RunCommands) request).at(place.repeated()) : request;
+        isRepeatedChange() ? ((Request.RunCommands) request).at(place().repeated()) : request;
     shared.peers().ask(asked, new PeerMessage.AskLeader(id, route.range(), sent), budget);
-    suspectAtNanos =
-        shared.clock().nanos()
-            + (wasReachable ? SUSPECT_AFTER : SUSPECT_UNREACHABLE_AFTER).toNanos();
+    phase = new Asking(route, asked);
     wakeAfter(CHECK_INTERVAL.toNanos());
-    return this;
+  }
+
+  private void pause(Route route) {
+    phase = new Pausing(route);
+    wakeAfter(search.pauseNanos(shared.clock().nanos()));
+  }
+
+  private Request.Place place() {
+    return ((Request.RunCommands) request).place();
   }
 
   /** Whether it is a change for which an earlier question has got no answer, and may still come. */
   private boolean isRepeatedChange() {
-    return isRepeated && place != null;
+    return isRepeated && hasPlace;
   }
 
   /** Whether nothing is done twice if another owner is asked, too. */
   private boolean mayAskAnother() {
-    return place != null || !mayBeDone;
-  }
-
-  /** Next owner in turn; one that is silent only if all are, since a write may be lost there. */
-  private NodeId next() {
-    List<NodeId> here =
-        route.owners().stream().filter(owner -> route.reachable().contains(owner)).toList();
-    List<NodeId> responsive =
-        here.stream().filter(owner -> !shared.health().isSilent(owner)).toList();
-    List<NodeId> asked = responsive.isEmpty() ? here : responsive;
-    return asked.isEmpty() ? null : asked.get(turn++ % asked.size());
-  }
-
-  private Coordinator pause() {
-    asked = null;
-    long now = shared.clock().nanos();
-    lostNanos = lostNanos == 0 ? now : lostNanos;
-    wakeAfter(Math.max(PAUSE.toNanos(), (now - lostNanos) / BACKOFF_DIVISOR));
-    return this;
+    return hasPlace || !mayBeDone;
   }
 
   private void wakeAfter(long time) {
@@ -153,29 +135,25 @@ final class LeaderCoordinator implements Coordinator {
 
   @Override
   public Coordinator onReplied(Replied message) {
-    trace.add("answer of", message.from());
-    shared.health().answered(message.from());
-    if (message.reply().id() != id) {
-      return onEarlierLeader(message); // it came while another owner was asked
+    NodeId from = message.from();
+    PeerMessage.Reply reply = message.reply();
+    trace.add("answer of", from);
+    shared.health().answered(from);
+    if (reply.id() != id) {
+      onEarlierLeader(from, reply); // it came while another owner was asked
+    } else if (reply instanceof PeerMessage.Forwarded answer) {
+      shared.leaders().learn(phase.route.range(), from);
+      end(isRepeatedChange() ? unlessRefused(answer.outcome()) : answer.outcome());
+    } else if (reply instanceof PeerMessage.Underway underway) {
+      if (underway.back() == 0) {
+        extendDeadline();
+      } else {
+        confirmWanted(from, underway);
+      }
+    } else if (phase instanceof Asking asking && from.equals(asking.asked)) {
+      asking.refused(reply);
     }
-    if (message.reply() instanceof PeerMessage.Forwarded answer) {
-      shared.leaders().learn(route.range(), message.from());
-      return end(isRepeatedChange() ? unlessRefused(answer.outcome()) : answer.outcome());
-    }
-    if (message.reply() instanceof PeerMessage.Underway underway) {
-      return underway.back() == 0 ? extendDeadline() : confirmWanted(message.from(), underway);
-    }
-    if (!message.from().equals(asked)) {
-      return this;
-    }
-    boolean isReferred =
-        message.reply() instanceof PeerMessage.LeaderIs is && !is.leader().isEmpty();
-    if (isReferred && referrals++ < MAX_REFERRALS) {
-      return ask(((PeerMessage.LeaderIs) message.reply()).leader().get(0));
-    }
-    referrals = 0;
-    shared.leaders().learn(route.range(), null); // it has refused, so nothing was done
-    return pause();
+    return isClosed ? ENDED : this;
   }
 
   /**
@@ -191,89 +169,194 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   /** Keeps an earlier leader from doing what the next one was asked for. */
-  private Coordinator onEarlierLeader(Replied message) {
-    if (message.reply() instanceof PeerMessage.Underway underway) {
-      shared.peers().tell(message.from(), underway.unwanted());
+  private void onEarlierLeader(NodeId from, PeerMessage.Reply reply) {
+    if (reply instanceof PeerMessage.Underway underway) {
+      shared.peers().tell(from, underway.unwanted());
     }
-    return this;
   }
 
   /** Waits for longer, as the leader says that the request takes it long. */
-  private Coordinator extendDeadline() {
+  private void extendDeadline() {
     deadlineNanos = shared.clock().nanos() + Judge.LONGEST.plus(request.timeout()).toNanos();
-    suspectAtNanos = deadlineNanos;
-    return this;
+    if (phase instanceof Asking asking) {
+      asking.suspectAtNanos = deadlineNanos;
+    }
   }
 
-  private Coordinator confirmWanted(NodeId by, PeerMessage.Underway underway) {
+  private void confirmWanted(NodeId by, PeerMessage.Underway underway) {
     if (running.isWanted()) {
       mayBeDone = true;
       shared.peers().tell(by, new PeerMessage.GoOn(underway.back()));
-      return this;
+    } else {
+      shared.peers().tell(by, underway.unwanted());
+      end(WriteOutcomes.UNWANTED);
     }
-    shared.peers().tell(by, underway.unwanted());
-    return end(WriteOutcomes.UNWANTED);
   }
 
   @Override
   public Coordinator onWake() {
     long now = shared.clock().nanos();
-    boolean isLate = now - deadlineNanos >= 0;
-    if (asked == null) {
-      return isLate ? end(notMet("have no leader" + whatWasDone(place != null))) : ask(null);
+    phase.wake(now, now - deadlineNanos >= 0);
+    return isClosed ? ENDED : this;
+  }
+
+  /** What the request waits for. An answer to the last question is taken in either phase. */
+  private abstract static sealed class Phase {
+    final Route route; // as it was when an owner was last looked for
+
+    Phase(Route route) {
+      this.route = route;
     }
-    boolean isGone = wasReachable && !shared.routes().of(request.key()).reachable().contains(asked);
-    boolean isSilent = !isLate && now - suspectAtNanos >= 0;
-    if (isGone || isSilent) {
-      shared.leaders().learn(route.range(), null); // for those that come now
-      shared.health().silent(asked, now);
-      reportSuspect();
-      suspectAtNanos = now + SUSPECT_AFTER.toNanos();
+
+    abstract void wake(long nowNanos, boolean isLate);
+  }
+
+  /** An owner is asked as the leader, and watched until it answers. */
+  private final class Asking extends Phase {
+    private final NodeId asked;
+    private final boolean wasReachable; // as this node saw it then
+    private long suspectAtNanos;
+
+    Asking(Route route, NodeId asked) {
+      super(route);
+      this.asked = asked;
+      this.wasReachable = route.reachable().contains(asked);
+      this.suspectAtNanos =
+          shared.clock().nanos()
+              + (wasReachable ? SUSPECT_AFTER : SUSPECT_UNREACHABLE_AFTER).toNanos();
     }
-    boolean isLost = isSilent && (!wasReachable || !isRepeated && place == null);
-    if ((isGone || isLost) && mayAskAnother() && !isLate) {
-      isRepeated = true;
-      return ask(null);
+
+    void refused(PeerMessage.Reply reply) {
+      if (reply instanceof PeerMessage.LeaderIs is
+          && !is.leader().isEmpty()
+          && search.takeReferral()) {
+        ask(is.leader().get(0));
+      } else {
+        search.forgetReferrals();
+        shared.leaders().learn(route.range(), null); // it has refused, so nothing was done
+        pause(route);
+      }
     }
-    if (isGone || isLate) {
-      String what = whatWasDone(mayBeDone);
-      return end(notMet("were led by " + asked + ", which does not answer" + what));
+
+    /**
+     * Node A has asked B, and hears nothing. If B can no longer be reached, A asks C, unless B may
+     * have done the write: then its client is told so. If B is only silent, A tells C, which may
+     * elect another leader. A request without a place that cannot be done twice is then asked once
+     * more, as a message may be lost; others wait for B.
+     */
+    @Override
+    void wake(long now, boolean isLate) {
+      boolean isGone =
+          wasReachable && !shared.routes().of(request.key()).reachable().contains(asked);
+      boolean isSilent = !isLate && now - suspectAtNanos >= 0;
+      if (isGone || isSilent) {
+        shared.leaders().learn(route.range(), null); // for those that come now
+        shared.health().silent(asked, now);
+        reportSuspect();
+        suspectAtNanos = now + SUSPECT_AFTER.toNanos();
+      }
+      boolean isLost = isSilent && (!wasReachable || !isRepeated && !hasPlace);
+      if ((isGone || isLost) && mayAskAnother() && !isLate) {
+        isRepeated = true;
+        ask(null);
+      } else if (isGone || isLate) {
+        end(notMet("were led by " + asked + ", which does not answer" + whatWasDone(mayBeDone)));
+      } else {
+        wakeAfter(CHECK_INTERVAL.toNanos());
+      }
     }
-    wakeAfter(CHECK_INTERVAL.toNanos());
-    return this;
+
+    /** Tells the other owners that the leader does not answer this node. */
+    private void reportSuspect() {
+      for (NodeId owner : route.owners()) {
+        if (!owner.equals(asked) && route.reachable().contains(owner)) {
+          shared.peers().ask(owner, new PeerMessage.DoubtLeader(0, route.range(), asked), 0);
+        }
+      }
+    }
+  }
+
+  /** No owner can be reached, or the last one has refused: they are asked again in a moment. */
+  private final class Pausing extends Phase {
+    Pausing(Route route) {
+      super(route);
+    }
+
+    @Override
+    void wake(long now, boolean isLate) {
+      if (isLate) {
+        end(notMet("have no leader" + whatWasDone(hasPlace)));
+      } else {
+        ask(null);
+      }
+    }
   }
 
   private static String whatWasDone(boolean isUnclear) {
     return isUnclear ? "; it may have been done" : "; nothing was done";
   }
 
-  /** Tells the other owners that the leader does not answer this node. */
-  private void reportSuspect() {
-    for (NodeId owner : route.owners()) {
-      if (!owner.equals(asked) && route.reachable().contains(owner)) {
-        shared.peers().ask(owner, new PeerMessage.DoubtLeader(0, route.range(), asked), 0);
-      }
-    }
-  }
-
   private Outcome notMet(String why) {
+    Route route = phase.route;
     int n = route.owners().size();
     return new Outcome.QuorumNotMet(
         n / 2 + 1, 0, "the owners " + route.owners() + " of range " + route.range() + " " + why);
   }
 
-  private Coordinator end(Outcome outcome) {
+  private void end(Outcome outcome) {
     close();
     running.answer(translate.apply(outcome));
-    return ENDED;
   }
 
   @Override
   public void close() {
-    if (place != null) {
-      shared.leaders().givePlace(place);
-      place = null;
+    if (hasPlace && !isClosed) {
+      shared.leaders().givePlace(place());
     }
+    isClosed = true;
     shared.peers().close(id);
+  }
+
+  /** Decides whom to ask, and when, while the leader is unknown. It outlasts the phases. */
+  private static final class Search {
+    /** Time until owners without a leader are asked again, at first. */
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
+    /** Later pauses are 1/8 of the time without a leader so far: many requests wait for one. */
+    private static final int BACKOFF_DIVISOR = 8;
+
+    /** Redirects that are followed without a pause: A may name B as the leader, and B name A. */
+    private static final int MAX_REFERRALS = 2;
+
+    private int turn; // counts the owners that were asked without knowing the leader
+    private int referrals; // since the last pause after a refusal
+    private long lostNanos; // when the first pause began; 0 for none
+
+    /**
+     * Next owner in turn; one that is silent only if all are, since a write may be lost there.
+     *
+     * @return null if none can be reached
+     */
+    NodeId next(Route route, Predicate<NodeId> isSilent) {
+      List<NodeId> here = route.owners().stream().filter(route.reachable()::contains).toList();
+      List<NodeId> responsive = here.stream().filter(isSilent.negate()).toList();
+      List<NodeId> asked = responsive.isEmpty() ? here : responsive;
+      return asked.isEmpty() ? null : asked.get(turn++ % asked.size());
+    }
+
+    /** Counts a redirect, and says whether to follow it. */
+    boolean takeReferral() {
+      return referrals++ < MAX_REFERRALS;
+    }
+
+    void forgetReferrals() {
+      referrals = 0;
+    }
+
+    /** Length of a pause that begins now. */
+    long pauseNanos(long nowNanos) {
+      lostNanos = lostNanos == 0 ? nowNanos : lostNanos;
+      return Math.max(PAUSE.toNanos(), (nowNanos - lostNanos) / BACKOFF_DIVISOR);
+    }
   }
 }
