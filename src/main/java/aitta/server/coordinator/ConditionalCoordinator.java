@@ -23,12 +23,10 @@ import java.util.Set;
  * the precondition, writes to a strict quorum. {@link ConditionalRound} and {@link WriteRound}
  * decide, this class sends.
  *
- * <p>Once it knows what the write replaces, it asks the client's node whether to go on: the client
- * may have gone, or the node may have given the write to another leader.
- *
- * <p>The time to live of a field is in the row of its object, where only replicas give out dots. So
- * this node's replica sets it once the write goes on, and that row is sent with the field: no owner
- * has the field without it, and a write that is refused sets none.
+ * <pre>
+ * Reading ── the precondition holds ──▶ AwaitingGoOn ──▶ (Prolonging) ──▶ ConditionalStoring
+ *    └────── it fails, by a version that too few owners have ───────────────────┘
+ * </pre>
  *
  * <p>Owners answer only while they serve this leader. Where too few do, another one leads by now,
  * and gets the write, unless a version was sent already.
@@ -37,30 +35,17 @@ final class ConditionalCoordinator implements Coordinator {
   /** Outcome of a write for which nothing was done, and which its node may send again. */
   static final Outcome FOR_NEXT_LEADER = null;
 
-  /** This write, as the replica sees it that gives its object the time to live. */
-  private final class Waiting implements WaitingWrite {
-    @Override
-    public boolean isWanted() {
-      return !isLate();
-    }
-
-    @Override
-    public void assigned(Assignment reply) {
-      running.tell(new VersionAssigned(reply));
-    }
-
-    @Override
-    public void stored(PeerMessage.Reply reply) {} // the field is stored when it is sent
-  }
-
   /** Time between two checks whether the client's node can still say that it goes on. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
-  private final CoordinatorContext shared;
+  private static final String NOTHING_DONE = "; nothing was done";
+  static final String UNCLEAR = "; it may still take effect, but never over a later winner";
+
+  final CoordinatorContext shared;
+  final Request.Write write;
+  final Route route;
+  final RunningRequest running;
   private final Coordinators.Lead lead;
-  private final Request.Write write;
-  private final Route route;
-  private final RunningRequest running;
   private final ConditionalRound read;
   private final long id; // of the questions before the version is sent
 
@@ -70,14 +55,8 @@ final class ConditionalCoordinator implements Coordinator {
    */
   private final boolean cameLate;
 
-  private boolean isLed = true; // as far as the owners say
-  private AssignedVersion version; // null before there is one
-  private boolean prolongs; // whether this node's replica was asked for the time to live
-  private SentVersion sent; // null before that is on its way
-  private WriteRound round; // of the same; null before
-  private final Set<NodeId> answered = new HashSet<>(); // nodes that have answered it
-  private final Set<NodeId> unaware = new HashSet<>(); // owners that do not serve this leader yet
-  private boolean fails; // whether the version makes the precondition fail
+  private Phase phase = new Reading();
+  private boolean isClosed;
 
   private ConditionalCoordinator(
       CoordinatorContext shared, Coordinators.Lead lead, Route route, RunningRequest running) {
@@ -110,7 +89,7 @@ final class ConditionalCoordinator implements Coordinator {
     shared.peers().ask(owner, led(question), shared.budgetMillis(running.deadlineNanos()));
   }
 
-  private PeerMessage.OfLeader led(PeerMessage.OfReplica question) {
+  PeerMessage.OfLeader led(PeerMessage.OfReplica question) {
     return new PeerMessage.OfLeader(lead.turn().term(), question);
   }
 
@@ -120,120 +99,222 @@ final class ConditionalCoordinator implements Coordinator {
 
   @Override
   public Coordinator onReplied(Replied message) {
-    NodeId from = message.from();
-    PeerMessage.Reply reply = message.reply();
-    trace("answer of", from);
-    if (sent != null) {
-      return sent.isAnswered(reply) ? stored(from, reply) : this;
-    }
-    if (isLate()) {
+    trace("answer of", message.from());
+    if (!(phase instanceof ConditionalStoring) && isLate()) {
       return onWake();
     }
-    if (version != null) {
-      return prolongs ? this : onGoOn(reply);
-    }
-    if (reply instanceof PeerMessage.DataReply data) {
-      if (data.isOther() && data.caughtUp() && write.content() != null) {
-        read.isOfOtherKind(from);
-      } else {
-        read.read(from, data.siblings(), data.caughtUp());
-      }
-    } else {
-      boolean seemsLate = isRefusedAsLate(reply); // after this node's clock has stood still
-      isLed &=
-          !(reply instanceof PeerMessage.LeaderIs)
-              && !Retry.isReplicaSetChanging(shared, reply)
-              && !seemsLate;
-      read.failed(from);
-    }
-    return follow();
-  }
-
-  private Coordinator follow() {
-    long now = shared.clock().millis();
-    ConditionalRound.Step step = read.step(write.precondition(), write.latest(), now);
-    if (step instanceof ConditionalRound.Write judged) {
-      Siblings current = judged.current();
-      version =
-          VersionAssignment.conditional(current, write, dot(current), shared.clock().hybrid(), now);
-      shared.clock().observe(version.timestamp());
-      lead.request().askBack(id);
-      awaitGoOn();
-    } else if (step instanceof ConditionalRound.Renew renew) {
-      Dot dot = dot(renew.current());
-      return failWith(renew.current().renewed(dot.counter()), dot);
-    } else if (step instanceof ConditionalRound.Spread spread) {
-      return failWith(spread.current(), dot(spread.current()));
-    } else if (step instanceof ConditionalRound.Fail fail) {
-      return end(new Outcome.PreconditionFailed(fail.current()));
-    } else if (step == ConditionalRound.WrongKind.INSTANCE) {
-      return end(new Outcome.WrongKind("of another kind"));
-    } else if (step == ConditionalRound.GiveUp.INSTANCE) {
-      return end(isLed ? notMet() : FOR_NEXT_LEADER);
-    }
-    return this;
-  }
-
-  /** Brings what makes the precondition fail to a strict quorum, before the client hears of it. */
-  private Coordinator failWith(Siblings current, Dot dot) {
-    version = new AssignedVersion(current, dot, current.context(), current.highestTimestamp());
-    fails = true;
-    return send();
-  }
-
-  /** The dot of this turn, or a later one: a range that has lost most owners may repeat numbers. */
-  private Dot dot(Siblings current) {
-    Dot dot = lead.turn().dot();
-    long highest = current.context().highestOf(dot.writer());
-    return highest < dot.counter() ? dot : new Dot(dot.writer(), highest + 1);
-  }
-
-  private void awaitGoOn() {
-    running.wakeAt(
-        Math.min(running.deadlineNanos(), shared.clock().nanos() + CHECK_INTERVAL.toNanos()));
-  }
-
-  /** Whether the client's node may still say that it goes on. Others wait for this write. */
-  private boolean mayGoOnCome() {
-    NodeId client = lead.request().from();
-    return version != null
-        && !isLate()
-        && (client == null || shared.routes().of(write.key()).reachable().contains(client));
-  }
-
-  /** Owners refuse nothing as late before the deadline: only the client's node does. */
-  private Coordinator onGoOn(PeerMessage.Reply reply) {
-    return isRefusedAsLate(reply)
-        ? end(WriteOutcomes.UNWANTED)
-        : reply instanceof PeerMessage.GoOn ? goOn() : this;
-  }
-
-  private Coordinator goOn() {
-    if (!write.key().isPart() || write.untilMillis() == 0) {
-      return send();
-    }
-    prolongs = true;
-    running.wakeAt(running.deadlineNanos());
-    RangeReplica.AssignVersion request =
-        new RangeReplica.AssignVersion(
-            route.epoch(), write, Context.EMPTY, 0, version, false, new Waiting());
-    shared.assigner().assign(route.range(), request);
-    return this;
+    phase.replied(message.from(), message.reply());
+    return next();
   }
 
   @Override
   public Coordinator onVersionAssigned(VersionAssigned message) {
-    if (sent != null) {
-      return this;
+    if (phase instanceof Prolonging prolonging) {
+      prolonging.assigned(message.reply());
     }
-    if (isLate()) {
-      return onWake();
+    return next();
+  }
+
+  @Override
+  public Coordinator onWake() {
+    phase.wake();
+    return next();
+  }
+
+  private Coordinator next() {
+    return isClosed ? ENDED : this;
+  }
+
+  /** What the write waits for. Replies of earlier phases may still come. */
+  sealed interface Phase permits Reading, AwaitingGoOn, Prolonging, ConditionalStoring {
+    void replied(NodeId from, PeerMessage.Reply reply);
+
+    /** Its wake-up time has come, or the deadline has passed. */
+    void wake();
+  }
+
+  /** The owners are asked what they have, until a strict quorum decides on the precondition. */
+  private final class Reading implements Phase {
+    private boolean isLed = true; // as far as the owners say
+
+    @Override
+    public void replied(NodeId from, PeerMessage.Reply reply) {
+      if (reply instanceof PeerMessage.DataReply data) {
+        if (data.isOther() && data.caughtUp() && write.content() != null) {
+          read.isOfOtherKind(from);
+        } else {
+          read.read(from, data.siblings(), data.caughtUp());
+        }
+      } else {
+        boolean seemsLate = isRefusedAsLate(reply); // after this node's clock has stood still
+        isLed &=
+            !(reply instanceof PeerMessage.LeaderIs)
+                && !Retry.isReplicaSetChanging(shared, reply)
+                && !seemsLate;
+        read.failed(from);
+      }
+      follow();
     }
-    if (message.reply() instanceof WaitingWrite.Assigned assigned) {
-      version = (AssignedVersion) assigned.outcome();
-      return send();
+
+    private void follow() {
+      long now = shared.clock().millis();
+      ConditionalRound.Step step = read.step(write.precondition(), write.latest(), now);
+      if (step instanceof ConditionalRound.Write judged) {
+        Siblings current = judged.current();
+        AssignedVersion version =
+            VersionAssignment.conditional(
+                current, write, dot(current), shared.clock().hybrid(), now);
+        shared.clock().observe(version.timestamp());
+        become(new AwaitingGoOn(version)).begin();
+      } else if (step instanceof ConditionalRound.Renew renew) {
+        Dot dot = dot(renew.current());
+        failWith(renew.current().renewed(dot.counter()), dot);
+      } else if (step instanceof ConditionalRound.Spread spread) {
+        failWith(spread.current(), dot(spread.current()));
+      } else if (step instanceof ConditionalRound.Fail fail) {
+        end(new Outcome.PreconditionFailed(fail.current()));
+      } else if (step == ConditionalRound.WrongKind.INSTANCE) {
+        end(new Outcome.WrongKind("of another kind"));
+      } else if (step == ConditionalRound.GiveUp.INSTANCE) {
+        end(isLed ? notMet(NOTHING_DONE) : FOR_NEXT_LEADER);
+      }
     }
-    return end(FOR_NEXT_LEADER);
+
+    /**
+     * Brings what makes the precondition fail to a strict quorum, before the client hears of it.
+     */
+    private void failWith(Siblings current, Dot dot) {
+      AssignedVersion version =
+          new AssignedVersion(current, dot, current.context(), current.highestTimestamp());
+      store(version, true);
+    }
+
+    /**
+     * The dot of this turn, or a later one: a range that has lost most owners may repeat numbers.
+     */
+    private Dot dot(Siblings current) {
+      Dot dot = lead.turn().dot();
+      long highest = current.context().highestOf(dot.writer());
+      return highest < dot.counter() ? dot : new Dot(dot.writer(), highest + 1);
+    }
+
+    @Override
+    public void wake() {
+      giveUp();
+    }
+  }
+
+  /**
+   * It is known what the write replaces, and the client's node is asked whether to go on. The
+   * client may have gone. Or its node A has found this leader B silent, and given the write to C:
+   * if B went on, it would be done twice.
+   */
+  private final class AwaitingGoOn implements Phase {
+    private final AssignedVersion version;
+
+    AwaitingGoOn(AssignedVersion version) {
+      this.version = version;
+    }
+
+    void begin() {
+      lead.request().askBack(id);
+      wakeAfter(CHECK_INTERVAL);
+    }
+
+    /** Owners refuse nothing as late before the deadline: only the client's node does. */
+    @Override
+    public void replied(NodeId from, PeerMessage.Reply reply) {
+      if (isRefusedAsLate(reply)) {
+        end(WriteOutcomes.UNWANTED);
+      } else if (reply instanceof PeerMessage.GoOn) {
+        if (write.key().isPart() && write.untilMillis() != 0) {
+          become(new Prolonging()).begin(version);
+        } else {
+          store(version, false);
+        }
+      }
+    }
+
+    /** Waits only while the client's node may still answer: others wait for this write. */
+    @Override
+    public void wake() {
+      NodeId client = lead.request().from();
+      if (!isLate()
+          && (client == null || shared.routes().of(write.key()).reachable().contains(client))) {
+        wakeAfter(CHECK_INTERVAL);
+      } else {
+        giveUp();
+      }
+    }
+  }
+
+  /**
+   * This node's replica sets the time to live of a field. That is in the row of its object, where
+   * only replicas give out dots. It is set once the write goes on, and that row is sent with the
+   * field: no owner has the field without it, and a write that is refused sets none.
+   */
+  private final class Prolonging implements Phase {
+    void begin(AssignedVersion field) {
+      running.wakeAt(running.deadlineNanos());
+      RangeReplica.AssignVersion request =
+          new RangeReplica.AssignVersion(
+              route.epoch(), write, Context.EMPTY, 0, field, false, new Waiting());
+      shared.assigner().assign(route.range(), request);
+    }
+
+    void assigned(WaitingWrite.Assignment reply) {
+      if (isLate()) {
+        wake();
+      } else if (reply instanceof WaitingWrite.Assigned assigned) {
+        store((AssignedVersion) assigned.outcome(), false);
+      } else {
+        end(FOR_NEXT_LEADER);
+      }
+    }
+
+    @Override
+    public void replied(NodeId from, PeerMessage.Reply reply) {} // of an owner, read too late
+
+    @Override
+    public void wake() {
+      end(notMet(UNCLEAR));
+    }
+  }
+
+  /** This write, as the replica sees it that gives its object the time to live. */
+  private final class Waiting implements WaitingWrite {
+    @Override
+    public boolean isWanted() {
+      return !isLate();
+    }
+
+    @Override
+    public void assigned(Assignment reply) {
+      running.tell(new VersionAssigned(reply));
+    }
+
+    @Override
+    public void stored(PeerMessage.Reply reply) {} // the field is stored when it is sent
+  }
+
+  /** Sends to the owners that were read, too, whatever other nodes say of their reachability. */
+  private void store(AssignedVersion version, boolean fails) {
+    Set<NodeId> reachable = new HashSet<>(route.reachable());
+    reachable.addAll(read.answering());
+    Route known =
+        new Route(route.range(), route.owners(), route.epoch(), reachable, route.fallbacks());
+    WriteRound round =
+        new WriteRound(WriteRound.Plan.of(shared.self(), known, required(), true, 0));
+    become(new ConditionalStoring(this, version, fails, round)).begin();
+  }
+
+  private <P extends Phase> P become(P next) {
+    phase = next;
+    return next;
+  }
+
+  void wakeAfter(Duration time) {
+    running.wakeAt(Math.min(running.deadlineNanos(), shared.clock().nanos() + time.toNanos()));
   }
 
   private static boolean isRefusedAsLate(PeerMessage.Reply reply) {
@@ -241,132 +322,50 @@ final class ConditionalCoordinator implements Coordinator {
         && refused.reason() == PeerMessage.Reason.LATE;
   }
 
-  /** Sends to the owners that were read, too, whatever other nodes say of their reachability. */
-  private Coordinator send() {
-    Set<NodeId> reachable = new HashSet<>(route.reachable());
-    reachable.addAll(read.answering());
-    Route known =
-        new Route(route.range(), route.owners(), route.epoch(), reachable, route.fallbacks());
-    sent = new SentVersion(shared, write, route, version, running, this::store);
-    round = new WriteRound(WriteRound.Plan.of(shared.self(), known, required(), true, 0));
-    running.wakeAt(
-        Math.min(
-            running.deadlineNanos(), shared.clock().nanos() + shared.fallbackAfter().toNanos()));
-    round.startHere().forEach(sent::send);
-    round.start().forEach(sent::send);
-    return settle();
-  }
-
-  private PeerMessage.Question store(long id) {
-    PeerMessage.Store store =
-        new PeerMessage.Store(id, write.key(), version.siblings(), route.epoch());
-    return isDecided() ? store : led(store);
-  }
-
-  /** Whether a strict quorum has the version: no later leader can miss it then. */
-  private boolean isDecided() {
-    return round != null && round.count() >= quorum();
-  }
-
-  /**
-   * Takes the reply of an owner. One that has yet to hear of this leader, as after its election,
-   * gets the version from anybody once it is decided.
-   */
-  private Coordinator stored(NodeId from, PeerMessage.Reply reply) {
-    answered.add(from);
-    if (reply instanceof PeerMessage.LeaderIs) {
-      unaware.add(from);
-    } else {
-      round.replied(sent.read(from, reply)).forEach(sent::send);
-    }
-    long silent = route.owners().stream().filter(owner -> !answered.contains(owner)).count();
-    if (isDecided()) {
-      unaware.forEach(owner -> sent.send(new WriteRound.SendStore(owner)));
-      unaware.clear();
-    } else if (round.count() + silent < quorum()) {
-      unaware.forEach(owner -> round.replied(new WriteRound.NotStored(owner)).forEach(sent::send));
-      unaware.clear();
-    }
-    return settle();
-  }
-
-  private Coordinator settle() {
-    if (round.isMet() && !isLate()) {
-      running.answer(
-          fails ? new Outcome.PreconditionFailed(version.siblings()) : sent.done(round.count()));
-    } else if (round.isHopeless()) {
-      running.answer(notMet());
-    }
-    return running.isAnswered() && round.isOver() ? end() : this;
-  }
-
   /**
    * Whether the time for the write is over. Checked before acting on any reply: the process may
    * have been paused since, and the reply be long outdated.
    */
-  private boolean isLate() {
+  boolean isLate() {
     return shared.clock().nanos() - running.deadlineNanos() >= 0;
   }
 
-  @Override
-  public Coordinator onWake() {
-    if (sent == null && mayGoOnCome()) {
-      awaitGoOn();
-      return this;
-    }
-    if (sent == null) {
-      return end(isLate() && cameLate && !prolongs ? FOR_NEXT_LEADER : notMet());
-    }
-    round.slow().forEach(sent::send);
-    long next = running.deadlineNanos();
-    if (isLate()) {
-      if (running.isAnswered()) {
-        return end();
-      }
-      running.answer(notMet());
-      next = shared.clock().nanos() + shared.fallbackAfter().toNanos();
-    }
-    running.wakeAt(next);
-    return settle();
-  }
-
-  private int quorum() {
-    return route.owners().size() / 2 + 1;
-  }
-
   private int required() {
-    return Math.max(quorum(), write.w().of(route.owners().size()));
+    return Math.max(route.owners().size() / 2 + 1, write.w().of(route.owners().size()));
   }
 
-  private Outcome notMet() {
+  /** Ends a write for which nothing was done. */
+  private void giveUp() {
+    end(isLate() && cameLate ? FOR_NEXT_LEADER : notMet(NOTHING_DONE));
+  }
+
+  private Outcome notMet(String whatWasDone) {
+    return notMet(read.answering().size(), whatWasDone);
+  }
+
+  Outcome notMet(int received, String whatWasDone) {
     return new Outcome.QuorumNotMet(
         required(),
-        sent == null ? read.answering().size() : round.count(),
+        received,
         "a conditional write to range "
             + route.range()
             + " is checked against and written to a strict quorum of its owners "
             + route.owners()
             + WriteOutcomes.catchingUp(read.catchingUp())
-            + (sent == null && !prolongs
-                ? "; nothing was done"
-                : "; it may still take effect, but never over a later winner"));
+            + whatWasDone);
   }
 
-  private Coordinator end(Outcome outcome) {
+  private void end(Outcome outcome) {
     running.answer(outcome);
-    return end();
-  }
-
-  private Coordinator end() {
     close();
-    return ENDED;
   }
 
   @Override
   public void close() {
+    isClosed = true;
     shared.peers().close(id);
-    if (sent != null) {
-      sent.close();
+    if (phase instanceof ConditionalStoring storing) {
+      storing.close();
     }
   }
 }
