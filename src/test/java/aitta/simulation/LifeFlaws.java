@@ -20,6 +20,7 @@ import aitta.server.replica.RangeReplica;
 import aitta.server.replica.WaitingWrite;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -53,6 +54,9 @@ final class LifeFlaws {
         assigned(
             (node, write, isOwner) ->
                 write.adds() ? with(write, write.content().value(), 0) : write));
+    all.put(
+        "an addition supersedes a time to live that it has not seen",
+        Flaw.asked(LifeFlaws::superseding));
     all.put(
         "an addition brings back what has expired",
         assigned(
@@ -202,13 +206,35 @@ final class LifeFlaws {
             new Dot(Dot.FIRST_RANDOM + 1, expires),
             store.siblings().highestTimestamp() + 1,
             expires);
+    return with(store, store.siblings().write(Context.EMPTY, life));
+  }
+
+  /**
+   * A gives the object a time to live while B adds to its number. When the addition comes to A, it
+   * counts as if B had seen that time to live and replaced it, so the object never ends.
+   */
+  private static PeerMessage.Question superseding(
+      SimulatedNode node, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+    if (!(question instanceof PeerMessage.Store store) || !store.key().equals(LifeClients.NUMBER)) {
+      return question;
+    }
+    Context seen = store.siblings().related().ends().context();
+    List<Dot> unseen =
+        node.process().state().held(FieldScenes.LIFE).versions().stream()
+            .filter(one -> one.deleted() && one.expiresAtMillis() > node.clock.millis())
+            .map(Version::dot)
+            .filter(dot -> !seen.covers(dot))
+            .toList();
+    if (unseen.isEmpty()) {
+      return question;
+    }
+    Siblings replaced = new Siblings(Context.ofDots(unseen), List.of(), Siblings.EMPTY.newest());
+    return with(store, store.siblings().joinObject(replaced));
+  }
+
+  private static PeerMessage.Store with(PeerMessage.Store store, Siblings siblings) {
     return new PeerMessage.Store(
-        store.id(),
-        store.key(),
-        store.siblings().write(Context.EMPTY, life),
-        store.incarnation(),
-        store.seqNr(),
-        store.epoch());
+        store.id(), store.key(), siblings, store.incarnation(), store.seqNr(), store.epoch());
   }
 
   /** The number of an addition with what was there before the object expired. */

@@ -6,7 +6,9 @@ import aitta.core.log.Position;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.strong.ObjectStore;
 import aitta.core.strong.OtherTime;
+import aitta.core.strong.Rows.Row;
 import aitta.server.log.Judge;
 import aitta.server.log.LogMessages;
 import aitta.server.log.LostLogs;
@@ -18,7 +20,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Deliberate mistakes of range logs, and of those who ask them. */
+/**
+ * Deliberate mistakes of range logs, and of those who ask them.
+ *
+ * <p>Below are executions that break a naive log, each with the mistake that stands for it. S: it
+ * is planted here, and the simulation finds it. L: it is planted in {@code aitta.core.log.Flaws},
+ * and the search through the pure log finds it.
+ *
+ * <pre>
+ * Execution                        Found  Mistake
+ * a number that was told is lost       S  a write is answered before a majority has its entry
+ *   with its leader                    L  the leader's own disk is enough
+ * one of two rows spreads alone        S  a follower takes half of a transaction
+ * an owner has entry 8 without 7       L  an owner acknowledges an entry after a gap
+ * a lock is refused, nobody has it     S  a refusal is answered before that on which it rests ...
+ * a frozen leader wakes and answers    S  a leader answers reads without asking others ...
+ *                                      L  a leader answers reads from memory
+ * an entry goes with a replaced owner  L  the owners before are not asked
+ * a lost disk votes twice in a term    S  an owner of a strong bucket ... counts as a new one
+ *                                      L  an owner with a lost disk counts as a new one
+ * a slow clock brings a lock back      S  the clock of the leader decides what has ended
+ * a majority's entry is overwritten    L  an entry of an earlier term is counted
+ * two additions get the same number    S  additions in one entry all build on what was decided ...
+ * owners change twice, nobody leads    L  two epochs begin without a leader between them
+ * a lost disk elects a shorter log     S  an owner of a strong bucket ... hears terms alone
+ *                                      L  an owner with a lost disk hears terms alone
+ * an old owner takes an entry late     L  a sealed owner acknowledges an entry
+ * a write is done twice                S  a write is sent to another leader after its answer ...
+ *                                      L  a proposal that may be decided is sent again
+ * </pre>
+ */
 final class StrongFlaws {
   /** Answers a log's message in the name of its receiver. */
   private interface Forged {
@@ -30,6 +61,8 @@ final class StrongFlaws {
 
   static void addTo(Map<String, Flaw> all) {
     addLostDisks(all);
+    all.put("a follower takes half of a transaction", Flaw.asked(StrongFlaws::halving));
+    all.put("additions in one entry all build on what was decided before it", addingToDecided());
     all.put(
         "a leader answers reads without asking others whether it still leads",
         forging(
@@ -135,6 +168,54 @@ final class StrongFlaws {
                   told.id(), newest(told.newest()), newest(told.has()), false, told.isLost()))
           : question;
     }
+  }
+
+  private static PeerMessage.Question halving(
+      SimulatedNode node, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+    if (!(question instanceof PeerMessage.OfLog ofLog)
+        || !(LogMessages.of(ofLog).body() instanceof Message.Append append)) {
+      return question;
+    }
+    List<Entry> halves =
+        append.entries().stream().map(one -> LogMessages.withRows(one, StrongFlaws::half)).toList();
+    return LogMessages.with(
+        ofLog, new Message.Append(append.before(), halves, append.decided(), append.everywhere()));
+  }
+
+  /** Leaves out the row of object b where it changes together with that of a. */
+  private static List<Row> half(List<Row> rows) {
+    return rows.stream().anyMatch(row -> isOf(row, "a"))
+        ? rows.stream().filter(row -> !isOf(row, "b")).toList()
+        : rows;
+  }
+
+  /** Whether a row is of one of {@link StrongScenes#objects}, whose names follow their tags. */
+  private static boolean isOf(Row row, String object) {
+    return new String(row.name(), StandardCharsets.US_ASCII).contains("}" + object);
+  }
+
+  /** Sets the number back before each addition of an entry but the first. */
+  private static Flaw addingToDecided() {
+    return new Flaw() {
+      private ObjectStore entry;
+      private byte[] before; // null if there was no number
+
+      @Override
+      Judge judge(SimulatedNode node, Judge judge) {
+        return (request, objects, n) -> {
+          StrongRequest asked = ((StrongJudge) judge).requestIn(request);
+          if (asked != null && asked.kind() == StrongRequest.Kind.ADD) {
+            if (objects != entry) {
+              entry = objects;
+              before = objects.value(asked.key());
+            } else if (before != null) {
+              objects.changeValue(asked.key(), before);
+            }
+          }
+          return judge.run(request, objects, n);
+        };
+      }
+    };
   }
 
   private static long last(Message.Append append) {

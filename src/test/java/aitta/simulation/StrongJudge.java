@@ -64,16 +64,22 @@ final class StrongJudge implements Judge {
     return requests.get(number - 1);
   }
 
+  /** The request for which a message was made; null if it is not from {@link #asked}. */
+  StrongRequest requestIn(Request message) {
+    return message instanceof Request.RunCommands run && run.key().equals(history)
+        ? request(Integer.parseInt(new String(run.commands(), StandardCharsets.US_ASCII)))
+        : null;
+  }
+
   @Override
   public Outcome run(Request request, ObjectStore objects, int n) {
     if (request instanceof Request.Read) { // who reads changes asks whether this node leads
       return new RequestJudge(objects, n).run(request);
     }
-    if (!request.key().equals(history)) {
+    StrongRequest asked = requestIn(request);
+    if (asked == null) {
       return runJob((Request.RunCommands) request, objects);
     }
-    byte[] number = ((Request.RunCommands) request).commands();
-    StrongRequest asked = request(Integer.parseInt(new String(number, StandardCharsets.US_ASCII)));
     Outcome outcome = new RequestJudge(objects, n).run(asked.request());
     String writes = historyIn(objects);
     boolean isDone = outcome instanceof Outcome.WriteDone || outcome instanceof Outcome.AllDone;

@@ -1,7 +1,12 @@
 package aitta.server.log;
 
+import aitta.core.log.Entry;
 import aitta.core.log.Message;
+import aitta.core.strong.EntryEffects;
+import aitta.core.strong.Rows.Row;
 import aitta.server.peer.PeerMessage;
+import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Messages between logs, for tests that change them on their way. */
 public final class LogMessages {
@@ -9,6 +14,16 @@ public final class LogMessages {
 
   public static Message of(PeerMessage.OfLog question) {
     return LogFormat.decodeMessage(question.message());
+  }
+
+  /** Copies an entry with other rows. */
+  public static Entry withRows(Entry entry, UnaryOperator<List<Row>> rows) {
+    if (!(entry.content() instanceof Change change)) {
+      return entry;
+    }
+    EntryEffects effects = EntryEffects.decode(change.bytes());
+    return new Entry(
+        entry.at(), new Change(new EntryEffects(effects.millis(), rows.apply(effects.rows()))));
   }
 
   /** Copies a message with another body. */
