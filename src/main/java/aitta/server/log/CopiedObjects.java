@@ -110,6 +110,16 @@ final class CopiedObjects {
   }
 
   /**
+   * Whether a copy was given up while its last part was written. That part has replaced the entries
+   * in the table all the same, so those in memory do not fit it any more.
+   *
+   * @param written null for none
+   */
+  boolean hasGivenUpLast(Part written) {
+    return written != null && written != part && written.isLast();
+  }
+
+  /**
    * Goes on after a part is in the table.
    *
    * @return whether the copy is complete; never if another one has begun since

@@ -318,6 +318,9 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
 
   @Override
   public void onWritten(long seqNr) {
-    log.written();
+    if (!log.written()) {
+      stop();
+      events.start(table, this);
+    }
   }
 }

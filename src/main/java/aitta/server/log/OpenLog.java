@@ -360,9 +360,12 @@ final class OpenLog {
     return decided.effects(index);
   }
 
-  /** Goes on after an event is on disk. */
-  void written() {
+  /** Goes on after an event is on disk; false if the log has to be read from its table again. */
+  boolean written() {
     TableEvents.Writing written = writes.written();
+    if (copied.hasGivenUpLast(written.part())) {
+      return false;
+    }
     decided.stored(writes.applied());
     applied.reached(writes.applied());
     if (written.part() != null && copied.isCompleteWith(written.part())) {
@@ -373,13 +376,10 @@ final class OpenLog {
       tell(new Fact.Persisted(written.write().number()));
     }
     goOn();
+    return true;
   }
 
-  /**
-   * Goes on with the table that was copied from the leader.
-   *
-   * @param at entry as of which it is
-   */
+  /** Goes on with the table that was copied from the leader, as of an entry. */
   private void replaced(Position at) {
     clock.decided(rows.lastMillis());
     decided = new DecidedRows(new StoredRows(table, shared.store()), at.index());
