@@ -22,17 +22,69 @@ final class FieldScenes {
     Kind.CRASH, Kind.FREEZE, Kind.CUT, Kind.CUT, Kind.ISOLATE, Kind.DISTURB, Kind.SUSPECT
   };
 
+  private static final List<Key> OF_FIELDS =
+      List.of(
+          OBJECT,
+          OBJECT.part(PartKind.MAP, new byte[] {'a'}),
+          OBJECT.part(PartKind.MAP, new byte[] {'b'}),
+          NUMBER);
+  private static final List<Key> OF_BURSTS =
+      List.of(COUNT, MEMBER, COUNT.object(), MEMBER.object());
+  private static final long[] THEMES = {
+    Plan.FIRST_SEED_WITH_FIELDS,
+    Plan.FIRST_SEED_WITH_BURSTS,
+    Plan.FIRST_SEED_WITH_LEASES,
+    Plan.FIRST_SEED_WITH_LIVES,
+    Plan.FIRST_SEED_WITH_RACES
+  };
+
   private FieldScenes() {}
 
+  /**
+   * A seed whose clients do what those of this one do: beside strong buckets, themes take turns.
+   */
+  static long themeOf(long seed) {
+    return seed < Plan.FIRST_SEED_WITH_BOTH ? seed : THEMES[Math.floorMod(seed, THEMES.length)];
+  }
+
+  static List<Key> keys(long seed) {
+    long theme = themeOf(seed);
+    return theme >= Plan.FIRST_SEED_WITH_LEASES
+        ? List.of(LIFE)
+        : theme >= Plan.FIRST_SEED_WITH_BURSTS ? OF_BURSTS : OF_FIELDS;
+  }
+
+  /** Any request of a client on one of the {@link #keys}. */
+  static Plan.Action request(long seed, long atMillis, SplittableRandom random) {
+    List<Key> keys = keys(seed);
+    // Objects that end too often leave nothing to check.
+    int index = random.nextInt(keys.size());
+    index = kindFor(keys.get(index)) == Kind.DELETE_OBJECT ? random.nextInt(keys.size()) : index;
+    return new Plan.Action(
+        atMillis, kindFor(keys.get(index)), random.nextLong(), index, Plan.ANY, 0);
+  }
+
+  private static Kind kindFor(Key key) {
+    if (key.equals(LIFE)) {
+      return Kind.USE_LIFE;
+    }
+    if (key.equals(NUMBER) || key.equals(COUNT)) {
+      return Kind.ADD;
+    }
+    return key.isPart() ? Kind.WRITE_FIELD : Kind.DELETE_OBJECT;
+  }
+
   static boolean areOf(long seed) {
-    return seed >= Plan.FIRST_SEED_WITH_FIELDS
-        && seed < Plan.FIRST_SEED_WITH_STRONG
-        && (Math.floorMod(seed, 3) == 1 || haveLeases(seed));
+    return seed >= Plan.FIRST_SEED_WITH_BOTH
+        || seed >= Plan.FIRST_SEED_WITH_FIELDS
+            && seed < Plan.FIRST_SEED_WITH_STRONG
+            && (Math.floorMod(seed, 3) == 1 || haveLeases(seed));
   }
 
   /** Whether conditional writes of fields have times to live. */
   static boolean haveLeases(long seed) {
-    return seed >= Plan.FIRST_SEED_WITH_LEASES && seed < Plan.FIRST_SEED_WITH_LIVES;
+    long theme = themeOf(seed);
+    return theme >= Plan.FIRST_SEED_WITH_LEASES && theme < Plan.FIRST_SEED_WITH_LIVES;
   }
 
   static Plan plan(long seed, SplittableRandom random) {
@@ -42,12 +94,7 @@ final class FieldScenes {
     if (seed >= Plan.FIRST_SEED_WITH_BURSTS) {
       return bursts(seed, random);
     }
-    List<Key> keys =
-        List.of(
-            OBJECT,
-            OBJECT.part(PartKind.MAP, new byte[] {'a'}),
-            OBJECT.part(PartKind.MAP, new byte[] {'b'}),
-            NUMBER);
+    List<Key> keys = keys(seed);
     Scenes scenes = new Scenes(random, keys);
     for (int actions = 20 + random.nextInt(30); actions > 0; actions--) {
       int kind = random.nextInt(20);
@@ -94,7 +141,7 @@ final class FieldScenes {
 
   /** Bursts of writes to fields whose objects end meanwhile, while owners come and go. */
   private static Plan bursts(long seed, SplittableRandom random) {
-    List<Key> keys = List.of(COUNT, MEMBER, COUNT.object(), MEMBER.object());
+    List<Key> keys = keys(seed);
     Scenes scenes = new Scenes(random, keys);
     for (int bursts = 5 + random.nextInt(10); bursts > 0; bursts--) {
       for (int writes = 1 + random.nextInt(6); writes > 0; writes--) {

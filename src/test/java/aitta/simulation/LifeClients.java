@@ -37,9 +37,12 @@ final class LifeClients {
 
   LifeClients(SimulatedCluster cluster) {
     this.cluster = cluster;
-    this.races = cluster.seed() >= Plan.FIRST_SEED_WITH_RACES;
+    this.races = FieldScenes.themeOf(cluster.seed()) >= Plan.FIRST_SEED_WITH_RACES;
     this.leases = FieldScenes.haveLeases(cluster.seed());
-    this.writes = new LifeWrites(cluster.nodes().size() == FieldScenes.MOST_NODES);
+    this.writes =
+        new LifeWrites(
+            cluster.nodes().size() == FieldScenes.MOST_NODES
+                && !StrongScenes.areOf(cluster.seed()));
   }
 
   void act(SplittableRandom random) {

@@ -175,6 +175,9 @@ record Plan(
   /** First seed whose runs have logs with damaged tables, full disks and little memory. */
   static final long FIRST_SEED_WITH_LOG_FAULTS = 8_000_000_000L;
 
+  /** First seed whose runs have fields, additions and times to live beside strong buckets. */
+  static final long FIRST_SEED_WITH_BOTH = 9_000_000_000L;
+
   /** First seeds of all themes; each has 500 million seeds or more. */
   static final List<Long> FIRST_SEEDS =
       List.of(
@@ -188,7 +191,8 @@ record Plan(
           FIRST_SEED_WITH_STRONG,
           FIRST_SEED_WITH_LOST_LOGS,
           FIRST_SEED_WITH_JOBS,
-          FIRST_SEED_WITH_LOG_FAULTS);
+          FIRST_SEED_WITH_LOG_FAULTS,
+          FIRST_SEED_WITH_BOTH);
 
   /** Base for naming a certain node, see {@link #itself}. */
   static final int NODES = -10;
@@ -371,7 +375,7 @@ record Plan(
   }
 
   private boolean hasLives() {
-    return seed >= FIRST_SEED_WITH_LEASES && FieldScenes.areOf(seed);
+    return FieldScenes.themeOf(seed) >= FIRST_SEED_WITH_LEASES && FieldScenes.areOf(seed);
   }
 
   /** Difference of a node's wall clock; in some runs hours, which change every few seconds. */

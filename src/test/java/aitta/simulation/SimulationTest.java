@@ -59,6 +59,11 @@ class SimulationTest {
   }
 
   @Test
+  void eventualFieldsAndStrongBucketsKeepTheirPromisesSideBySide() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_BOTH, SCHEDULES / 30);
+  }
+
+  @Test
   void restoresHaveWhatTheOwnersHave() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_BACKUPS, SCHEDULES / 30);
   }

@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.model.Spread;
 import aitta.simulation.Plan.Kind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -11,7 +12,8 @@ import java.util.SplittableRandom;
  * Plans in which clients use objects of a strong bucket, which lie in the range of the plan's first
  * key, beside that and other keys. From {@link Plan#FIRST_SEED_WITH_LOST_LOGS} on, disks are lost,
  * or restored to an earlier state. From {@link Plan#FIRST_SEED_WITH_LOG_FAULTS} on, tables of logs
- * are damaged and disks fill up as well.
+ * are damaged and disks fill up as well. From {@link Plan#FIRST_SEED_WITH_BOTH} on, the other keys
+ * are those of {@link FieldScenes}.
  */
 final class StrongScenes {
   private static final String BUCKET = "strong";
@@ -52,7 +54,8 @@ final class StrongScenes {
   }
 
   static Plan plan(long seed, SplittableRandom random) {
-    List<Key> keys = Plan.keys(random, 0);
+    boolean hasFields = FieldScenes.areOf(seed);
+    List<Key> keys = hasFields ? FieldScenes.keys(seed) : Plan.keys(random, 0);
     Scenes scenes = new Scenes(random, keys);
     boolean isMoving = random.nextInt(4) == 0;
     boolean hasLogFaults = seed >= Plan.FIRST_SEED_WITH_LOG_FAULTS;
@@ -71,7 +74,7 @@ final class StrongScenes {
       } else if (seed >= Plan.FIRST_SEED_WITH_LOST_LOGS && !hasJobs) {
         burst(scenes, random, FAULTS_OF_DISKS);
       }
-      if (random.nextInt(4) == 0) {
+      if (!hasFields && random.nextInt(4) == 0) {
         scenes.some(1 + random.nextInt(3));
       }
       if (isMoving && random.nextInt(3) == 0) {
@@ -82,8 +85,23 @@ final class StrongScenes {
     }
     int replicas = founders == 5 && random.nextBoolean() ? 5 : 3;
     int nodes = isMoving ? founders + 1 : founders;
-    List<Plan.Action> actions = scenes.actions();
+    List<Plan.Action> actions =
+        hasFields ? withFields(seed, scenes.actions(), random) : scenes.actions();
     return new Plan(seed, founders, nodes, replicas, keys, hasJobs ? withJobs(actions) : actions);
+  }
+
+  /** Has some requests come together with one on eventual fields, so that both meet each fault. */
+  private static List<Plan.Action> withFields(
+      long seed, List<Plan.Action> actions, SplittableRandom random) {
+    int oneIn = 2 + random.nextInt(7);
+    List<Plan.Action> all = new ArrayList<>();
+    for (Plan.Action action : actions) {
+      all.add(action);
+      if (action.kind() == Kind.STRONG && random.nextInt(oneIn) == 0) {
+        all.add(FieldScenes.request(seed, action.atMillis(), random));
+      }
+    }
+    return all;
   }
 
   /** Makes most requests such that are about jobs. */

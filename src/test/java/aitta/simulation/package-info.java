@@ -59,7 +59,7 @@
  * {@link aitta.simulation.FlawsTest} makes deliberate mistakes, and the simulation must find each;
  * {@link aitta.simulation.FoundSeedsTest} repeats runs that once failed.
  *
- * <p>The build runs 3,000 seeds, and 400 with strong buckets; {@code mvn test -Dtest=SimulationTest
+ * <p>The build runs 3,000 seeds, and 600 with strong buckets; {@code mvn test -Dtest=SimulationTest
  * -Daitta.simulation.schedules=N} sets another number. For long runs, use {@link
  * aitta.simulation.LongRun} and {@link aitta.simulation.FlawRun} from the command line; {@code
  * -Daitta.simulation.messages=true} adds each message to the traces, and {@code
