@@ -127,6 +127,8 @@ class FoundSeedsTest extends SimulationTestBase {
     "6000000586, a conditional write was dropped as late since its node's clock had stood still",
     "9000000188, a copy began anew while its last part was written and the log could never be read"
         + " again",
+    "9000000372, a log that had replaced its table was told of an event that had waited for room in"
+        + " the old one",
     "1530001216, a tombstone stayed as saves of the simulated backup failed until the end of the run",
     "4086000928, an addition that was refused after it was prepared left its time to live",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",

@@ -130,6 +130,7 @@ public final class RowLog extends BehaviorInterceptor<Object, Object> {
     owner = told;
     next = null;
     unapplied = null;
+    notice = NOTHING_NEW; // of an event that has waited for room, and is not applied now
     waiting = replaying ? table : null;
     started = replaying ? Behaviors.ignore() : new Events(table);
   }
