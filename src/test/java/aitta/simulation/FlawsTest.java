@@ -33,6 +33,8 @@ class FlawsTest extends SimulationTestBase {
               "a log whose damaged table comes back with a crash takes it for its newest",
               8000000008L),
           Map.entry("a follower applies entries before they are decided", 5000000331L),
+          Map.entry("a follower takes half of a transaction", 5000000000L),
+          Map.entry("additions in one entry all build on what was decided before it", 5000000003L),
           Map.entry("readers are not told that deletes are forgotten", 1000000114L),
           Map.entry("a refusal is answered before that on which it rests is decided", 5000000044L),
           Map.entry("replies come without their context", 1000000022L),
@@ -48,6 +50,7 @@ class FlawsTest extends SimulationTestBase {
           Map.entry(
               "the time to live of a conditional field brings back what has expired", 3500000073L),
           Map.entry("an addition brings no time to live", 4000000096L),
+          Map.entry("an addition supersedes a time to live that it has not seen", 4000000810L),
           Map.entry("an addition brings back what has expired", 4000000078L),
           Map.entry("the end of an object is forgotten before its fields", 4000000000L),
           Map.entry(

@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
+import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
@@ -20,8 +21,10 @@ import aitta.server.replica.RangeReplica;
 import aitta.server.replica.WaitingWrite;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Deliberate mistakes with the ends of objects, and with their times to live. */
@@ -55,8 +58,7 @@ final class LifeFlaws {
             (node, write, isOwner) ->
                 write.adds() ? with(write, write.content().value(), 0) : write));
     all.put(
-        "an addition supersedes a time to live that it has not seen",
-        Flaw.asked(LifeFlaws::superseding));
+        "an addition supersedes a time to live that it has not seen", new SupersedingAdditions());
     all.put(
         "an addition brings back what has expired",
         assigned(
@@ -210,26 +212,43 @@ final class LifeFlaws {
   }
 
   /**
-   * A gives the object a time to live while B adds to its number. When the addition comes to A, it
-   * counts as if B had seen that time to live and replaced it, so the object never ends.
+   * A client gives the object a time to live at A while another one adds to its number at B. When
+   * the addition comes to A, it counts as if B had seen and replaced that, so the object never
+   * ends.
    */
-  private static PeerMessage.Question superseding(
-      SimulatedNode node, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
-    if (!(question instanceof PeerMessage.Store store) || !store.key().equals(LifeClients.NUMBER)) {
-      return question;
+  private static final class SupersedingAdditions extends Flaw {
+    private final Set<Long> asked = new HashSet<>(); // expiries that no addition has brought
+
+    @Override
+    Request request(Request request) {
+      if (request instanceof Request.Write write
+          && write.content() != null
+          && write.content().isPresent()) {
+        asked.add(write.untilMillis());
+      }
+      return request;
     }
-    Context seen = store.siblings().related().ends().context();
-    List<Dot> unseen =
-        node.process().state().held(FieldScenes.LIFE).versions().stream()
-            .filter(one -> one.deleted() && one.expiresAtMillis() > node.clock.millis())
-            .map(Version::dot)
-            .filter(dot -> !seen.covers(dot))
-            .toList();
-    if (unseen.isEmpty()) {
-      return question;
+
+    @Override
+    PeerMessage.Question question(
+        SimulatedNode node,
+        NodeId from,
+        PeerMessage.Question question,
+        Consumer<PeerMessage.Reply> reply) {
+      if (!(question instanceof PeerMessage.Store store)
+          || !store.key().equals(LifeClients.NUMBER)) {
+        return question;
+      }
+      Context seen = store.siblings().related().ends().context();
+      List<Dot> unseen =
+          node.process().state().held(FieldScenes.LIFE).versions().stream()
+              .filter(one -> one.expiresAtMillis() > node.clock.millis())
+              .filter(one -> asked.contains(one.expiresAtMillis()) && !seen.covers(one.dot()))
+              .map(Version::dot)
+              .toList();
+      Siblings replaced = new Siblings(Context.ofDots(unseen), List.of(), Siblings.EMPTY.newest());
+      return unseen.isEmpty() ? question : with(store, store.siblings().joinObject(replaced));
     }
-    Siblings replaced = new Siblings(Context.ofDots(unseen), List.of(), Siblings.EMPTY.newest());
-    return with(store, store.siblings().joinObject(replaced));
   }
 
   private static PeerMessage.Store with(PeerMessage.Store store, Siblings siblings) {
