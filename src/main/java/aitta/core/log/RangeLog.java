@@ -353,6 +353,11 @@ public final class RangeLog {
     return state.table() == HardState.Table.WHOLE;
   }
 
+  /** Whether the table is whole, and no empty or older one in place of one that was lost. */
+  public boolean hasItsTable() {
+    return !state.isLost() && canLead();
+  }
+
   /** Whether its entries are as new as those that it may have had. */
   boolean canLead() {
     return isWhole() && entries.last().compareTo(state.floor()) >= 0;

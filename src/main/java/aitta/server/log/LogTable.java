@@ -106,7 +106,7 @@ final class LogTable {
    */
   RowsChanged event(Write write, Map<NodeId, Promise> known, long after, long applied) {
     List<RowChange> rows = new ArrayList<>();
-    add(write, rows);
+    add(write, applied, rows);
     if (write == null || hasNewTerm(known)) {
       add(known, rows);
     }
@@ -122,7 +122,7 @@ final class LogTable {
    */
   RowsChanged event(Write write, List<RowChange> copied, Position whole, long applied) {
     List<RowChange> rows = new ArrayList<>(copied);
-    add(write, rows);
+    add(write, applied, rows);
     if (whole != null) {
       replace(whole, rows);
     }
@@ -152,7 +152,7 @@ final class LogTable {
     }
   }
 
-  private void add(Write write, List<RowChange> rows) {
+  private void add(Write write, long applied, List<RowChange> rows) {
     if (write == null) {
       return;
     }
@@ -171,7 +171,8 @@ final class LogTable {
       bytes += encoded.length;
     }
     long base = write.base().index();
-    if (base - first >= DROPPED_TOGETHER || bytes >= MAX_UNDROPPED_BYTES || base > last) {
+    boolean isDue = base - first >= DROPPED_TOGETHER || bytes >= MAX_UNDROPPED_BYTES || base > last;
+    if (isDue && base <= applied) { // else the write is from before a copy of an older table
       drop(write.base(), rows);
     }
   }

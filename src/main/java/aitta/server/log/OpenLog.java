@@ -184,7 +184,12 @@ final class OpenLog {
   }
 
   private void tell(Fact fact) {
+    boolean wasWhole = log.isWhole();
     Effects effects = log.on(fact, nowMillis());
+    if (!wasWhole && log.isWhole()) { // also by an accepted loss: no late part may overwrite it
+      copied.end();
+      writes.clear(false);
+    }
     log.keepAtMost(shared.room().allow(table.range(), log.bytes(), log.isOwnerAway()));
     follow(effects);
   }
@@ -342,7 +347,7 @@ final class OpenLog {
    * since and deletes its rows. D would take what is left for everything.
    */
   private void serve() {
-    if (!log.isWhole()) {
+    if (!log.hasItsTable()) {
       served.refuse();
     } else if (served.isAsked() && !writes.isWriting() && writes.applied() == decided.decided()) {
       served.answer(log.applied());

@@ -7,12 +7,15 @@ import aitta.core.log.Members;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
+import aitta.server.peer.PeerMessage;
 import aitta.server.replica.RangeStatistics;
 import aitta.server.replica.TestSystem;
 import aitta.server.storage.TableId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +87,26 @@ class LogReplicaTest {
     List<NodeId> others = List.of(new NodeId("other"));
     log.actor.tell(new LogReplica.Learn(new Members(3, others, others)));
     await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+  }
+
+  @Test
+  void aTableThatMayBeOlderThanItsOwnersPromisesIsNotGivenToOthers() {
+    log.write(KEY, "12", 0);
+    system.stop(log.actor);
+    NodeId other = new NodeId("other");
+    LostLogs lost = new LostLogs(List.of(LogUnderTest.RANGE), kept -> {}, TableId::next);
+    log = new LogUnderTest(system, TABLE, lost, other);
+    Queue<PeerMessage.Reply> replies = new ConcurrentLinkedQueue<>();
+    PeerMessage.FetchObjects fetch =
+        new PeerMessage.FetchObjects(1, LogUnderTest.RANGE, new byte[0]);
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              log.actor.tell(new LogReplica.Serve(other, fetch, replies::add));
+              return replies.size() > 5; // the first ones may come before it has read its table
+            });
+    assertThat(replies).allMatch(PeerMessage.Refused.class::isInstance);
   }
 
   /** A single owner has nobody who could tell it. */

@@ -53,6 +53,20 @@ class LogTableTest {
     }
   }
 
+  /** Else the table would begin behind what is applied, and could never be read again. */
+  @Test
+  void aWriteFromBeforeAnOlderCopyDropsNothingOfIt() {
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      LogTable rows = new LogTable(TABLE, store);
+      rows.read(TableMark.NONE);
+      Position older = new Position(1, 1, 7);
+      apply(store, 1, rows.event(null, List.of(), older, 7));
+      Write stale = new Write(1, HardState.fresh(), new Position(1, 1, 100), 100, List.of());
+      apply(store, 2, rows.event(stale, Map.of(), 7, 7));
+      assertThat(rows.read(store.mark(TABLE).orElseThrow()).base()).isEqualTo(older);
+    }
+  }
+
   /** One event for all of them could be more than the journal takes. */
   @Test
   void rowsThatACopyLacksAreDeletedInSeveralEvents() {

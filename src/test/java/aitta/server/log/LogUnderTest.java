@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Log of a range with a single owner, and a clock that a test moves. */
@@ -86,7 +87,11 @@ final class LogUnderTest {
     this(system, table, new LostLogs(List.of(), ranges -> {}, TableId::next));
   }
 
-  LogUnderTest(TestSystem system, TableId table, LostLogs lost) {
+  /**
+   * @param others further owners, which never answer
+   */
+  LogUnderTest(TestSystem system, TableId table, LostLogs lost, NodeId... others) {
+    List<NodeId> owners = Stream.concat(Stream.of(SELF), Stream.of(others)).toList();
     this.system = system;
     this.table = table;
     Peers peers =
@@ -98,7 +103,7 @@ final class LogUnderTest {
             clock,
             peers,
             new Random(1),
-            range -> new Members(1, List.of(SELF), List.of()),
+            range -> new Members(1, owners, List.of()),
             new ForAll(commands),
             new LedWrites(bucket -> !bucket.equals(EVENTUAL), led::add),
             lost,
