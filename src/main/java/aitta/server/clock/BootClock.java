@@ -21,6 +21,7 @@ public final class BootClock implements LongSupplier {
   /** Uptime is given in hundredths of a second, and threads may pause between the two readings. */
   private static final long MIN_SUSPENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private static final long LEAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long UNKNOWN = -1;
 
   public static final BootClock OF_THIS_MACHINE =
@@ -63,10 +64,13 @@ public final class BootClock implements LongSupplier {
       return; // another thread was first
     }
     long wall = TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong()) - before;
-    if (Math.abs(wall - wallAtZero) >= MIN_SUSPENSION_NANOS / 5) {
-      wallAtZero = wall;
+    if (Math.abs(wall - wallAtZero) >= LEAP_NANOS) {
       long up = uptime.getAsLong();
-      long suspended = up - uptimeAtZero - awake.getAsLong();
+      long after = awake.getAsLong();
+      if (up != UNKNOWN && after - before < LEAP_NANOS) { // else too little is found: look again
+        wallAtZero = wall;
+      }
+      long suspended = up - uptimeAtZero - after;
       if (up != UNKNOWN && suspended - suspendedNanos >= MIN_SUSPENSION_NANOS) {
         suspendedNanos = suspended;
       }

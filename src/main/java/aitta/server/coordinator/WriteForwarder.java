@@ -41,15 +41,17 @@ final class WriteForwarder implements Coordinator {
    *
    * @param patienceMillis how long to wait once it is working
    * @param untilNanos when the next owner gets the write
+   * @param before versions that others may have made
    */
-  private record Asked(NodeId owner, int patienceMillis, boolean isWorking, long untilNanos) {
+  private record Asked(
+      NodeId owner, int patienceMillis, boolean isWorking, long untilNanos, ClientContext before) {
     Asked working(long nowNanos) {
       long patience = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
-      return isWorking ? this : new Asked(owner, patienceMillis, true, nowNanos + patience);
+      return isWorking ? this : new Asked(owner, patienceMillis, true, nowNanos + patience, before);
     }
 
     Asked until(long nanos) {
-      return new Asked(owner, patienceMillis, isWorking, nanos);
+      return new Asked(owner, patienceMillis, isWorking, nanos, before);
     }
   }
 
@@ -123,7 +125,7 @@ final class WriteForwarder implements Coordinator {
     int silence = silenceMillis(left);
     int patience = patienceMillis(left, silence);
     long until = shared.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(silence);
-    asked = new Asked(next, patience, false, until);
+    asked = new Asked(next, patience, false, until, earlierAttempts);
     int timeout = left - Math.min(MAX_RETURN_MILLIS, left / 8);
     PeerMessage.Forward forward =
         new PeerMessage.Forward(
@@ -206,6 +208,10 @@ final class WriteForwarder implements Coordinator {
       lastRefusal = outcome;
     } else if (message.reply() instanceof PeerMessage.Refused refused) {
       refused(message.from(), refused.reason(), refused.detail());
+      if (refused.reason() == PeerMessage.Reason.OVERLOADED
+          && message.from().equals(asked.owner())) {
+        earlierAttempts = asked.before(); // what it had prepared is never stored
+      }
     }
     if (settled != null) {
       return message.from().equals(asked.owner()) ? end(settled) : this;

@@ -13,11 +13,14 @@ class BootClockTest {
   private final AtomicLong uptime = new AtomicLong(90_000 * MILLI);
   private final AtomicLong wall = new AtomicLong(1_700_000_000_000L);
   private final AtomicLong readings = new AtomicLong();
+  private final AtomicLong stallMillis = new AtomicLong(); // after the next reading
   private final BootClock clock = new BootClock(awake::get, wall::get, this::readUptime);
 
   private long readUptime() {
     readings.incrementAndGet();
-    return uptime.get();
+    long read = uptime.get();
+    pass(stallMillis.getAndSet(0), 0);
+    return read;
   }
 
   private void pass(long awakeMillis, long suspendedMillis) {
@@ -38,6 +41,16 @@ class BootClockTest {
     assertThat(millisPassed(() -> pass(2, 3_000))).isEqualTo(3_002);
     assertThat(millisPassed(() -> pass(5, 0))).isEqualTo(5);
     assertThat(millisPassed(() -> pass(1, 60_000))).isEqualTo(60_001);
+  }
+
+  @Test
+  void aThreadThatStallsWhileItMeasuresASuspensionLosesNothingOfIt() {
+    long before = clock.getAsLong();
+    pass(2, 3_000);
+    stallMillis.set(300);
+    clock.getAsLong();
+    pass(2, 0);
+    assertThat((clock.getAsLong() - before) / MILLI).isEqualTo(3_304);
   }
 
   @Test

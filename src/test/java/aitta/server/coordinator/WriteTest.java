@@ -469,6 +469,20 @@ class WriteTest {
   }
 
   @Test
+  void ownersThatAreOverloadedOnlyOnceTheyMayGoOnHaveDoneNothing() {
+    cluster.node("a").replica.refuse(Reason.OVERLOADED);
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          if (envelope.message() instanceof PeerMessage.GoOn) {
+            cluster.nodes.get(to).replica.refuse(Reason.OVERLOADED);
+          }
+          return false;
+        });
+    assertThat(cluster.node("a").ask(FakeReplicas.beside("v")))
+        .isInstanceOf(Outcome.Overloaded.class);
+  }
+
+  @Test
   void aWriteToASingleOverloadedOwnerIsRefused() {
     cluster.close();
     cluster = new FakeReplicas(1, 1);
