@@ -32,8 +32,9 @@ record FollowerProgress(
     return new FollowerProgress(Math.min(has, index), index + 1, false, 0, false, false);
   }
 
+  /** It is asked again and again: its word that the copy is done may be lost. */
   FollowerProgress copying() {
-    return new FollowerProgress(0, next, false, 0, true, false);
+    return new FollowerProgress(0, next, true, 0, true, false);
   }
 
   FollowerProgress heard() {
@@ -48,8 +49,9 @@ record FollowerProgress(
     return new FollowerProgress(has, next, isAsked, misses, isCopying, now);
   }
 
+  /** Never one that copies: it would begin again under the next leader. */
   boolean isSilent() {
-    return misses >= SILENT;
+    return misses >= SILENT && !isCopying;
   }
 
   /** Whether to ask again now. The times between grow to 64 looks. */
