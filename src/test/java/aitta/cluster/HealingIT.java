@@ -58,7 +58,7 @@ class HealingIT {
     TestNode observer = cluster.node(1);
     await("what the fit owner has, brought to the other")
         .atMost(LIMIT)
-        .until(() -> keys(wiped) == keys(observer));
+        .until(() -> keys(wiped) >= 20 && keys(wiped) == keys(observer));
     assertThat(TestCluster.self(wiped).path("catchingUp").asInt()).isEqualTo(16);
     observer.client().get(path(1) + "?strict=true").expectProblem(503, "quorum-not-met");
 
@@ -138,8 +138,9 @@ class HealingIT {
             });
   }
 
-  private static int keys(TestNode node) {
-    return TestCluster.self(node).path("keys").asInt();
+  /** Without the strong objects of earlier tests, which exchanges do not bring. */
+  private static long keys(TestNode node) {
+    return Holdings.eventualKeys(node);
   }
 
   /**

@@ -57,7 +57,15 @@ final class Holdings {
   }
 
   private static long hints(TestNode holder, String metric, String target) {
-    String series = metric + "\\{target=\"" + target + "\"\\}";
+    return metric(holder, metric + "\\{target=\"" + target + "\"\\}");
+  }
+
+  /** Keys of eventual buckets in a node's replicas. */
+  static long eventualKeys(TestNode holder) {
+    return metric(holder, "aitta_replica_keys");
+  }
+
+  private static long metric(TestNode holder, String series) {
     return Pattern.compile("(?m)^" + series + " ([0-9.eE+-]+)$")
         .matcher(holder.client().get("/metrics").expect(200).text())
         .results()
