@@ -437,8 +437,7 @@ final class Clients {
       cluster.wrong("conditional writes left siblings of " + key + ": " + held.versions());
     }
     int writers = held.context().size();
-    // An object with fields has up to four for each start of a replica, and these runs have most.
-    if (writers > (cluster.seed() >= Plan.FIRST_SEED_WITH_BOTH ? 60 : 40)) {
+    if (writers > 40) {
       cluster.wrong("the context of " + key + " has grown to " + writers + " entries");
     }
   }
