@@ -131,7 +131,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   private final TimerScheduler<Command> timers;
   private final RowLog events;
   private TableId table;
-  private Set<NodeId> reachable = Set.of();
+  private Set<NodeId> reachable;
   private OpenLog log; // null while the events are replayed
   private final List<Command> early = new ArrayList<>(); // what has come meanwhile
 
@@ -147,6 +147,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     this.shared = shared;
     this.timers = timers;
     this.events = events;
+    reachable = shared.states().reachable();
     events.start(table, this);
   }
 

@@ -1,15 +1,28 @@
 package aitta.server.log;
 
+import aitta.core.model.NodeId;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 
-/** What a node has to know of its logs beside their thread. Safe for use by many threads. */
+/**
+ * What a node and its logs know of each other beside their threads. Safe for use by many threads.
+ */
 public final class LogStates {
   private final Map<Integer, Integer> settled = new ConcurrentHashMap<>(); // epochs, by range
   private final Set<Integer> behind = ConcurrentHashMap.newKeySet();
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
+  private volatile Set<NodeId> reachable = Set.of();
+
+  void reach(Set<NodeId> nodes) {
+    reachable = nodes;
+  }
+
+  /** Nodes that can be reached, for a log that starts, or starts again after a failure. */
+  Set<NodeId> reachable() {
+    return reachable;
+  }
 
   /**
    * Notes the state of a log.

@@ -34,7 +34,6 @@ public final class LogSupervisor extends AbstractBehavior<LogSupervisor.Command>
 
   private final Map<Integer, Inbox<LogReplica.Command>> logs;
   private final IntFunction<Behavior<LogReplica.Command>> replica;
-  private Set<NodeId> reachable = Set.of();
 
   private LogSupervisor(
       ActorContext<Command> context,
@@ -76,7 +75,6 @@ public final class LogSupervisor extends AbstractBehavior<LogSupervisor.Command>
                       DispatcherSelector.sameAsParent()),
               LogReplica.Arrived::new);
       getContext().watchWith(log.actor(), new Ended(message.range()));
-      log.tell(new LogReplica.Reach(reachable));
       logs.put(message.range(), log);
     }
     if (message.message() != null) {
@@ -92,8 +90,7 @@ public final class LogSupervisor extends AbstractBehavior<LogSupervisor.Command>
   }
 
   private Behavior<Command> onReach(Reach message) {
-    reachable = message.nodes();
-    logs.values().forEach(log -> log.tell(new LogReplica.Reach(reachable)));
+    logs.values().forEach(log -> log.tell(new LogReplica.Reach(message.nodes())));
     return this;
   }
 }

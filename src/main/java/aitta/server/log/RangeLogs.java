@@ -61,6 +61,7 @@ public record RangeLogs(
 
   /** Tells all logs that the ring has changed, or which nodes can be reached. */
   public void viewChanged(Owners owners, Set<NodeId> reachable) {
+    states.reach(reachable);
     supervisor.tell(new LogSupervisor.Reach(reachable));
     for (int range = 0; range < owners.ranges(); range++) {
       if (!running.containsKey(range)) {
