@@ -125,10 +125,13 @@ public final class HttpEdge {
               new ConnectionServer.Limits(
                   settings.maxConnections(), settings.headTimeout(), settings.idleTimeout()),
               (client, bytes) -> {
-                if (protection.tls() == null) { // else requests cannot be told apart here
-                  client.queueIn(line);
+                Runnable layer =
+                    () -> system.dispatcher().execute(() -> serve.accept(client, bytes));
+                if (protection.tls() == null) {
+                  client.queueIn(line, layer, handler::refusalIfLate);
+                } else { // requests cannot be told apart here
+                  layer.run();
                 }
-                system.dispatcher().execute(() -> serve.accept(client, bytes));
               });
       system.registerOnTermination(server::close);
       return CompletableFuture.completedFuture(new HttpEdge(system, handler, inFlight, server));

@@ -3,6 +3,7 @@ package aitta.server.http;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.server.coordinator.Caller.RequestTrace;
+import aitta.server.http.backend.RequestKind;
 import aitta.server.http.backend.Telemetry;
 import aitta.server.http.connection.ClientConnection;
 import aitta.server.http.connection.WaitingLine;
@@ -14,6 +15,7 @@ import aitta.server.http.message.InFlightRequests;
 import aitta.server.http.message.LargeAnswers;
 import aitta.server.http.message.Problems;
 import aitta.server.http.message.Refusal;
+import aitta.server.http.message.UnparsedRequest;
 import aitta.server.settings.BucketNotEmptyException;
 import aitta.server.settings.TooManySettingsException;
 import java.time.Duration;
@@ -29,6 +31,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
+import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -122,8 +125,21 @@ final class RequestHandler {
   }
 
   private static CompletionStage<HttpResponse> tooMany() {
-    return CompletableFuture.completedFuture(
-        Problems.answer(InFlightRequests.overloaded("this node is asked for more than it can do")));
+    return CompletableFuture.completedFuture(Problems.answer(overloaded()));
+  }
+
+  private static Refusal overloaded() {
+    return InFlightRequests.overloaded("this node is asked for more than it can do");
+  }
+
+  /** See {@link ClientConnection.Newcomers#refusal}. */
+  ByteString refusalIfLate(String head, Duration waited) {
+    UnparsedRequest request = new UnparsedRequest(head);
+    if (waited.compareTo(SHORT) < 0 || waited.compareTo(request.patience(defaultTimeout)) <= 0) {
+      return null;
+    }
+    telemetry.answered(RequestKind.OTHER, overloaded().problem().status(), waited.toNanos());
+    return request.answer(overloaded());
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {

@@ -18,10 +18,20 @@ import org.apache.pekko.util.ByteString;
  * limit, and kept for the HTTP layer. Safe for use by many threads.
  */
 public final class ClientConnection {
+  /** Judges the first request of a connection, before the HTTP layer is made for it. */
+  public interface Newcomers {
+    /**
+     * Returns the bytes of a last answer if the request has waited too long; else null.
+     *
+     * @param head request line and headers, in ISO 8859-1
+     */
+    ByteString refusal(String head, Duration waited);
+  }
+
   /** Bytes kept for the HTTP layer; may be exceeded by one read. */
   private static final int MAX_UNREAD = 64 << 10;
 
-  private static final byte[] DATA = " /v1/".getBytes(StandardCharsets.US_ASCII);
+  private static final Runnable NOTHING = () -> {};
   private static final IntConsumer NOBODY = bytes -> {};
 
   /** Time after its last bytes in which a client has not given up: their timeouts are longer. */
@@ -36,7 +46,7 @@ public final class ClientConnection {
   private final SelectionKey key;
   private ByteString unread =
       ByteString.emptyByteString(); // like all fields below, guarded by this
-  private Runnable wake = () -> {};
+  private Runnable wake = NOTHING;
   private IntConsumer watcher = NOBODY;
   private final Set<Runnable> endings = new HashSet<>();
   private boolean endsWithClient;
@@ -50,6 +60,7 @@ public final class ClientConnection {
   private boolean isUsed;
   private boolean awaitsHead; // the rest of one; a client that has sent nothing is idle
   private WaitingLine line; // null where requests are handed on as they come
+  private Newcomers newcomers; // null once the HTTP layer is there
   private WaitingLine.Turn turn; // of the request that comes next; null for none
   private long headNanos; // when its first byte was taken
   private volatile long usedNanos = System.nanoTime();
@@ -98,9 +109,21 @@ public final class ClientConnection {
    * Has requests wait in a line before the HTTP layer gets them: there each would cost time,
    * however many are refused afterwards. What does not come as a whole, or is no request for data,
    * does not wait here.
+   *
+   * @param layer makes the HTTP layer, once there is something for it; must not block
    */
-  public synchronized void queueIn(WaitingLine waiting) {
+  public synchronized void queueIn(WaitingLine waiting, Runnable layer, Newcomers judge) {
     line = waiting;
+    newcomers = judge;
+    starved = true;
+    wake =
+        () -> {
+          wake = NOTHING;
+          newcomers = null;
+          if (channel.isOpen()) {
+            layer.run();
+          }
+        };
   }
 
   /**
@@ -195,7 +218,11 @@ public final class ClientConnection {
       return;
     }
     starved = false;
-    if (line == null || ended || isAnswering || awaitsHead || !isRequestForData(unread)) {
+    if (line == null
+        || ended
+        || isAnswering
+        || awaitsHead
+        || FirstBytes.headLengthOfData(unread) == 0) {
       wake.run();
       return;
     }
@@ -208,30 +235,50 @@ public final class ClientConnection {
   }
 
   private synchronized void wakeInTurn() {
-    if (hasNotGivenUp()) {
-      wake.run();
-    } else {
+    if (turn == null) {
+      return; // it was refused or closed just now
+    }
+    if (!hasNotGivenUp()) {
       close();
+    } else if (!refusesNewcomer()) {
+      wake.run();
     }
   }
 
-  /** Whether the bytes begin with a complete head of a request for something under /v1/. */
-  private static boolean isRequestForData(ByteString bytes) {
-    int at = 0;
-    while (at < bytes.size() && bytes.apply(at) > ' ') {
-      at++;
+  /**
+   * Answers a first request that has waited too long, and leaves it to the client to close: bytes
+   * that met a closed socket would make its machine drop the answer.
+   */
+  private boolean refusesNewcomer() {
+    if (newcomers == null || turn == null) {
+      return false;
     }
-    for (int i = 0; i < DATA.length; i++, at++) {
-      if (at >= bytes.size() || bytes.apply(at) != DATA[i]) {
-        return false;
-      }
+    ByteString head = unread.take(FirstBytes.headLengthOfData(unread));
+    ByteString answer =
+        newcomers.refusal(
+            head.decodeString(StandardCharsets.ISO_8859_1), Duration.ofNanos(turn.ageNanos()));
+    if (answer == null) {
+      return false;
     }
-    int ends = 0; // of lines, without anything between them
-    for (; at < bytes.size() && ends < 2; at++) {
-      byte one = bytes.apply(at);
-      ends = one == '\n' ? ends + 1 : one == '\r' ? ends : 0;
+    leaveLine();
+    wake = NOTHING;
+    discard();
+    awaitsHead = false;
+    try {
+      send(answer);
+      channel.shutdownOutput();
+      endWithClient();
+    } catch (IOException clientIsGone) {
+      close();
     }
-    return ends == 2;
+    return true;
+  }
+
+  private void leaveLine() {
+    if (turn != null && !turn.completeExceptionally(new ClosedChannelException())) {
+      turn.leave();
+    }
+    turn = null;
   }
 
   // For the thread that waits for all sockets
@@ -259,6 +306,9 @@ public final class ClientConnection {
    * The HTTP layer answers that with 400.
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
+    if (refusesNewcomer()) { // also while no turn comes at all
+      return;
+    }
     boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
     if (isStuck && !isLasting && nowNanos - sentNanos >= idleTimeout.toNanos()) {
       close(); // whatever it sends meanwhile: its answer holds memory that others need
@@ -306,7 +356,8 @@ public final class ClientConnection {
     if (!starved && !isAnswering && !isLasting && !awaitsHead) {
       awaitsHead = true;
       headNanos = System.nanoTime();
-      ended |= !isUsed && isOneWord(bytes); // so that the HTTP layer need not wait for more
+      ended |=
+          !isUsed && FirstBytes.isOneWord(bytes); // so that the HTTP layer need not wait for more
       isUsed = true;
     }
     if (bytes.size() >= MAX_UNREAD) {
@@ -314,17 +365,6 @@ public final class ClientConnection {
       await(SelectionKey.OP_READ);
     }
     return bytes;
-  }
-
-  /**
-   * Whether the first line is complete and has no space, as no request's and no TLS record's is.
-   */
-  private static boolean isOneWord(ByteString bytes) {
-    int end = 0;
-    while (end < bytes.size() && bytes.apply(end) > ' ') {
-      end++;
-    }
-    return end > 0 && end < bytes.size() && (bytes.apply(end) == '\r' || bytes.apply(end) == '\n');
   }
 
   /** Whether all bytes have been taken, and no more can come. */
@@ -369,10 +409,7 @@ public final class ClientConnection {
 
   /** Ends the connection. */
   synchronized void close() {
-    if (turn != null && !turn.completeExceptionally(new ClosedChannelException())) {
-      turn.leave(); // the HTTP layer has found no request in what came
-    }
-    turn = null;
+    leaveLine(); // the HTTP layer may have found no request in what came
     endings.forEach(Runnable::run);
     endings.clear();
     try {

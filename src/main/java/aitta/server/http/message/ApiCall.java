@@ -243,7 +243,11 @@ public final class ApiCall {
 
   /** Time that the request may wait, so that some of its timeout is left. */
   public Duration patience(Duration defaultTimeout) {
-    return Query.timeoutIn(target.query(), defaultTimeout).multipliedBy(3).dividedBy(4);
+    return patience(target.query(), defaultTimeout);
+  }
+
+  static Duration patience(String query, Duration defaultTimeout) {
+    return Query.timeoutIn(query, defaultTimeout).multipliedBy(3).dividedBy(4);
   }
 
   /** Id of an addition that may be repeated; null where it was not sent. */

@@ -26,6 +26,7 @@ class ClientConnectionTest {
 
   private SocketChannel client;
   private Selector selector;
+  private long nowNanos;
   private ClientConnection connection;
 
   @BeforeEach
@@ -91,8 +92,8 @@ class ClientConnectionTest {
     WaitingLine line = new WaitingLine(tasks::add, System::nanoTime, SECOND.toNanos());
     List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
+    connection.queueIn(line, () -> {}, (head, waited) -> null);
     connection.open(woken::incrementAndGet);
-    connection.queueIn(line);
     connection.take();
     send("GET /metrics HTTP/1.1\r\n\r\n");
     connection.ready();
@@ -117,8 +118,8 @@ class ClientConnectionTest {
   void aHeadThatComesInPiecesTakesNoPlaceInTheLine() throws IOException {
     WaitingLine line = new WaitingLine(Runnable::run, System::nanoTime, SECOND.toNanos());
     AtomicInteger woken = new AtomicInteger();
+    connection.queueIn(line, () -> {}, (head, waited) -> null);
     connection.open(woken::incrementAndGet);
-    connection.queueIn(line);
     connection.take();
     send("GET /v1/buckets HTTP/1.1\r\nHost: a\r\n");
     connection.ready();
@@ -142,5 +143,65 @@ class ClientConnectionTest {
     long later = System.nanoTime() + Duration.ofHours(2).toNanos();
     connection.endIfOverdue(later, SECOND, Duration.ofHours(1));
     assertThat(ended).hasValue(1);
+  }
+
+  @Test
+  void theHttpLayerIsMadeInTheTurnOfTheFirstRequest() throws IOException {
+    AtomicInteger made = new AtomicInteger();
+    WaitingLine line = new WaitingLine(Runnable::run, this::slowNanos, Long.MAX_VALUE);
+    List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    connection.queueIn(line, made::incrementAndGet, (head, waited) -> null);
+    send("GET /v1/buckets HTTP/1.1\r\n\r\n");
+    connection.ready();
+    assertThat(made).hasValue(0);
+    running.get(0).leave();
+    assertThat(made).hasValue(1);
+    assertThat(connection.take().size()).isPositive();
+    assertThat(connection.begun().ageNanos()).isPositive();
+  }
+
+  @Test
+  void aFirstRequestThatIsLateIsAnsweredWithoutTheHttpLayer() throws IOException {
+    AtomicInteger made = new AtomicInteger();
+    AtomicInteger ended = new AtomicInteger();
+    WaitingLine line = new WaitingLine(Runnable::run, this::slowNanos, Long.MAX_VALUE);
+    List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    connection.queueIn(line, made::incrementAndGet, (head, waited) -> ByteString.fromString(head));
+    connection.atEnd(ended::incrementAndGet);
+    String head = "PUT /v1/a HTTP/1.1\r\nContent-Length: 8\r\n\r\n";
+    send(head + "half");
+    connection.ready();
+    running.get(0).leave();
+    send("rest");
+    connection.ready();
+    client.socket().setSoTimeout(30_000);
+
+    assertThat(client.socket().getInputStream().readAllBytes()).asString().isEqualTo(head);
+    assertThat(line.enter().isDone()).as("its place is free").isTrue();
+    assertThat(ended).hasValue(0);
+    client.close();
+    Awaitility.await().until(() -> !connection.isWaiting());
+    assertThat(ended).hasValue(1);
+    assertThat(made).hasValue(0);
+  }
+
+  @Test
+  void aFirstRequestIsRefusedAlsoIfItsTurnNeverComes() throws IOException {
+    WaitingLine line = new WaitingLine(Runnable::run, this::slowNanos, Long.MAX_VALUE);
+    List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    connection.queueIn(line, () -> {}, (head, waited) -> ByteString.fromString("late"));
+    send("GET /v1/buckets HTTP/1.1\r\n\r\n");
+    connection.ready();
+    connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
+    client.socket().setSoTimeout(30_000);
+    assertThat(client.socket().getInputStream().readAllBytes()).asString().isEqualTo("late");
+    running.get(0).leave();
+    assertThat(line.enter().isDone()).as("it has left the line").isTrue();
+  }
+
+  /** Clock of a processor that is always behind. */
+  private long slowNanos() {
+    nowNanos += SECOND.toNanos();
+    return nowNanos;
   }
 }
