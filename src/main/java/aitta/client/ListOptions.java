@@ -62,8 +62,8 @@ public record ListOptions(
   }
 
   /**
-   * Shows all that was acknowledged before, where a listing may else lag by some seconds. Needs a
-   * quorum of each range.
+   * Shows all that was acknowledged before, where a listing of an eventual bucket may else lag by
+   * some seconds. Needs a quorum of each range.
    */
   public ListOptions strictly() {
     return new ListOptions(prefix, after, include, pageSize, timeout, true);

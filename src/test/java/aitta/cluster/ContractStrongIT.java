@@ -132,21 +132,21 @@ class ContractStrongIT {
   }
 
   @Test
-  void strictListingsShowWhatWasAcknowledgedBefore() {
+  void listingsShowWhatWasAcknowledgedBefore() {
     for (int i = 0; i < 30; i++) {
       String name = "k" + i;
       cluster.client(i % 3).put(Paths.key(bucket, name), "v").expect(204);
-      assertThat(strictlyListed(i + 1)).containsExactly(name);
+      assertThat(listed(i + 1)).containsExactly(name);
       cluster.client(i % 3).delete(Paths.key(bucket, name)).expect(204);
-      assertThat(strictlyListed(i + 2)).isEmpty();
+      assertThat(listed(i + 2)).isEmpty();
     }
   }
 
-  private List<String> strictlyListed(int node) {
+  private List<String> listed(int node) {
     List<String> keys = new ArrayList<>();
     cluster
         .client(node % 3)
-        .get(Paths.bucket(bucket) + "/keys?strict=true")
+        .get(Paths.bucket(bucket) + "/keys")
         .expect(200)
         .json()
         .path("keys")

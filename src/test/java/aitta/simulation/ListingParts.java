@@ -70,7 +70,7 @@ final class ListingParts {
                 shared,
                 this::routes,
                 () -> cluster.flaw().knowsWhoLacks() ? reports.lacking(node.view()) : Map.of(),
-                bucket -> false,
+                bucket -> Spread.APART,
                 new Leaders(SimulatedCluster.RANGES),
                 this::submit));
     deletions =

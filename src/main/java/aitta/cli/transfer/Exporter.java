@@ -1,6 +1,5 @@
 package aitta.cli.transfer;
 
-import aitta.api.BucketProperty;
 import aitta.api.KeyText;
 import aitta.client.AittaClient;
 import aitta.client.Field;
@@ -11,7 +10,6 @@ import aitta.client.ListedKey;
 import aitta.client.ReadResult;
 import aitta.core.model.Key;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -41,9 +39,6 @@ public final class Exporter {
   /** Size assumed for the first page of an object with fields, which listings do not tell. */
   private static final long FIELDS_BYTES = 64 << 10;
 
-  /** Time for a page of a strong bucket, whose unused ranges have to elect leaders first. */
-  private static final Duration ELECTIONS = Duration.ofSeconds(30);
-
   private final AittaClient client;
   private final String bucket;
   private final Watcher watcher;
@@ -72,9 +67,6 @@ public final class Exporter {
    */
   public void run(byte[] prefix, byte[] after, ItemWriter writer) throws IOException {
     ListOptions options = ListOptions.DEFAULT.prefix(prefix).after(after).include(Include.META);
-    if ("strong".equals(client.buckets().properties(bucket).get(BucketProperty.CONSISTENCY))) {
-      options = options.strictly().timeout(ELECTIONS);
-    }
     InOrder<Fetched> underWay = new InOrder<>(MOST_UNDER_WAY, fetched -> write(fetched, writer));
     try (Stream<ListedKey> keys = client.buckets().keys(bucket, options)) {
       List<Key> group = new ArrayList<>();

@@ -14,7 +14,8 @@ import java.time.Duration;
  * @param maxBytes approximate maximum size of the page; it has at least one entry
  * @param latest whether the bucket's conflict policy is {@code latest}
  * @param r owners of each range that are asked. What one of them has missed is read from a quorum,
- *     so a page from a quorum shows all that was acknowledged before. For keys alone
+ *     so a page from a quorum shows all that was acknowledged before. For keys of eventual buckets
+ *     alone: those of strong ones are listed by the leaders
  */
 public record ListRequest(
     Show show,
@@ -65,6 +66,13 @@ public record ListRequest(
 
   /** Characters of the Merkle tree's leaf before rows that are listed by hash. */
   public static final int LEAF = 2;
+
+  /** Bucket whose keys are listed; null for listings that may go through several. */
+  public String bucket() {
+    boolean isOfKeys = show == Show.KEYS || show == Show.META || show == Show.VALUES;
+    int end = from.indexOf('\0');
+    return isOfKeys && end >= 0 ? from.substring(0, end) : null;
+  }
 
   /** Name of an entry's row, without what precedes it in some orders. */
   public String rowOf(ListEntry entry) {

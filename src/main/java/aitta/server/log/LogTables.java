@@ -46,6 +46,15 @@ public record LogTables(RowStore store, IntFunction<TableId> tables) {
     return state.table() == HardState.Table.WHOLE && !state.isLost();
   }
 
+  /**
+   * Whether this owner has acknowledged no entry of a range, and has forgotten none. Only the first
+   * owners can say so: later ones may still have to fetch what those have decided.
+   */
+  public boolean isUnused(int range, int epoch, LostLogs lost) {
+    // In this order, as a loss is named until the table knows it.
+    return epoch == 1 && !lost.has(range) && store.mark(of(range)).isEmpty();
+  }
+
   /** Number and size of the objects of some ranges, without those that cannot be read now. */
   public RangeStatistics size(Collection<Integer> ranges) {
     byte[] from = RangeListing.SIZES.getBytes(StandardCharsets.ISO_8859_1);

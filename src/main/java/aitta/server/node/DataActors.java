@@ -138,6 +138,9 @@ final class DataActors {
             range -> local.router().statistics().tableOf(range, self),
             logTables,
             logs,
+            range ->
+                local.router().statistics().tableOf(range, self) != null
+                    && logTables.isUnused(range, routes.of(range).epoch(), lostLogs),
             coordination.leaders(),
             request -> coordination.submit(request, Caller.THIS_NODE),
             node.buckets()::propertiesOf);

@@ -27,15 +27,14 @@ import aitta.server.storage.StateStore;
 import aitta.server.storage.TableId;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -47,11 +46,13 @@ final class ListingPlane {
   private final ActorRef<RowLister.Answer> rowLister;
   private final ActorRef<Listings.Submit> listings;
   private final RangeLogs logs;
+  private final IntPredicate isUnused;
   private final Deletions deletions;
 
   /**
    * @param tables table with a range's rows; null if the replica must not be read
    * @param logTables tables with the objects of strong buckets
+   * @param isUnused whether this node owns a range, and has never had its log
    * @param leaders of these, when last heard of
    */
   ListingPlane(
@@ -63,11 +64,13 @@ final class ListingPlane {
       IntFunction<TableId> tables,
       LogTables logTables,
       RangeLogs logs,
+      IntPredicate isUnused,
       Leaders leaders,
       Function<Request, CompletionStage<Outcome>> submit,
       Function<String, BucketProperties> properties) {
     peers = shared.peers();
     this.logs = logs;
+    this.isUnused = isUnused;
     rowLister =
         guardian.spawn(
             restarting(RowLister.create(store, shared.clock(), tables, logTables)),
@@ -80,7 +83,7 @@ final class ListingPlane {
                     shared,
                     routes,
                     lacking,
-                    bucket -> properties.apply(bucket).strong(),
+                    bucket -> properties.apply(bucket).spread(),
                     leaders,
                     submit)),
             "listings");
@@ -129,31 +132,36 @@ final class ListingPlane {
                         "node " + node + ", which runs this deletion, does not answer now"));
   }
 
-  /** Lists the ranges that this node leads, and reports the others as missing. */
+  /**
+   * Lists the ranges that this node leads, and reports the others as missing. Begins no log: a
+   * listing of a new bucket would wait for an election in each range.
+   */
   private void listLed(
-      ListingMessage.ListRows list,
-      Set<Integer> led,
-      long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply) {
-    Map<Boolean, List<Integer>> ranges =
-        list.ranges().stream().collect(Collectors.partitioningBy(led::contains));
-    rowLister.tell(
-        new RowLister.Answer(
-            list.of(ranges.get(true)),
-            deadlineNanos,
-            answer ->
-                reply.accept(
-                    answer instanceof ListingMessage.Rows rows
-                        ? rows.without(ranges.get(false))
-                        : answer)));
+      ListingMessage.ListRows list, long deadlineNanos, Consumer<PeerMessage.Reply> reply) {
+    List<Integer> unused = list.ranges().stream().filter(isUnused::test).toList();
+    logs.led(without(list.ranges(), unused), deadlineNanos)
+        .thenAccept(
+            led ->
+                rowLister.tell(
+                    new RowLister.Answer(
+                        list.of(led),
+                        deadlineNanos,
+                        answer ->
+                            reply.accept(
+                                answer instanceof ListingMessage.Rows rows
+                                    ? rows.without(without(list.ranges(), led), unused)
+                                    : answer))));
+  }
+
+  private static List<Integer> without(List<Integer> ranges, List<Integer> others) {
+    return ranges.stream().filter(range -> !others.contains(range)).toList();
   }
 
   /** Answers a question of another node, or of this one. */
   void answer(
       ListingMessage.OfNode question, long deadlineNanos, Consumer<PeerMessage.Reply> reply) {
     if (question instanceof ListingMessage.ListRows list && list.ledOnly()) {
-      logs.led(list.ranges(), deadlineNanos)
-          .thenAccept(led -> listLed(list, Set.copyOf(led), deadlineNanos, reply));
+      listLed(list, deadlineNanos, reply);
     } else if (question instanceof ListingMessage.ListRows list) {
       rowLister.tell(new RowLister.Answer(list, deadlineNanos, reply));
     } else {

@@ -48,19 +48,26 @@ public final class ListingMessage {
    *
    * @param reached first row that was not read; empty if all were
    * @param missing ranges that this node cannot answer for
+   * @param withoutLog those of them that have never had a log here, if leaders were asked for
    */
-  public record Rows(long id, List<ListEntry> entries, String reached, List<Integer> missing)
+  public record Rows(
+      long id,
+      List<ListEntry> entries,
+      String reached,
+      List<Integer> missing,
+      List<Integer> withoutLog)
       implements PeerMessage.Reply {
     public Rows {
       entries = List.copyOf(entries);
       missing = List.copyOf(missing);
+      withoutLog = List.copyOf(withoutLog);
     }
 
     /** Copies the answer, with more ranges missing. */
-    public Rows without(List<Integer> more) {
+    public Rows without(List<Integer> more, List<Integer> unused) {
       List<Integer> all = new ArrayList<>(missing);
       all.addAll(more);
-      return new Rows(id, entries, reached, all);
+      return new Rows(id, entries, reached, all, unused);
     }
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.client.AittaClient;
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RangeListing;
@@ -71,10 +70,8 @@ class RedisObjectsTest {
             CompletableFuture.completedFuture(
                 decide(objects -> new RequestJudge(objects, 3).run(request)));
     edge.backend.listScript =
-        request -> {
-          assertThat(request.r()).as("else it may lag").isEqualTo(ConsistencyLevel.QUORUM);
-          return CompletableFuture.completedFuture(decide(one -> RangeListing.page(one, request)));
-        };
+        request ->
+            CompletableFuture.completedFuture(decide(one -> RangeListing.page(one, request)));
     decide(
         objects -> {
           fill(objects);

@@ -93,6 +93,19 @@ class LogTableTest {
     }
   }
 
+  @Test
+  void onlyAFirstOwnerWithoutTableOrLossKnowsThatItsLogIsUnused() {
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      LogTables tables = new LogTables(store, TableId::log);
+      LostLogs lost = new LostLogs(List.of(2), ranges -> {}, TableId::next);
+      new WrittenLog(store, 1).append(objects -> {});
+      assertThat(tables.isUnused(0, 1, lost)).isTrue();
+      assertThat(tables.isUnused(0, 2, lost)).isFalse();
+      assertThat(tables.isUnused(1, 1, lost)).isFalse();
+      assertThat(tables.isUnused(2, 1, lost)).isFalse();
+    }
+  }
+
   private static void apply(StateStore store, long seqNr, RowsChanged event) {
     store.apply(TABLE, seqNr, LogTable.changesOf(event, TABLE, store, index -> null), event.note());
   }

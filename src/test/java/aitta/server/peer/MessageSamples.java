@@ -283,7 +283,11 @@ final class MessageSamples {
   private static ListingMessage.Rows rows() {
     ListEntry entry = new ListEntry("b\0\u00ff", SET.versions(), List.of(3L, 0L));
     return new ListingMessage.Rows(
-        17, List.of(entry, new ListEntry("b\0k", List.of(), List.of())), "b\0l", List.of(300));
+        17,
+        List.of(entry, new ListEntry("b\0k", List.of(), List.of())),
+        "b\0l",
+        List.of(300),
+        List.of());
   }
 
   private static Map<String, Request.Write> writes() {

@@ -3,9 +3,11 @@ package aitta.server.coordinator.listing;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
+import aitta.core.ring.Route;
 import aitta.server.peer.ListingMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,8 +48,14 @@ final class ListingRound {
    *
    * @param reachable in the order in which to ask them
    * @param needed number of them that must answer
+   * @param n number of all of them
    */
-  record RangeOwners(List<NodeId> reachable, int needed) {}
+  record RangeOwners(List<NodeId> reachable, int needed, int n) {
+    static RangeOwners of(Route route, Comparator<NodeId> order, int needed) {
+      Stream<NodeId> reachable = route.owners().stream().filter(route.reachable()::contains);
+      return new RangeOwners(reachable.sorted(order).toList(), needed, route.owners().size());
+    }
+  }
 
   /** Start and size of the page. */
   record Plan(String from, int limit, int maxBytes) {}
@@ -86,6 +94,7 @@ final class ListingRound {
   private final List<RangeOwners> owners;
   private final int needed; // the most of any range
   private final Map<Integer, Set<NodeId>> tried = new HashMap<>();
+  private final Map<Integer, Set<NodeId>> withoutLog = new HashMap<>();
   private final Map<Integer, Portion> portions = new LinkedHashMap<>();
   private final Map<Integer, Portion> hedged = new HashMap<>(); // replaced, but may still answer
   private final List<ListEntry> entries = new ArrayList<>();
@@ -118,6 +127,9 @@ final class ListingRound {
   private void assign(List<Integer> ranges, String from, Portion replaced) {
     Map<NodeId, List<Integer>> byNode = new LinkedHashMap<>();
     for (int range : ranges) {
+      if (withoutLog.getOrDefault(range, Set.of()).size() > owners.get(range).n() / 2) {
+        continue; // no entry was ever decided there, so the range needs no leader to be empty
+      }
       Optional<NodeId> next = untried(range).findFirst();
       if (next.isEmpty()) {
         lost = range;
@@ -201,6 +213,9 @@ final class ListingRound {
     }
     portion.asked = false;
     asked--;
+    for (int range : answer.withoutLog()) {
+      withoutLog.computeIfAbsent(range, any -> new HashSet<>()).add(portion.node);
+    }
     if (!answer.missing().isEmpty()) {
       portion.ranges.removeAll(answer.missing());
       assign(answer.missing(), portion.from, portion.replaced); // beside it, not in its place

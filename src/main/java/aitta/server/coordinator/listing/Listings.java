@@ -1,6 +1,7 @@
 package aitta.server.coordinator.listing;
 
 import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
@@ -13,10 +14,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -43,7 +44,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   private final SharedContext shared;
   private final Supplier<List<Route>> routes;
   private final Supplier<Map<NodeId, Long>> lacking;
-  private final Predicate<String> strong;
+  private final Function<String, Spread> spreads;
   private final Leaders leaders;
   private final Function<Request, CompletionStage<Outcome>> submit;
   private final Map<ActorRef<?>, Integer> running = new HashMap<>(); // what each counts for
@@ -53,14 +54,14 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
       SharedContext shared,
       Supplier<List<Route>> routes,
       Supplier<Map<NodeId, Long>> lacking,
-      Predicate<String> strong,
+      Function<String, Spread> spreads,
       Leaders leaders,
       Function<Request, CompletionStage<Outcome>> submit) {
     super(context);
     this.shared = shared;
     this.routes = routes;
     this.lacking = lacking;
-    this.strong = strong;
+    this.spreads = spreads;
     this.leaders = leaders;
     this.submit = submit;
   }
@@ -68,18 +69,18 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   /**
    * @param routes current routes of all ranges, in ring order
    * @param lacking number of acknowledged versions that each node is known to lack; absent for none
-   * @param strong whether a bucket is strong: then the leaders tell what was acknowledged
+   * @param spreads of each bucket; all but {@link Spread#APART} are of strong ones
    * @param submit reads a key
    */
   public static Behavior<Submit> create(
       SharedContext shared,
       Supplier<List<Route>> routes,
       Supplier<Map<NodeId, Long>> lacking,
-      Predicate<String> strong,
+      Function<String, Spread> spreads,
       Leaders leaders,
       Function<Request, CompletionStage<Outcome>> submit) {
     return Behaviors.setup(
-        context -> new Listings(context, shared, routes, lacking, strong, leaders, submit));
+        context -> new Listings(context, shared, routes, lacking, spreads, leaders, submit));
   }
 
   @Override
@@ -103,7 +104,9 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
     }
     ListingRound.Plan plan =
         new ListingRound.Plan(request.from(), request.limit(), request.maxBytes());
-    boolean ledOnly = request.r() != ConsistencyLevel.ONE && strong.test(bucketOf(request));
+    String bucket = request.bucket();
+    Spread spread = bucket == null ? Spread.APART : spreads.apply(bucket);
+    boolean ledOnly = spread != Spread.APART;
     ActorRef<?> page =
         getContext()
             .spawnAnonymous(
@@ -111,7 +114,9 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
                     shared,
                     request,
                     ledOnly,
-                    () -> new ListingRound(plan, ledOnly ? leadersFirst() : owners(request.r())),
+                    () ->
+                        new ListingRound(
+                            plan, ledOnly ? leadersFirst(bucket, spread) : owners(request.r())),
                     submit,
                     message.done()));
     running.put(page, weight);
@@ -124,16 +129,21 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
     return this;
   }
 
-  private static String bucketOf(ListRequest request) {
-    int end = request.from().indexOf('\0');
-    return end < 0 ? "" : request.from().substring(0, end);
-  }
-
-  /** Owners of each range, one of which is to answer: first the one that led when last heard of. */
-  private List<ListingRound.RangeOwners> leadersFirst() {
-    return owners(
-        route -> Comparator.comparing(owner -> !owner.equals(leaders.of(route.range()))),
-        ConsistencyLevel.ONE);
+  /**
+   * Owners of each range, one of which is to answer if the bucket can have keys there: first the
+   * one that led when last heard of.
+   */
+  private List<ListingRound.RangeOwners> leadersFirst(String bucket, Spread spread) {
+    List<Route> all = routes.get();
+    Set<Integer> its = Set.copyOf(spread.rangesOf(bucket, all.size()));
+    return all.stream()
+        .map(
+            route ->
+                ListingRound.RangeOwners.of(
+                    route,
+                    Comparator.comparing(owner -> !owner.equals(leaders.of(route.range()))),
+                    its.contains(route.range()) ? 1 : 0))
+        .toList();
   }
 
   /** Owners of each range: those that lack least first, then this node. */
@@ -142,20 +152,8 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
     Comparator<NodeId> order =
         Comparator.comparing((NodeId owner) -> lacks.getOrDefault(owner, 0L))
             .thenComparing(owner -> !owner.equals(shared.self()));
-    return owners(route -> order, r);
-  }
-
-  private List<ListingRound.RangeOwners> owners(
-      Function<Route, Comparator<NodeId>> order, ConsistencyLevel r) {
     return routes.get().stream()
-        .map(
-            route ->
-                new ListingRound.RangeOwners(
-                    route.owners().stream()
-                        .filter(route.reachable()::contains)
-                        .sorted(order.apply(route))
-                        .toList(),
-                    r.of(route.owners().size())))
+        .map(route -> ListingRound.RangeOwners.of(route, order, r.of(route.owners().size())))
         .toList();
   }
 }

@@ -138,6 +138,9 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   }
 
   private Behavior<Command> onSlow() {
+    if (ledOnly) { // others refuse what a slow leader has, and each time the page would start over
+      timers.cancel(Slow.INSTANCE);
+    }
     return round.slow() ? follow() : this;
   }
 

@@ -135,7 +135,8 @@ final class RowMerge {
     try {
       merge.open(tables);
       String reached = merge.run();
-      return new ListingMessage.Rows(question.id(), merge.entries, reached, merge.missing);
+      return new ListingMessage.Rows(
+          question.id(), merge.entries, reached, merge.missing, List.of());
     } finally {
       merge.heads.forEach(head -> head.scan.close());
     }
@@ -147,6 +148,10 @@ final class RowMerge {
     byte[] end = index.isEmpty() ? null : RowNames.endOf(bytes(index));
     byte[] to = question.to().isEmpty() ? end : bytes(index + question.to());
     for (int range : question.ranges()) {
+      if (question.ledOnly()) { // a leader's replica of eventual buckets may be catching up
+        openStrong(range);
+        continue;
+      }
       TableId table = tables.apply(range);
       if (table == null) {
         missing.add(range);

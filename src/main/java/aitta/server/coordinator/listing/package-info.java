@@ -8,6 +8,9 @@
  * aitta.server.coordinator.listing.RowMerge}), the coordinator merges the answers of the nodes
  * ({@link aitta.server.coordinator.listing.ListingRound}).
  *
+ * <p>The keys of a strong bucket are asked of the leader of each range in which they can lie. A
+ * range is empty without one if a majority of its owners has never had its log.
+ *
  * <p>Invariants:
  *
  * <ul>

@@ -28,7 +28,8 @@ class ListingRoundTest {
 
   private static ListingRound round(ListingRound.Plan plan, int needed, List<List<NodeId>> owners) {
     return new ListingRound(
-        plan, owners.stream().map(its -> new ListingRound.RangeOwners(its, needed)).toList());
+        plan,
+        owners.stream().map(its -> new ListingRound.RangeOwners(its, needed, its.size())).toList());
   }
 
   private static ListingMessage.Rows rows(String reached, List<Integer> missing, String... names) {
@@ -36,7 +37,8 @@ class ListingRoundTest {
         1,
         List.of(names).stream().map(name -> new ListEntry(name, List.of(), List.of())).toList(),
         reached,
-        missing);
+        missing,
+        List.of());
   }
 
   private static ListOutcome.Page page(ListingRound round) {
@@ -109,7 +111,7 @@ class ListingRoundTest {
 
   private static ListingMessage.Rows sizes(String reached, long keys, long bytes) {
     ListEntry size = new ListEntry("x\0", List.of(), List.of(keys, bytes));
-    return new ListingMessage.Rows(1, List.of(size), reached, List.of());
+    return new ListingMessage.Rows(1, List.of(size), reached, List.of(), List.of());
   }
 
   @Test
@@ -350,5 +352,30 @@ class ListingRoundTest {
     int shown = Math.min(ask.limit(), names.size());
     String reached = shown < names.size() ? names.get(shown) : "";
     return rows(reached, missing, names.subList(0, shown).toArray(String[]::new));
+  }
+
+  @Test
+  void aRangeIsEmptyOnceAMajorityHasNeverHadItsLog() {
+    ListingRound round = round(10, List.of(List.of(A, B, C), List.of(A, B, C)));
+    round.answered(
+        round.asks().get(0).portion(), rows("", List.of()).without(List.of(0, 1), List.of(0, 1)));
+    round.answered(
+        round.asks().get(0).portion(), rows("", List.of()).without(List.of(0, 1), List.of(0)));
+    ListingRound.Ask last = round.asks().get(0);
+    assertThat(last.ranges()).containsExactly(1); // B has its log, and C leads
+    round.answered(last.portion(), rows("", List.of(), "k"));
+    assertThat(names(page(round))).containsExactly("k");
+  }
+
+  @Test
+  void ownersOutOfReachMayHaveTheLog() {
+    ListingRound round =
+        new ListingRound(
+            new ListingRound.Plan("", 10, 1 << 20),
+            List.of(new ListingRound.RangeOwners(List.of(A), 1, 3)));
+    round.answered(
+        round.asks().get(0).portion(), rows("", List.of()).without(List.of(0), List.of(0)));
+    assertThat(((ListingRound.Done) round.step()).outcome())
+        .isInstanceOf(ListOutcome.Incomplete.class);
   }
 }

@@ -3,6 +3,7 @@ package aitta.server.coordinator.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
@@ -66,7 +67,8 @@ class ListingsTest {
                       question.id(),
                       refuses ? List.of() : List.of(new ListEntry("b\0k", List.of(), List.of())),
                       "",
-                      refuses ? List.of(0) : List.of()));
+                      refuses ? List.of(0) : List.of(),
+                      List.of()));
             },
             (to, envelope) -> {
               askedNodes.add(to);
@@ -78,7 +80,7 @@ class ListingsTest {
                 new SharedContext(clock, new Random(), peers, null),
                 () -> List.of(route),
                 () -> lacking,
-                bucket -> false,
+                bucket -> Spread.APART,
                 new Leaders(1),
                 request -> null));
     CompletableFuture<ListOutcome> outcome = new CompletableFuture<>();

@@ -11,6 +11,7 @@ import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
 import aitta.server.log.LogTables;
+import aitta.server.log.WrittenLog;
 import aitta.server.peer.ListingMessage;
 import aitta.server.replica.RowNames;
 import aitta.server.storage.RowChange;
@@ -239,5 +240,18 @@ class RowMergeTest {
     ListingMessage.Rows rows = list(ListRequest.Show.KEYS, "", "", 100, 100);
     assertThat(rows.missing()).containsExactly(3);
     assertThat(names(rows)).containsExactly("b\0k");
+  }
+
+  @Test
+  void aLeaderListsAStrongBucketWhileItsReplicaCatchesUp() {
+    WrittenLog log = new WrittenLog(store, 3);
+    log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], 0));
+    log.append(objects -> {});
+    var question =
+        new ListingMessage.ListRows(
+            9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
+    ListingMessage.Rows rows = RowMerge.answer(store, range -> null, logs(), question, NOW, 9);
+    assertThat(names(rows)).containsExactly("b\0k");
+    assertThat(rows.missing()).isEmpty();
   }
 }
