@@ -18,14 +18,11 @@ import aitta.core.strong.RecentAnswers;
 record AtMostOnce(Judge judge, int n, AllOrNothing whole) {
   /** Runs a request, unless it has come to an earlier leader, too, and was done there. */
   Outcome run(Request request, ObjectStore objects) {
-    Request.Place place = placeOf(request);
-    byte[] known = place == null ? null : objects.recent().find(place);
+    Outcome known = known(request, objects);
     if (known != null) {
-      return known == RecentAnswers.FORGOTTEN
-          ? new Outcome.QuorumNotMet(
-              n / 2 + 1, n / 2 + 1, "it was done, but its answer was lost with the leader")
-          : new Outcome.CommandsDone(known);
+      return known;
     }
+    Request.Place place = placeOf(request);
     return whole.run(
         request,
         objects,
@@ -37,6 +34,21 @@ record AtMostOnce(Judge judge, int n, AllOrNothing whole) {
           }
           return outcome;
         });
+  }
+
+  /** Finds the outcome of a request that was done before; null for others. */
+  Outcome known(Request request, ObjectStore objects) {
+    byte[] reply = null;
+    if (request instanceof Request.RunCommands run && run.place() != null) {
+      reply = objects.recent().find(run.place());
+    } else if (request instanceof Request.RunCommands run && run.waiter() != null) {
+      reply = objects.answers().find(run.waiter().id(), run.waiter().number());
+    }
+    if (reply == RecentAnswers.FORGOTTEN) {
+      return new Outcome.QuorumNotMet(
+          n / 2 + 1, n / 2 + 1, "it was done, but its answer was lost with the leader");
+    }
+    return reply == null ? null : new Outcome.CommandsDone(reply);
   }
 
   private static Request.Place placeOf(Request request) {

@@ -163,26 +163,33 @@ final class Judging {
     return aside != null && !aside.hasEnded();
   }
 
-  /** Refuses those that wait for another request and can do so no longer. */
-  void refuseLate() {
-    if (isHeldUp()) {
-      long soonNanos = clock.nanos() + ANSWER_NANOS;
-      waiting.removeIf(request -> refuses(request, soonNanos));
-      if (aside.hasBegun()) {
-        aside.announce();
-      } else if (refuses(aside.request(), soonNanos)) {
-        aside.stop();
-        aside = null;
-      }
+  /**
+   * Refuses those that wait for another request and can do so no longer. Another leader may have
+   * done one: an earlier one, whose answer is in the rows, or a later one, so this is confirmed.
+   *
+   * @return null if there are none
+   */
+  Step refuseLate(DecidedRows rows) {
+    if (!isHeldUp()) {
+      return null;
     }
-  }
-
-  private static boolean refuses(LogRequest request, long soonNanos) {
-    boolean isLate = request.isLate(soonNanos);
-    if (isLate) {
-      request.answer(BUSY);
+    long soonNanos = clock.nanos() + ANSWER_NANOS;
+    List<LogRequest> late = new ArrayList<>();
+    waiting.removeIf(request -> request.isLate(soonNanos) && late.add(request));
+    if (aside.hasBegun()) {
+      aside.announce();
+    } else if (aside.request().isLate(soonNanos)) {
+      late.add(aside.request());
+      aside.stop();
+      aside = null;
     }
-    return isLate;
+    ObjectStore objects = new ObjectStore(new Transaction(rows, 0, 0)); // only read
+    List<Answer> answers = new ArrayList<>();
+    for (LogRequest request : late) {
+      Outcome known = once.known(request.request(), objects);
+      answers.add(answer(request, known == null ? BUSY : known, objects));
+    }
+    return answers.isEmpty() ? null : new Confirm(pending.confirm(answers));
   }
 
   /** Takes the outcome of a request that has run in a thread of its own, if it still counts. */

@@ -173,7 +173,7 @@ final class OpenLog {
     } else if (message instanceof LogReplica.Ran ran) {
       judging.ran(ran.run(), ran.outcome());
     } else if (message == LogReplica.Due.BUSY) {
-      judging.refuseLate();
+      follow(judging.refuseLate(decided));
     } else if (message == LogReplica.Due.REST) {
       served.close();
     }

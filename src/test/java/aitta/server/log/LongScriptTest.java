@@ -97,6 +97,21 @@ class LongScriptTest {
     assertThat(run("SCRIPT", "KILL")).startsWith("-NOTBUSY ");
   }
 
+  /** As they come from a node whose last leader had them decided, and never answered. */
+  @Test
+  void changesThatWereDoneBeforeAreNotToldThatNothingWasDone() {
+    Request.RunCommands add = command("INCR", "rye").at(new Request.Place(7, 0, 1));
+    Request.RunCommands take = command("BLPOP", "jobs", "1").with(new Request.Waiter(5, 1, 1_000));
+    run("RPUSH", "jobs", "plough");
+    String sum = text(log.run(add));
+    String job = text(outcome(log.send(take, PATIENCE)));
+    loop("");
+    CompletableFuture<PeerMessage.Reply> added = log.send(add, Duration.ofMillis(1));
+    CompletableFuture<PeerMessage.Reply> taken = log.send(take, Duration.ofMillis(1));
+    assertThat(text(outcome(added))).isEqualTo(sum).isEqualTo(":2\r\n");
+    assertThat(text(outcome(taken))).isEqualTo(job).contains("plough");
+  }
+
   @Test
   void oneThatHasNoThreadYetIsKilled() {
     for (int i = 0; i < 10; i++) {
