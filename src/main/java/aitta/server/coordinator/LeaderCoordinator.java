@@ -38,6 +38,7 @@ final class LeaderCoordinator implements Coordinator {
 
   private final CoordinatorContext shared;
   private final Request request;
+  private final boolean isChange; // by commands: an owner may have it decided, and yet refer it
   private final boolean hasPlace; // as a change that may come again
   private final RequestTrace trace;
   private final RunningRequest running;
@@ -56,8 +57,8 @@ final class LeaderCoordinator implements Coordinator {
       RunningRequest running,
       UnaryOperator<Outcome> translate) {
     this.shared = shared;
-    this.hasPlace =
-        request instanceof Request.RunCommands run && !run.isRead() && run.waiter() == null;
+    this.isChange = request instanceof Request.RunCommands && !request.isRead();
+    this.hasPlace = isChange && ((Request.RunCommands) request).waiter() == null;
     this.request =
         hasPlace ? ((Request.RunCommands) request).at(shared.leaders().takePlace()) : request;
     this.deadlineNanos = running.deadlineNanos();
@@ -260,7 +261,12 @@ final class LeaderCoordinator implements Coordinator {
         isRepeated = true;
         ask(null);
       } else if (isGone || isLate) {
-        end(notMet("were led by " + asked + ", which does not answer" + whatWasDone(mayBeDone)));
+        end(
+            notMet(
+                "were led by "
+                    + asked
+                    + ", which does not answer"
+                    + whatWasDone(isChange || mayBeDone)));
       } else {
         wakeAfter(CHECK_INTERVAL.toNanos());
       }
@@ -285,7 +291,7 @@ final class LeaderCoordinator implements Coordinator {
     @Override
     void wake(long now, boolean isLate) {
       if (isLate) {
-        end(notMet("have no leader" + whatWasDone(hasPlace)));
+        end(notMet("have no leader" + whatWasDone(isChange)));
       } else {
         ask(null);
       }

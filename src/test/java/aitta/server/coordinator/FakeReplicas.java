@@ -136,7 +136,7 @@ final class FakeReplicas implements AutoCloseable {
               new CoordinatorStatistics(clock),
               reads,
               new Leaders(1),
-              bucket -> false);
+              bucket -> bucket.equals("redis-0"));
       admission = new Admission(maxRunning);
       coordinators = kit.spawn(Coordinators.create(shared, admission));
     }

@@ -6,6 +6,7 @@ import static aitta.server.coordinator.FakeReplicas.valuesOf;
 import static aitta.server.coordinator.FakeReplicas.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
@@ -89,5 +90,16 @@ class ShortTimeTest {
     cluster.network.silence(cluster.node("a").id);
     assertThat(cluster.get(written)).isInstanceOf(Outcome.WriteDone.class);
     cluster.network.lose();
+  }
+
+  /** The leader may have taken a job for it, and only its answer is lost. */
+  @Test
+  void aClientThatWaitsIsNotToldThatNothingWasDone() {
+    cluster.owners.forEach(cluster.network::silence);
+    Request.Waiter client = new Request.Waiter(5, 1, 1_000);
+    Request take =
+        new Request.RunCommands(Key.of("redis-0", "jobs"), new byte[1], false, TIMEOUT, client);
+    assertThat(((Outcome.QuorumNotMet) cluster.node("e").ask(take)).detail())
+        .endsWith("it may have been done");
   }
 }
