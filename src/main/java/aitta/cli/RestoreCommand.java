@@ -179,10 +179,8 @@ final class RestoreCommand extends ClientVerb {
     } catch (AittaException | IOException e) {
       bar.breakOff();
       say(
-          "aitta: the restore is incomplete; continue it with --merge --from-range "
-              + next[0]
-              + " and the same folders"
-              + (at == null ? "" : " and --at " + at));
+          "aitta: the restore is incomplete; repeat the same command with --merge --from-range "
+              + next[0]);
       throw e;
     }
     bar.end(restorer.keys());

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 
 /** Fake with backups of one node that end at once. */
 public final class FakeAdministration implements Administration {
@@ -23,6 +24,7 @@ public final class FakeAdministration implements Administration {
   public final Queue<RestoreBatch> restored = new ConcurrentLinkedQueue<>();
   public volatile RuntimeException changesFail;
   public volatile RestoreIntake.Outcome restore = new RestoreIntake.Outcome(null, 0, 0);
+  public volatile Function<RestoreBatch, CompletionStage<RestoreIntake.Outcome>> intake;
 
   @Override
   public CompletionStage<BackupCoordinator.Started> startBackup(String name) {
@@ -67,6 +69,6 @@ public final class FakeAdministration implements Administration {
   @Override
   public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch) {
     restored.add(batch);
-    return CompletableFuture.completedFuture(restore);
+    return intake == null ? CompletableFuture.completedFuture(restore) : intake.apply(batch);
   }
 }
