@@ -148,26 +148,22 @@ final class RowMerge {
     byte[] end = index.isEmpty() ? null : RowNames.endOf(bytes(index));
     byte[] to = question.to().isEmpty() ? end : bytes(index + question.to());
     for (int range : question.ranges()) {
+      TableId table = tables.apply(range);
       if (question.ledOnly()) { // a leader's replica of eventual buckets may be catching up
         openStrong(range);
-        continue;
-      }
-      TableId table = tables.apply(range);
-      if (table == null) {
+      } else if (table == null) {
         missing.add(range);
-        continue;
-      }
-      if (lead > 0) {
+      } else if (lead > 0) {
         openHashed(range, table, tables);
-        continue;
+      } else {
+        open(new Head(range, table, store.scan(table, from, to), false), tables);
+        if (showsObjects()) {
+          byte[] last = to == null ? RowNames.FIRST_OBJECT : RowNames.partsFrom(to);
+          RowScan parts = store.scan(table, RowNames.partsFrom(from), last);
+          open(new Head(range, table, parts, true), tables);
+        }
+        openStrong(range);
       }
-      open(new Head(range, table, store.scan(table, from, to), false), tables);
-      if (showsObjects()) {
-        byte[] last = to == null ? RowNames.FIRST_OBJECT : RowNames.partsFrom(to);
-        RowScan parts = store.scan(table, RowNames.partsFrom(from), last);
-        open(new Head(range, table, parts, true), tables);
-      }
-      openStrong(range);
     }
   }
 
