@@ -35,6 +35,16 @@ import java.util.stream.Collectors;
  * somebody repeats the change.
  */
 final class ConsistencyChange {
+  /** What a bucket has. */
+  enum Keys {
+    NONE,
+    SOME,
+    UNKNOWN
+  }
+
+  /** Pages that are listed while the bucket is closed: a million tombstones. */
+  private static final int MAX_PAGES = 100;
+
   private static final String CLOSE = "close-bucket";
   private static final String OPEN = "open-bucket";
   private static final int MILLIS = 3_000;
@@ -133,10 +143,18 @@ final class ConsistencyChange {
 
   private CompletionStage<NodeReply<BucketProperties>> whileClosed(
       String bucket, BucketUpdate change) {
-    return isEmpty(bucket)
+    return keys(from -> page(bucket, from), bucket + '\0', MAX_PAGES)
         .thenCompose(
-            isEmpty -> {
-              if (!isEmpty) {
+            keys -> {
+              if (keys == Keys.UNKNOWN) {
+                return tellAll(OPEN, bucket)
+                    .thenApply(
+                        all ->
+                            new NodeReply.NotReady<>(
+                                "the bucket could not be listed to its end, so it may have keys;"
+                                    + " nothing has changed, try again later"));
+              }
+              if (keys == Keys.SOME) {
                 return tellAll(OPEN, bucket)
                     .thenApply(
                         all -> {
@@ -162,20 +180,38 @@ final class ConsistencyChange {
                 + " did not confirm the change, and may answer nobody about the bucket; repeat it");
   }
 
-  private CompletionStage<Boolean> isEmpty(String bucket) {
-    String first = bucket + '\0';
-    ListRequest any =
+  /** Looks for a key. A page may be empty and not the last: it ends after so many tombstones. */
+  static CompletionStage<Keys> keys(
+      Function<String, CompletionStage<ListOutcome>> pages, String from, int pagesLeft) {
+    return pages
+        .apply(from)
+        .thenCompose(
+            outcome -> {
+              Keys keys = Keys.UNKNOWN;
+              if (outcome instanceof ListOutcome.Page page) {
+                if (!page.entries().isEmpty()) {
+                  keys = Keys.SOME;
+                } else if (page.next() == null) {
+                  keys = Keys.NONE;
+                } else if (pagesLeft > 1) {
+                  return keys(pages, page.next(), pagesLeft - 1);
+                }
+              }
+              return CompletableFuture.completedStage(keys);
+            });
+  }
+
+  private CompletionStage<ListOutcome> page(String bucket, String from) {
+    return list.apply(
         new ListRequest(
             Show.KEYS,
-            first,
-            ListRequest.behind(first),
+            from,
+            ListRequest.behind(bucket + '\0'),
             1,
             1,
             buckets.propertiesOf(bucket).latest(),
             TIMEOUT,
-            ConsistencyLevel.QUORUM);
-    return list.apply(any)
-        .thenApply(outcome -> outcome instanceof ListOutcome.Page page && page.entries().isEmpty());
+            ConsistencyLevel.QUORUM));
   }
 
   private static CompletionStage<NodeReply<BucketProperties>> notReady(String missing) {
