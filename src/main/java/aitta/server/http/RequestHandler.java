@@ -157,7 +157,7 @@ final class RequestHandler {
   private void checkHead(ApiCall call) throws Refusal {
     if (call.headBytes() > maxHeadBytes) {
       String detail = "URI and headers are longer than the limit of " + maxHeadBytes + " bytes";
-      throw new Refusal(Problem.of(ProblemType.HEADERS_TOO_LARGE, detail));
+      throw new Refusal(ProblemType.HEADERS_TOO_LARGE, detail);
     }
   }
 
@@ -178,8 +178,7 @@ final class RequestHandler {
       return Problems.answer(Refusal.invalid(cause.getMessage()));
     }
     if (cause instanceof BucketNotEmptyException) {
-      return Problems.answer(
-          new Refusal(Problem.of(ProblemType.BUCKET_NOT_EMPTY, cause.getMessage())));
+      return Problems.answer(ProblemType.BUCKET_NOT_EMPTY, cause.getMessage());
     }
     Refusal refusal =
         cause instanceof Refusal known

@@ -22,32 +22,15 @@ record Resource(
     boolean whenReady,
     Handler handler) {
 
-  /** Answers the requests of a resource without names in its path. */
-  interface Plain {
-    CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal;
-  }
-
-  /** Answers the requests of a resource with one name in its path. */
-  interface OfOne {
-    CompletionStage<HttpResponse> answer(ApiCall call, String name) throws Refusal;
-  }
-
-  /** Answers the requests of a resource with two names in its path. */
-  interface OfTwo {
-    CompletionStage<HttpResponse> answer(ApiCall call, String one, String other) throws Refusal;
-  }
-
-  /** Answers the requests of any resource. */
-  @FunctionalInterface
+  /** Answers the requests of a resource. */
   interface Handler {
     /**
      * Answers one request.
      *
-     * @param captured the segments matched by each {@code {name}}, still percent-encoded
      * @return fails with a {@link Refusal}, or with any other exception for a defect
      * @throws Refusal where the request is refused at once
      */
-    CompletionStage<HttpResponse> answer(ApiCall call, List<String> captured) throws Refusal;
+    CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal;
   }
 
   /** Splits a path at its slashes; segments may be empty. */

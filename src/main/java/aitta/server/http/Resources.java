@@ -27,6 +27,7 @@ import java.util.function.LongSupplier;
 
 /** List of all resources of the HTTP API. Each is also described in openapi.json. */
 final class Resources {
+  private static final String ALL = "GET HEAD PUT POST DELETE";
   private static final String OBJECT = "/v1/buckets/{bucket}/keys/{key}";
 
   private final List<Resource> all = new ArrayList<>();
@@ -59,22 +60,18 @@ final class Resources {
   private void objects() {
     FieldRoutes fields = new FieldRoutes(backend, settings, backendCall, clock);
     ObjectRoutes objects = new ObjectRoutes(backend, settings, bodies, backendCall, fields, clock);
-    whenReady("GET HEAD PUT POST DELETE", OBJECT, objects::answer);
+    whenReady(ALL, OBJECT, call -> objects.answer(call, null));
     TouchRoutes touch = new TouchRoutes(backend, settings, backendCall, clock);
     whenReady("POST", OBJECT + "/touch", touch::answer);
-    add(true, "POST", OBJECT + "/add", (call, names) -> objects.add(call, names, null));
+    whenReady("POST", OBJECT + "/add", call -> objects.add(call, null));
     for (PartKind kind : PartKind.values()) {
       String path = OBJECT + "/" + kind.label();
-      whenReady("GET HEAD", path, (call, bucket, key) -> fields.answer(call, bucket, key, kind));
+      whenReady("GET HEAD", path, call -> fields.answer(call, kind));
       if (kind.isField()) {
-        add(
-            true,
-            "GET HEAD PUT POST DELETE",
-            path + "/{field}",
-            (call, names) -> objects.field(call, names, kind));
+        whenReady(ALL, path + "/{field}", call -> objects.answer(call, kind));
       }
       if (kind.isField() && kind != PartKind.SET) {
-        add(true, "POST", path + "/{field}/add", (call, names) -> objects.add(call, names, kind));
+        whenReady("POST", path + "/{field}/add", call -> objects.add(call, kind));
       }
     }
     BatchRoutes batch = new BatchRoutes(backend, settings, bodies, backendCall, fields, clock);
@@ -91,7 +88,7 @@ final class Resources {
     whenReady(
         "GET HEAD DELETE",
         "/v1/buckets/{bucket}/keys",
-        (call, name) -> call.isRead() ? lists.keys(call, name) : deletions.start(call, name));
+        call -> call.isRead() ? lists.keys(call) : deletions.start(call));
     whenReady("GET HEAD", "/v1/buckets/{bucket}/deletions/{id}", deletions::report);
     FeedRoutes feeds = new FeedRoutes(backend, settings, backendCall.inFlight(), openFeeds, clock);
     whenReady("GET HEAD", "/v1/buckets/{bucket}/changes", feeds::answer);
@@ -115,30 +112,18 @@ final class Resources {
     whenReady("GET HEAD PUT", "/v1/cluster/settings", runtime::answer);
     ConsoleRoutes console = new ConsoleRoutes();
     always("GET HEAD", "/", console::page);
-    always("GET HEAD", "/docs", call -> console.documentation(call));
-    add(false, "GET HEAD", "/console/{file}", (call, names) -> console.file(call, names.get(0)));
-    add(
-        false,
-        "GET HEAD",
-        "/docs/{file}",
-        (call, names) -> console.documentation(call, names.get(0)));
+    always("GET HEAD", "/docs", console::toDocumentation);
+    always("GET HEAD", "/console/{file}", console::file);
+    always("GET HEAD", "/docs/{file}", console::documentation);
   }
 
   /** Adds a resource that is open whether the node is ready or not. */
-  private void always(String methods, String path, Resource.Plain plain) {
-    add(false, methods, path, (call, names) -> plain.answer(call));
+  private void always(String methods, String path, Resource.Handler handler) {
+    add(false, methods, path, handler);
   }
 
-  private void whenReady(String methods, String path, Resource.Plain plain) {
-    add(true, methods, path, (call, names) -> plain.answer(call));
-  }
-
-  private void whenReady(String methods, String path, Resource.OfOne one) {
-    add(true, methods, path, (call, names) -> one.answer(call, names.get(0)));
-  }
-
-  private void whenReady(String methods, String path, Resource.OfTwo two) {
-    add(true, methods, path, (call, names) -> two.answer(call, names.get(0), names.get(1)));
+  private void whenReady(String methods, String path, Resource.Handler handler) {
+    add(true, methods, path, handler);
   }
 
   private void add(boolean whenReady, String methods, String path, Resource.Handler handler) {

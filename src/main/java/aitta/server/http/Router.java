@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * Finds the resource that a path names. Compares raw text, so an unusual encoding of a fixed
@@ -56,7 +55,7 @@ final class Router {
     for (Place place : places) {
       List<String> captured = place.resource().match(segments);
       if (captured != null) {
-        call.at(place.resource().template());
+        call.at(place.resource().template(), captured);
         return toResource(call, place, captured);
       }
     }
@@ -87,12 +86,11 @@ final class Router {
     if (reason != null) {
       throw Problems.notReady(reason + "; nothing was done");
     }
-    return resource.handler().answer(call, captured);
+    return resource.handler().answer(call);
   }
 
   private static CompletionStage<HttpResponse> options(List<String> methods) {
-    List<HttpHeader> headers = AnswerBuilder.headers();
-    headers.add(RawHeader.create("Allow", allowed(methods)));
+    List<HttpHeader> headers = AnswerBuilder.headersWith("Allow", allowed(methods));
     return CompletableFuture.completedFuture(AnswerBuilder.empty(204, headers));
   }
 

@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -338,26 +337,13 @@ public final class HttpFront implements Part, Backend {
     Route route = data().routes().of(key);
     return data()
         .explain(route, key, (int) timeout.toMillis())
-        .thenApply(
-            replicas ->
-                new NodeReply.Given<>(
-                    Reports.explain(key, route, replicas, System.currentTimeMillis())))
-        .handle(
-            (reply, failure) -> {
-              explaining.release();
-              if (failure != null) {
-                throw new CompletionException(failure);
-              }
-              return reply;
-            });
+        .thenApply(replicas -> Reports.explain(key, route, replicas, System.currentTimeMillis()))
+        .whenComplete((report, failure) -> explaining.release())
+        .thenApply(NodeReply.Given::new);
   }
 
   private <T> CompletionStage<NodeReply<T>> reply(Function<ClusterView, T> report) {
-    String reason = notReadyBecause();
-    return CompletableFuture.completedFuture(
-        reason != null
-            ? new NodeReply.NotReady<>(reason)
-            : new NodeReply.Given<>(report.apply(context.view().get())));
+    return whenReady(() -> CompletableFuture.completedFuture(report.apply(context.view().get())));
   }
 
   @Override

@@ -8,7 +8,6 @@ import aitta.server.http.message.BackendCall;
 import aitta.server.http.message.BodyReader;
 import aitta.server.http.message.EdgeSettings;
 import aitta.server.http.message.JsonBodies;
-import aitta.server.http.message.PercentText;
 import aitta.server.http.message.Refusal;
 import aitta.server.settings.BucketProperties;
 import aitta.server.settings.BucketUpdate;
@@ -31,44 +30,32 @@ public record BucketRoutes(
   /** Time limit for a change to become durable in the cluster. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /**
-   * Reads or changes the properties.
-   *
-   * @param encoded the bucket's name, still percent-encoded
-   */
-  public CompletionStage<HttpResponse> answer(ApiCall call, String encoded) throws Refusal {
-    String bucket = PercentText.bucket(encoded);
+  /** Reads or changes the properties. */
+  public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
+    String bucket = call.bucket();
     call.query(List.of());
     if (call.isRead()) {
       return CompletableFuture.completedFuture(shown(backend.properties(bucket)));
     }
     if (call.method().equals("DELETE")) {
-      return change(
-          call,
-          bucket,
-          BucketUpdate.RESET,
-          properties -> AnswerBuilder.empty(204, AnswerBuilder.headers()));
+      return change(call, bucket, BucketUpdate.RESET, properties -> AnswerBuilder.empty(204));
     }
     JsonBodies.checkType(call);
     return bodies.with(
         call,
         MAX_BODY,
         bytes -> {
-          try {
-            BucketUpdate wanted = BucketJson.parse(JsonBodies.object(bytes), settings.replicas());
-            BucketProperty fixed = wanted.fixedIn(bucket);
-            if (fixed != null) {
-              throw Refusal.invalid(
-                  "'"
-                      + fixed.label()
-                      + "' of "
-                      + bucket
-                      + " cannot be changed: it is a database of Redis clients");
-            }
-            return change(call, bucket, wanted, BucketRoutes::shown);
-          } catch (Refusal refusal) {
-            return CompletableFuture.failedStage(refusal);
+          BucketUpdate wanted = BucketJson.parse(JsonBodies.object(bytes), settings.replicas());
+          BucketProperty fixed = wanted.fixedIn(bucket);
+          if (fixed != null) {
+            throw Refusal.invalid(
+                "'"
+                    + fixed.label()
+                    + "' of "
+                    + bucket
+                    + " cannot be changed: it is a database of Redis clients");
           }
+          return change(call, bucket, wanted, BucketRoutes::shown);
         });
   }
 
@@ -86,7 +73,7 @@ public record BucketRoutes(
   }
 
   private static HttpResponse shown(BucketProperties properties) {
-    return AnswerBuilder.json(200, AnswerBuilder.headers(), properties.json());
+    return AnswerBuilder.ok(properties.json());
   }
 
   /** Reads changes of bucket properties from JSON. */
@@ -120,12 +107,12 @@ public record BucketRoutes(
               ? property.parse(value.toString(), replicas)
               : Optional.empty();
       if (parsed.isEmpty() && !(value == null && property.takes(null))) {
-        String shown = json.toString();
+
         throw Refusal.invalid(
             "property '"
                 + property.label()
                 + "' is "
-                + (shown.length() <= 64 ? shown : shown.substring(0, 64) + "…")
+                + Refusal.shown(json.toString())
                 + "; it must be "
                 + property.right(replicas));
       }

@@ -1,6 +1,7 @@
 package aitta.server.http.bucket;
 
 import aitta.api.DeletionReport;
+import aitta.api.ProblemType;
 import aitta.server.http.backend.Backend;
 import aitta.server.http.backend.NodeReply;
 import aitta.server.http.message.AnswerBuilder;
@@ -8,7 +9,6 @@ import aitta.server.http.message.ApiCall;
 import aitta.server.http.message.BackendCall;
 import aitta.server.http.message.EdgeSettings;
 import aitta.server.http.message.InFlightRequests;
-import aitta.server.http.message.PercentText;
 import aitta.server.http.message.Problems;
 import aitta.server.http.message.Query;
 import aitta.server.http.message.Refusal;
@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * {@code DELETE /v1/buckets/{bucket}/keys?prefix=}, or {@code ?all=true}, and {@code
@@ -28,13 +27,9 @@ public record DeletionRoutes(Backend backend, EdgeSettings settings, BackendCall
   private static final List<String> OF_START = List.of("prefix", "all");
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /**
-   * Starts a deletion.
-   *
-   * @param encoded the bucket's name, still percent-encoded
-   */
-  public CompletionStage<HttpResponse> start(ApiCall call, String encoded) throws Refusal {
-    String bucket = PercentText.bucket(encoded);
+  /** Starts a deletion. */
+  public CompletionStage<HttpResponse> start(ApiCall call) throws Refusal {
+    String bucket = call.bucket();
     Query query = call.query(OF_START);
     ListQuery keys = ListQuery.ofKeys(bucket, query, settings);
     String prefix = prefix(query);
@@ -65,20 +60,16 @@ public record DeletionRoutes(Backend backend, EdgeSettings settings, BackendCall
       return Problems.answer(
           InFlightRequests.overloaded("this node already runs as many deletions as it allows"));
     }
-    List<HttpHeader> headers = AnswerBuilder.headers();
-    headers.add(
-        RawHeader.create("Location", "/v1/buckets/" + bucket + "/deletions/" + report.id()));
+    List<HttpHeader> headers =
+        AnswerBuilder.headersWith(
+            "Location", "/v1/buckets/" + bucket + "/deletions/" + report.id());
     return AnswerBuilder.json(202, headers, report);
   }
 
-  /**
-   * Reports the progress of a deletion.
-   *
-   * @param encoded the bucket's name, still percent-encoded, as is {@code id}
-   */
-  public CompletionStage<HttpResponse> report(ApiCall call, String encoded, String id)
-      throws Refusal {
-    String bucket = PercentText.bucket(encoded);
+  /** Reports the progress of a deletion. */
+  public CompletionStage<HttpResponse> report(ApiCall call) throws Refusal {
+    String bucket = call.bucket();
+    String id = call.lastName();
     call.query(List.of());
     return backendCall.run(
         TIMEOUT,
@@ -89,12 +80,12 @@ public record DeletionRoutes(Backend backend, EdgeSettings settings, BackendCall
   private static HttpResponse shown(String bucket, String id, DeletionReport report) {
     if (report == null || !report.bucket().equals(bucket)) {
       return Problems.answer(
-          Problems.notFound(
-              String.format(
-                  "bucket %s has no deletion with the id %s; a node forgets its deletions when it"
-                      + " stops",
-                  bucket, id)));
+          ProblemType.NOT_FOUND,
+          String.format(
+              "bucket %s has no deletion with the id %s; a node forgets its deletions when it"
+                  + " stops",
+              bucket, id));
     }
-    return AnswerBuilder.json(200, AnswerBuilder.headers(), report);
+    return AnswerBuilder.ok(report);
   }
 }

@@ -2,7 +2,6 @@ package aitta.server.http.bucket;
 
 import aitta.api.FeedLine;
 import aitta.api.KeyPage;
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.SiblingList;
 import aitta.core.model.Key;
@@ -61,9 +60,7 @@ enum FeedForm {
     double events = MediaRanges.weight(accept, EVENTS.type);
     if (lines <= 0 && events <= 0) {
       throw new Refusal(
-          Problem.of(
-              ProblemType.NOT_ACCEPTABLE,
-              "a feed can be sent as " + LINES.type + " or " + EVENTS.type));
+          ProblemType.NOT_ACCEPTABLE, "a feed can be sent as " + LINES.type + " or " + EVENTS.type);
     }
     return events > lines ? EVENTS : LINES;
   }

@@ -1,6 +1,5 @@
 package aitta.server.http.bucket;
 
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.core.feed.FeedCursors;
 import aitta.core.feed.FeedCursors.FeedCursor;
@@ -111,8 +110,7 @@ record FeedQuery(
   /** Refuses a cursor with which something would be missed. */
   static Refusal expired(String why) {
     return new Refusal(
-        Problem.of(
-            ProblemType.CURSOR_EXPIRED,
-            why + "; begin anew with since=0, and forget keys that are not told then"));
+        ProblemType.CURSOR_EXPIRED,
+        why + "; begin anew with since=0, and forget keys that are not told then");
   }
 }

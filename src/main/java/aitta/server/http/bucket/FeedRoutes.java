@@ -10,7 +10,6 @@ import aitta.server.http.message.AnswerBuilder;
 import aitta.server.http.message.ApiCall;
 import aitta.server.http.message.EdgeSettings;
 import aitta.server.http.message.InFlightRequests;
-import aitta.server.http.message.PercentText;
 import aitta.server.http.message.Problems;
 import aitta.server.http.message.Refusal;
 import java.time.Duration;
@@ -48,13 +47,9 @@ public record FeedRoutes(
   /** Has nginx pass on each line as it comes. */
   private static final HttpHeader UNBUFFERED = RawHeader.create("X-Accel-Buffering", "no");
 
-  /**
-   * Opens a feed.
-   *
-   * @param encoded the bucket's name, still percent-encoded
-   */
-  public CompletionStage<HttpResponse> answer(ApiCall call, String encoded) throws Refusal {
-    String bucket = PercentText.bucket(encoded);
+  /** Opens a feed. */
+  public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
+    String bucket = call.bucket();
     FeedForm form = FeedForm.of(call.accept());
     KeyStream.checkVersion(call, "");
     FeedCursors cursors = backend.feedCursors();

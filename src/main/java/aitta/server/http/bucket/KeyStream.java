@@ -1,6 +1,5 @@
 package aitta.server.http.bucket;
 
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
@@ -102,11 +101,10 @@ final class KeyStream {
   static void checkVersion(ApiCall call, String otherwise) throws Refusal {
     if (call.isHttp10()) {
       throw new Refusal(
-          Problem.of(
-              ProblemType.UPGRADE_REQUIRED,
-              "a stream needs HTTP/1.1: over HTTP/1.0 one that was cut looks complete. A proxy has"
-                  + " to be told, as nginx by proxy_http_version 1.1"
-                  + otherwise),
+          ProblemType.UPGRADE_REQUIRED,
+          "a stream needs HTTP/1.1: over HTTP/1.0 one that was cut looks complete. A proxy has"
+              + " to be told, as nginx by proxy_http_version 1.1"
+              + otherwise,
           RawHeader.create("Upgrade", "HTTP/1.1"));
     }
   }

@@ -34,7 +34,7 @@ final class ListAnswers {
       return Problems.answer(refusal(outcome));
     }
     List<String> names = page.entries().stream().map(ListEntry::name).toList();
-    return AnswerBuilder.json(200, AnswerBuilder.headers(), new BucketPage(names, next(page)));
+    return AnswerBuilder.ok(new BucketPage(names, next(page)));
   }
 
   static HttpResponse sizes(ListOutcome outcome) {
@@ -48,7 +48,7 @@ final class ListAnswers {
                     new BucketSizePage.BucketSize(
                         bucketOf(entry), entry.sizes().get(0), entry.sizes().get(1)))
             .toList();
-    return AnswerBuilder.json(200, AnswerBuilder.headers(), new BucketSizePage(sizes, next(page)));
+    return AnswerBuilder.ok(new BucketSizePage(sizes, next(page)));
   }
 
   static HttpResponse keys(ListOutcome outcome, ListRequest.Show show, long nowMillis) {
@@ -69,7 +69,7 @@ final class ListAnswers {
                   page.entries().stream().map(entry -> entry(entry, show, nowMillis)).toList(),
                   next(page));
         };
-    return AnswerBuilder.json(200, AnswerBuilder.headers(), document);
+    return AnswerBuilder.ok(document);
   }
 
   /** Entries of a page, one line each. */

@@ -1,6 +1,5 @@
 package aitta.server.http.bucket;
 
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
@@ -82,13 +81,9 @@ public record ListRoutes(
                     : outcome);
   }
 
-  /**
-   * Lists the keys of a bucket.
-   *
-   * @param encoded the bucket's name, still percent-encoded
-   */
-  public CompletionStage<HttpResponse> keys(ApiCall call, String encoded) throws Refusal {
-    String bucket = PercentText.bucket(encoded);
+  /** Lists the keys of a bucket. */
+  public CompletionStage<HttpResponse> keys(ApiCall call) throws Refusal {
+    String bucket = call.bucket();
     Query parameters = call.query(OF_KEYS);
     ListQuery query = ListQuery.ofKeys(bucket, parameters, settings);
     ConsistencyLevel r =
@@ -142,6 +137,6 @@ public record ListRoutes(
   }
 
   private static Refusal notAcceptable(String forms) {
-    return new Refusal(Problem.of(ProblemType.NOT_ACCEPTABLE, "a listing can be sent as " + forms));
+    return new Refusal(ProblemType.NOT_ACCEPTABLE, "a listing can be sent as " + forms);
   }
 }

@@ -22,12 +22,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * {@code /v1/cluster/backup} and {@code /v1/cluster/backup/{name}} make and report backups; {@code
@@ -38,37 +35,22 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
   private static final int MAX_BODY = 4 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private interface Parsed {
-    CompletionStage<HttpResponse> answer(byte[] bytes) throws Refusal;
-  }
-
   public CompletionStage<HttpResponse> start(ApiCall call) throws Refusal {
     call.query(List.of());
     JsonBodies.checkType(call);
     return bodies.with(
         call,
         MAX_BODY,
-        refusing(
-            bytes -> {
-              Wanted wanted = wanted(JsonBodies.object(bytes));
-              return backendCall.run(
-                  TIMEOUT,
-                  () ->
-                      wanted.isContinuous()
-                          ? backend.administration().schedule(wanted.name(), wanted.schedule())
-                          : backend.administration().startBackup(wanted.name()),
-                  begun -> started(wanted.name(), begun));
-            }));
-  }
-
-  private static Function<byte[], CompletionStage<HttpResponse>> refusing(Parsed parsed) {
-    return bytes -> {
-      try {
-        return parsed.answer(bytes);
-      } catch (Refusal refusal) {
-        return CompletableFuture.failedStage(refusal);
-      }
-    };
+        bytes -> {
+          Wanted wanted = wanted(JsonBodies.object(bytes));
+          return backendCall.run(
+              TIMEOUT,
+              () ->
+                  wanted.isContinuous()
+                      ? backend.administration().schedule(wanted.name(), wanted.schedule())
+                      : backend.administration().startBackup(wanted.name()),
+              begun -> started(wanted.name(), begun));
+        });
   }
 
   /**
@@ -115,22 +97,16 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
 
   private static HttpResponse started(String name, BackupCoordinator.Started begun) {
     if (begun.conflict() != null) {
-      return Problems.answer(
-          new Refusal(Problem.of(ProblemType.BACKUP_CONFLICT, begun.conflict())));
+      return Problems.answer(ProblemType.BACKUP_CONFLICT, begun.conflict());
     }
-    List<HttpHeader> headers = AnswerBuilder.headers();
-    headers.add(RawHeader.create("Location", "/v1/cluster/backup/" + name));
+    List<HttpHeader> headers = AnswerBuilder.headersWith("Location", "/v1/cluster/backup/" + name);
     return AnswerBuilder.json(202, headers, begun.report());
   }
 
-  /**
-   * Reports the progress of a backup.
-   *
-   * @param encoded the backup's name, still percent-encoded
-   */
-  public CompletionStage<HttpResponse> report(ApiCall call, String encoded) throws Refusal {
+  /** Reports the progress of a backup. */
+  public CompletionStage<HttpResponse> report(ApiCall call) throws Refusal {
     call.query(List.of());
-    String name = new String(PercentText.decodePath(encoded), StandardCharsets.ISO_8859_1);
+    String name = new String(PercentText.decodePath(call.lastName()), StandardCharsets.ISO_8859_1);
     if (!BackupName.isLegal(name)) {
       throw Refusal.invalid("the name of a backup must be " + BackupName.RULE);
     }
@@ -141,8 +117,8 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
   private static HttpResponse shown(String name, BackupReport report) {
     return report == null
         ? Problems.answer(
-            Problems.notFound("no node that can be reached knows of a backup '" + name + "'"))
-        : AnswerBuilder.json(200, AnswerBuilder.headers(), report);
+            ProblemType.NOT_FOUND, "no node that can be reached knows of a backup '" + name + "'")
+        : AnswerBuilder.ok(report);
   }
 
   public CompletionStage<HttpResponse> restore(ApiCall call) throws Refusal {
@@ -150,12 +126,11 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
     return bodies.with(
         call,
         RestoreBatch.MAX_BYTES,
-        refusing(
-            bytes -> {
-              RestoreBatch batch = batchIn(bytes);
-              return backendCall.run(
-                  TIMEOUT, () -> backend.administration().restore(batch), BackupRoutes::restored);
-            }));
+        bytes -> {
+          RestoreBatch batch = batchIn(bytes);
+          return backendCall.run(
+              TIMEOUT, () -> backend.administration().restore(batch), BackupRoutes::restored);
+        });
   }
 
   private static RestoreBatch batchIn(byte[] bytes) throws Refusal {
@@ -168,7 +143,7 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
 
   private static HttpResponse restored(RestoreIntake.Outcome outcome) {
     if (outcome.problem() == null) {
-      return AnswerBuilder.empty(204, AnswerBuilder.headers());
+      return AnswerBuilder.empty(204);
     }
     return Problems.answer(
         outcome.required() == 0

@@ -1,6 +1,7 @@
 package aitta.server.http.cluster;
 
 import aitta.api.MetricsReport;
+import aitta.api.ProblemType;
 import aitta.core.model.Key;
 import aitta.server.http.backend.Backend;
 import aitta.server.http.backend.NodeReply;
@@ -11,7 +12,6 @@ import aitta.server.http.message.PercentText;
 import aitta.server.http.message.Problems;
 import aitta.server.http.message.Query;
 import aitta.server.http.message.Refusal;
-import aitta.server.http.object.ObjectRoutes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -43,7 +43,7 @@ public record ClusterRoutes(Backend backend, BackendCall backendCall) {
   public CompletionStage<HttpResponse> locate(ApiCall call) throws Refusal {
     Query query = call.query(OF_LOCATE);
     String bucket = query.required("bucket");
-    Key key = ObjectRoutes.key(bucket, PercentText.bytes(query.required("key")));
+    Key key = PercentText.key(bucket, PercentText.bytes(query.required("key")));
     return report(() -> backend.locate(key));
   }
 
@@ -54,13 +54,13 @@ public record ClusterRoutes(Backend backend, BackendCall backendCall) {
     return backendCall.run(
         TIMEOUT,
         () -> backend.metrics(node, last),
-        reply ->
-            AnswerBuilder.of(
-                reply,
-                report ->
-                    report == null
-                        ? Problems.answer(Problems.notFound("there is no node '" + node + "'"))
-                        : AnswerBuilder.json(200, AnswerBuilder.headers(), report)));
+        reply -> AnswerBuilder.of(reply, report -> shown(node, report)));
+  }
+
+  private static HttpResponse shown(String node, MetricsReport report) {
+    return report == null
+        ? Problems.answer(ProblemType.NOT_FOUND, "there is no node '" + node + "'")
+        : AnswerBuilder.ok(report);
   }
 
   public CompletionStage<HttpResponse> repair(ApiCall call) throws Refusal {
@@ -83,8 +83,7 @@ public record ClusterRoutes(Backend backend, BackendCall backendCall) {
     return backendCall.run(
         TIMEOUT,
         () -> backend.repair(range),
-        reply ->
-            AnswerBuilder.of(reply, begun -> AnswerBuilder.empty(202, AnswerBuilder.headers())));
+        reply -> AnswerBuilder.of(reply, begun -> AnswerBuilder.empty(202)));
   }
 
   private <T> CompletionStage<HttpResponse> report(

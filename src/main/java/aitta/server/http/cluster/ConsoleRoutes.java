@@ -117,30 +117,23 @@ public final class ConsoleRoutes {
     return CompletableFuture.completedFuture(answer(call, read("console/" + PAGE)));
   }
 
-  /**
-   * Answers with a file of the console.
-   *
-   * @param name as sent in the path
-   */
-  public CompletionStage<HttpResponse> file(ApiCall call, String name) throws Refusal {
+  /** Answers with a file of the console. */
+  public CompletionStage<HttpResponse> file(ApiCall call) throws Refusal {
+    String name = call.lastName();
     return CompletableFuture.completedFuture(
         answer(call, FILES.contains(name) ? read("console/" + name) : null));
   }
 
   /** Sends a browser to {@code /docs/}, below which the pages' links hold. */
-  public CompletionStage<HttpResponse> documentation(ApiCall call) {
+  public CompletionStage<HttpResponse> toDocumentation(ApiCall call) {
     List<HttpHeader> headers = new ArrayList<>(HEADERS);
     headers.add(RawHeader.create("Location", "/docs/"));
     return CompletableFuture.completedFuture(AnswerBuilder.empty(308, headers));
   }
 
-  /**
-   * Answers with a page of the documentation.
-   *
-   * @param name as sent in the path; empty for the first page
-   */
-  public CompletionStage<HttpResponse> documentation(ApiCall call, String name) throws Refusal {
-    String page = name.isEmpty() ? PAGE : name;
+  /** Answers with a page of the documentation; without a name, with the first. */
+  public CompletionStage<HttpResponse> documentation(ApiCall call) throws Refusal {
+    String page = call.lastName().isEmpty() ? PAGE : call.lastName();
     return CompletableFuture.completedFuture(
         answer(call, documentation.contains(page) ? read("docs/" + page) : null));
   }

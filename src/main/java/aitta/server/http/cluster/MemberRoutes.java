@@ -1,6 +1,5 @@
 package aitta.server.http.cluster;
 
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.server.http.backend.Backend;
 import aitta.server.http.backend.MemberOutcome;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * {@code /v1/cluster/nodes/{id}/leave} and {@code /v1/cluster/nodes/{id}/remove}: membership
@@ -33,34 +31,25 @@ public record MemberRoutes(Backend backend, BackendCall backendCall) {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-  /**
-   * Makes a node hand off its data and stop.
-   *
-   * @param node its id, still percent-encoded
-   */
-  public CompletionStage<HttpResponse> leave(ApiCall call, String node) throws Refusal {
-    return change(call, node, backend::leave);
+  /** Makes a node hand off its data and stop. */
+  public CompletionStage<HttpResponse> leave(ApiCall call) throws Refusal {
+    return change(call, backend::leave);
   }
 
-  /**
-   * Removes a dead node.
-   *
-   * @param node its id, still percent-encoded
-   */
-  public CompletionStage<HttpResponse> remove(ApiCall call, String node) throws Refusal {
-    return change(call, node, backend::remove);
+  /** Removes a dead node. */
+  public CompletionStage<HttpResponse> remove(ApiCall call) throws Refusal {
+    return change(call, backend::remove);
   }
 
   private interface Change {
     CompletionStage<NodeReply<MemberOutcome>> begin(String node, boolean force, boolean dryRun);
   }
 
-  private CompletionStage<HttpResponse> change(ApiCall call, String node, Change change)
-      throws Refusal {
+  private CompletionStage<HttpResponse> change(ApiCall call, Change change) throws Refusal {
     Query query = call.query(PARAMETERS);
     boolean force = query.flag("force", false);
     boolean dryRun = query.flag("dry-run", false);
-    String id = new String(PercentText.decodePath(node), StandardCharsets.UTF_8);
+    String id = new String(PercentText.decodePath(call.lastName()), StandardCharsets.UTF_8);
     return backendCall.run(
         TIMEOUT,
         () -> change.begin(id, force, dryRun),
@@ -69,15 +58,13 @@ public record MemberRoutes(Backend backend, BackendCall backendCall) {
 
   private static HttpResponse answer(MemberOutcome outcome) {
     if (outcome instanceof MemberOutcome.Planned planned) {
-      return AnswerBuilder.json(200, AnswerBuilder.headers(), planned.plan());
+      return AnswerBuilder.ok(planned.plan());
     } else if (outcome instanceof MemberOutcome.Unknown unknown) {
-      return Problems.answer(Problems.notFound(unknown.detail()));
+      return Problems.answer(ProblemType.NOT_FOUND, unknown.detail());
     } else if (outcome instanceof MemberOutcome.Conflict conflict) {
-      return Problems.answer(
-          new Refusal(Problem.of(ProblemType.MEMBERSHIP_CONFLICT, conflict.detail())));
+      return Problems.answer(ProblemType.MEMBERSHIP_CONFLICT, conflict.detail());
     }
-    List<HttpHeader> headers = AnswerBuilder.headers();
-    headers.add(RawHeader.create("Location", "/v1/cluster"));
+    List<HttpHeader> headers = AnswerBuilder.headersWith("Location", "/v1/cluster");
     return AnswerBuilder.empty(202, headers);
   }
 }

@@ -50,8 +50,7 @@ public record NodeRoutes(Backend backend, Telemetry telemetry) {
   }
 
   private static CompletionStage<HttpResponse> ok(String status) {
-    return CompletableFuture.completedFuture(
-        AnswerBuilder.json(200, AnswerBuilder.headers(), Map.of("status", status)));
+    return CompletableFuture.completedFuture(AnswerBuilder.ok(Map.of("status", status)));
   }
 
   public CompletionStage<HttpResponse> metrics(ApiCall call) {

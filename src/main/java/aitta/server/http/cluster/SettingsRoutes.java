@@ -33,15 +33,11 @@ public record SettingsRoutes(Backend backend, BodyReader bodies, BackendCall bac
         call,
         MAX_BODY,
         bytes -> {
-          try {
-            Map<String, String> changes = changes(JsonBodies.object(bytes));
-            return backendCall.run(
-                TIMEOUT,
-                () -> backend.administration().changeSettings(changes),
-                SettingsRoutes::shown);
-          } catch (Refusal refusal) {
-            return CompletableFuture.failedStage(refusal);
-          }
+          Map<String, String> changes = changes(JsonBodies.object(bytes));
+          return backendCall.run(
+              TIMEOUT,
+              () -> backend.administration().changeSettings(changes),
+              SettingsRoutes::shown);
         });
   }
 
@@ -51,7 +47,7 @@ public record SettingsRoutes(Backend backend, BodyReader bodies, BackendCall bac
         (key, value) ->
             document.put(
                 key, RuntimeSetting.isNumber(key) ? (Object) Integer.valueOf(value) : value));
-    return AnswerBuilder.json(200, AnswerBuilder.headers(), document);
+    return AnswerBuilder.ok(document);
   }
 
   /**
@@ -66,7 +62,7 @@ public record SettingsRoutes(Backend backend, BodyReader bodies, BackendCall bac
       if (!RuntimeSetting.isKnown(key)) {
         throw Refusal.invalid(
             "setting '"
-                + (key.length() <= 64 ? key : key.substring(0, 64) + "…")
+                + Refusal.shown(key)
                 + "' is unknown; known are "
                 + String.join(", ", RuntimeSetting.keys()));
       }

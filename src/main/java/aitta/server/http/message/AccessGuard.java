@@ -1,6 +1,5 @@
 package aitta.server.http.message;
 
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.server.http.backend.Protection;
 import aitta.server.security.Access;
@@ -101,15 +100,13 @@ public final class AccessGuard {
   private static Refusal unauthenticated(ApiCall call) {
     return call.authorization() == null
         ? new Refusal(
-            Problem.of(
-                ProblemType.UNAUTHENTICATED,
-                "access control is on: send a token as Authorization: Bearer <token>; nothing was"
-                    + " done"),
+            ProblemType.UNAUTHENTICATED,
+            "access control is on: send a token as Authorization: Bearer <token>; nothing was"
+                + " done",
             ASK)
         : new Refusal(
-            Problem.of(
-                ProblemType.UNAUTHENTICATED,
-                "the header Authorization has no valid token; nothing was done"),
+            ProblemType.UNAUTHENTICATED,
+            "the header Authorization has no valid token; nothing was done",
             ASK_AGAIN);
   }
 
@@ -117,20 +114,16 @@ public final class AccessGuard {
     return need instanceof RequiredAccess.OnBucket onBucket
         ? forbidden(principal, onBucket.role(), bucket)
         : new Refusal(
-            Problem.of(
-                ProblemType.FORBIDDEN,
-                "token '"
-                    + principal.id()
-                    + "' lacks the role admin on all buckets; nothing was done"));
+            ProblemType.FORBIDDEN,
+            "token '" + principal.id() + "' lacks the role admin on all buckets; nothing was done");
   }
 
   private static Refusal forbidden(Principal principal, Role role, String bucket) {
     return new Refusal(
-        Problem.of(
-            ProblemType.FORBIDDEN,
-            String.format(
-                "token '%s' lacks the role %s on bucket '%s'; nothing was done",
-                principal.id(), role.word(), bucket)));
+        ProblemType.FORBIDDEN,
+        String.format(
+            "token '%s' lacks the role %s on bucket '%s'; nothing was done",
+            principal.id(), role.word(), bucket));
   }
 
   /**

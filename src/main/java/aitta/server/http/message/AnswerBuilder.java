@@ -41,10 +41,16 @@ public final class AnswerBuilder {
     return headers;
   }
 
+  /** Headers of every answer under {@code /v1}, and one more. */
+  public static List<HttpHeader> headersWith(String name, String value) {
+    List<HttpHeader> headers = headers();
+    headers.add(RawHeader.create(name, value));
+    return headers;
+  }
+
   /** Headers of every answer about a key. */
   public static List<HttpHeader> headers(String context, String quorum) {
-    List<HttpHeader> headers = headers();
-    headers.add(RawHeader.create("Aitta-Context", context));
+    List<HttpHeader> headers = headersWith("Aitta-Context", context);
     headers.add(RawHeader.create("Aitta-Quorum", quorum));
     return headers;
   }
@@ -104,6 +110,11 @@ public final class AnswerBuilder {
     headers.add(RawHeader.create("Last-Modified", HttpDates.header(modified)));
   }
 
+  /** 200 with a document as JSON. */
+  public static HttpResponse ok(Object document) {
+    return json(200, headers(), document);
+  }
+
   public static HttpResponse json(int status, List<HttpHeader> headers, Object document) {
     return answer(
         status, headers, HttpEntities.create(ContentTypes.APPLICATION_JSON, line(document)));
@@ -119,6 +130,10 @@ public final class AnswerBuilder {
       return Problems.answer(Problems.notReady(notReady.detail()));
     }
     return answer.apply(((NodeReply.Given<T>) reply).value());
+  }
+
+  public static HttpResponse empty(int status) {
+    return empty(status, headers());
   }
 
   public static HttpResponse empty(int status, List<HttpHeader> headers) {

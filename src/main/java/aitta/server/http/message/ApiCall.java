@@ -1,5 +1,6 @@
 package aitta.server.http.message;
 
+import aitta.core.model.Key;
 import aitta.server.coordinator.Caller;
 import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.http.backend.RequestKind;
@@ -52,6 +53,7 @@ public final class ApiCall {
   private final Set<String> repeated = new HashSet<>(); // of those that are no lists
   private RequestId id;
   private String template; // template of the resource; null where there is none
+  private List<String> names = List.of();
   private RequestTrace trace = RequestTrace.NONE;
   private final AtomicReference<Runnable> leave = new AtomicReference<>(); // null while it rests
   private Duration waited = Duration.ZERO;
@@ -92,9 +94,29 @@ public final class ApiCall {
     return id;
   }
 
-  /** Records the resource once it is found. */
-  public void at(String resource) {
+  /**
+   * Records the resource once it is found.
+   *
+   * @param segments those of the path that stand for each {@code {name}} of the resource
+   */
+  public void at(String resource, List<String> segments) {
     template = resource;
+    names = segments;
+  }
+
+  /** Last segment of the path that the resource leaves open, still percent-encoded. */
+  public String lastName() {
+    return names.get(names.size() - 1);
+  }
+
+  /** Bucket of a path below {@code /v1/buckets/{bucket}}. */
+  public String bucket() throws Refusal {
+    return PercentText.bucket(names.get(0));
+  }
+
+  /** Object of a path below {@code /v1/buckets/{bucket}/keys/{key}}. */
+  public Key key() throws Refusal {
+    return PercentText.key(bucket(), PercentText.decodePath(names.get(1)));
   }
 
   public RequestKind kind() {
@@ -252,18 +274,19 @@ public final class ApiCall {
 
   /** Id of an addition that may be repeated; null where it was not sent. */
   public String idempotencyKey() throws Refusal {
-    if (repeated.contains("idempotency-key")) {
-      throw Refusal.invalid("header Idempotency-Key is given twice; give it once");
-    }
-    return headers.get("idempotency-key");
+    return once("Idempotency-Key", "idempotency-key");
   }
 
   /** Context token as sent; empty or {@code none} says that the client has seen nothing. */
   public String context() throws Refusal {
-    if (repeated.contains("aitta-context")) {
-      throw Refusal.invalid("header Aitta-Context is given twice; give it once");
+    return once("Aitta-Context", "aitta-context");
+  }
+
+  private String once(String header, String lowerCase) throws Refusal {
+    if (repeated.contains(lowerCase)) {
+      throw Refusal.invalid("header " + header + " is given twice; give it once");
     }
-    return headers.get("aitta-context");
+    return headers.get(lowerCase);
   }
 
   public String ifMatch() {
@@ -297,10 +320,7 @@ public final class ApiCall {
 
   /** Content-Type as sent; null where there is none, and for multipart types. */
   String contentType() throws Refusal {
-    if (repeated.contains("content-type")) {
-      throw Refusal.invalid("header Content-Type is given twice; give it once");
-    }
-    return headers.get("content-type");
+    return once("Content-Type", "content-type");
   }
 
   /** Which part of a value the body is; null where it is all of it. */

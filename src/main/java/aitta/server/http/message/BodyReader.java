@@ -2,7 +2,6 @@ package aitta.server.http.message;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -20,6 +19,11 @@ import org.apache.pekko.util.ByteString;
  */
 public record BodyReader(
     Materializer materializer, InFlightRequests inFlight, BodyPace.Limits pace) {
+  /** Answers a request once its body has come. */
+  public interface Use {
+    CompletionStage<HttpResponse> answer(byte[] body) throws Refusal;
+  }
+
   /** Reads bodies as slow as the settings allow. */
   public static BodyReader of(
       Materializer materializer, InFlightRequests inFlight, EdgeSettings settings) {
@@ -35,8 +39,7 @@ public record BodyReader(
    * @return fails with a {@link Refusal} on a body that is too large, stalls or breaks off
    * @throws Refusal at once where the announced length is too large, or has no room now
    */
-  public CompletionStage<HttpResponse> with(
-      ApiCall call, int limit, Function<byte[], CompletionStage<HttpResponse>> use) throws Refusal {
+  public CompletionStage<HttpResponse> with(ApiCall call, int limit, Use use) throws Refusal {
     RequestEntity entity = call.request().entity();
     long length = announced(entity);
     if (length > limit) {
@@ -49,8 +52,16 @@ public record BodyReader(
       throw InFlightRequests.noRoom();
     }
     return read(call, entity, limit, room)
-        .thenCompose(use)
+        .thenCompose(body -> answer(use, body))
         .whenComplete((answer, failure) -> room.giveBack());
+  }
+
+  private static CompletionStage<HttpResponse> answer(Use use, byte[] body) {
+    try {
+      return use.answer(body);
+    } catch (Refusal refusal) {
+      return CompletableFuture.failedStage(refusal);
+    }
   }
 
   private CompletionStage<byte[]> read(

@@ -247,9 +247,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       if (left.isNegative() || left.isZero()) {
         giveUp(
             new Refusal(
-                Problem.of(
-                    ProblemType.REQUEST_TIMEOUT,
-                    arrival.complaint(now, size) + "; nothing was done")));
+                ProblemType.REQUEST_TIMEOUT, arrival.complaint(now, size) + "; nothing was done"));
       } else {
         scheduleOnce(STALLED, left);
       }

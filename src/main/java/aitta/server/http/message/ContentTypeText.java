@@ -6,7 +6,6 @@ import org.apache.pekko.http.javadsl.model.ContentType;
 
 /** Checks content types and encodings against the grammar, and keeps them as text. */
 public final class ContentTypeText {
-  private static final int SHOWN = 64;
   private static final String TOKEN = "[!#$%&'*+\\-.^_`|~0-9A-Za-z]++";
   private static final String QUOTED = "\"(?:[ -!#-\\[\\]-~]++|\\\\[ -~])*+\"";
 
@@ -37,7 +36,7 @@ public final class ContentTypeText {
       throw Refusal.invalid(
           name
               + " is '"
-              + (type.length() <= SHOWN ? type : type.substring(0, SHOWN) + "…")
+              + Refusal.shown(type)
               + "'; it must be type/subtype, with parameters as ;name=value");
     }
     return type;

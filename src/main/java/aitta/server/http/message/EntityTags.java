@@ -61,7 +61,7 @@ public record EntityTags(boolean any, Set<String> strong, Set<String> weak) {
   }
 
   private static Refusal illFormed(String header, String value) {
-    String shown = value.length() <= 64 ? value : value.substring(0, 64) + "…";
+    String shown = Refusal.shown(value);
     return Refusal.invalid(
         String.format(
             "header %s is '%s'; it must be * or entity tags in double quotes, separated by commas",

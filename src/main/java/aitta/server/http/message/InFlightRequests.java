@@ -1,6 +1,5 @@
 package aitta.server.http.message;
 
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,8 +60,7 @@ public final class InFlightRequests {
 
   public static Refusal overloaded(String detail) {
     return new Refusal(
-        Problem.of(ProblemType.OVERLOADED, detail + "; nothing was done, try again later"),
-        RETRY_AFTER);
+        ProblemType.OVERLOADED, detail + "; nothing was done, try again later", RETRY_AFTER);
   }
 
   static Refusal noRoom() {

@@ -1,7 +1,6 @@
 package aitta.server.http.message;
 
 import aitta.api.Json;
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -26,9 +25,8 @@ public final class JsonBodies {
     String encoding = ContentTypeText.encoding(call);
     if (!encoding.isEmpty() && !encoding.equalsIgnoreCase("identity")) {
       throw new Refusal(
-          Problem.of(
-              ProblemType.UNSUPPORTED_MEDIA_TYPE,
-              "the body is sent with Content-Encoding " + encoding + "; JSON must come without"));
+          ProblemType.UNSUPPORTED_MEDIA_TYPE,
+          "the body is sent with Content-Encoding " + encoding + "; JSON must come without");
     }
     String type = ContentTypeText.of(call).toLowerCase(Locale.ROOT);
     int semicolon = type.indexOf(';');
@@ -37,9 +35,8 @@ public final class JsonBodies {
     boolean utf8 = charset < 0 || type.startsWith("utf-8", charset + 8);
     if (!plain.equals("application/json") || !utf8 && !type.startsWith("\"utf-8\"", charset + 8)) {
       throw new Refusal(
-          Problem.of(
-              ProblemType.UNSUPPORTED_MEDIA_TYPE,
-              "the body is sent as " + type + "; it must be application/json in UTF-8"));
+          ProblemType.UNSUPPORTED_MEDIA_TYPE,
+          "the body is sent as " + type + "; it must be application/json in UTF-8");
     }
   }
 

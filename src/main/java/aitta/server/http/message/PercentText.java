@@ -25,6 +25,15 @@ public final class PercentText {
     return bucket;
   }
 
+  /** Makes a key, or refuses it with the rule that it breaks. */
+  public static Key key(String bucket, byte[] name) throws Refusal {
+    try {
+      return new Key(bucket, name);
+    } catch (IllegalArgumentException e) {
+      throw Refusal.invalid(e.getMessage());
+    }
+  }
+
   /**
    * Decodes a name or value of a query, where {@code +} is a space.
    *

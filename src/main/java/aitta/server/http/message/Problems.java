@@ -27,6 +27,10 @@ public final class Problems {
         problem.status(), headers, HttpEntities.create(TYPE, AnswerBuilder.line(problem)));
   }
 
+  public static HttpResponse answer(ProblemType type, String detail) {
+    return answer(Problem.of(type, detail), List.of());
+  }
+
   public static HttpResponse answer(Refusal refusal) {
     return answer(refusal.problem(), refusal.headers());
   }
@@ -48,18 +52,17 @@ public final class Problems {
   }
 
   private static Refusal later(ProblemType type, String detail) {
-    return new Refusal(Problem.of(type, detail), RawHeader.create("Retry-After", "1"));
+    return new Refusal(type, detail, RawHeader.create("Retry-After", "1"));
   }
 
   public static Refusal notFound(String detail) {
-    return new Refusal(Problem.of(ProblemType.NOT_FOUND, detail));
+    return new Refusal(ProblemType.NOT_FOUND, detail);
   }
 
   public static Refusal methodNotAllowed(String method, String allowed) {
     return new Refusal(
-        Problem.of(
-            ProblemType.METHOD_NOT_ALLOWED,
-            method + " is not allowed here; allowed are " + allowed),
+        ProblemType.METHOD_NOT_ALLOWED,
+        method + " is not allowed here; allowed are " + allowed,
         RawHeader.create("Allow", allowed));
   }
 }

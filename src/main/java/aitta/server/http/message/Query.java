@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 public final class Query {
   private static final Query NONE = new Query(List.of(), List.of(), Duration.ZERO);
   private static final Pattern TIMEOUT = Pattern.compile("(?:^|&)timeout=(\\w+)");
-  private static final int SHOWN = 64;
 
   private final List<String> names;
   private final List<String> values; // one character per byte, see PercentText
@@ -197,7 +196,6 @@ public final class Query {
   }
 
   private static String shown(String decoded) {
-    String text = new String(PercentText.bytes(decoded), StandardCharsets.UTF_8);
-    return text.length() <= SHOWN ? text : text.substring(0, SHOWN) + "…";
+    return Refusal.shown(new String(PercentText.bytes(decoded), StandardCharsets.UTF_8));
   }
 }

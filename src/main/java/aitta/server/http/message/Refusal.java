@@ -7,10 +7,10 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 
 /** Refuses a request with a problem document. Carries no stack, since it is no defect. */
 public final class Refusal extends Exception {
-  private static final long serialVersionUID = 1L;
+  private static final int SHOWN = 64;
 
-  private final transient Problem problem;
-  private final transient List<HttpHeader> headers;
+  private final Problem problem;
+  private final List<HttpHeader> headers;
 
   public Refusal(Problem problem, HttpHeader... headers) {
     super(problem.detail(), null, false, false);
@@ -18,8 +18,17 @@ public final class Refusal extends Exception {
     this.headers = List.of(headers);
   }
 
+  public Refusal(ProblemType type, String detail, HttpHeader... headers) {
+    this(Problem.of(type, detail), headers);
+  }
+
+  /** Cuts what a client has sent to a length that a refusal can quote. */
+  public static String shown(String sent) {
+    return sent.length() <= SHOWN ? sent : sent.substring(0, SHOWN) + "…";
+  }
+
   public static Refusal invalid(String detail) {
-    return new Refusal(Problem.of(ProblemType.INVALID_REQUEST, detail));
+    return new Refusal(ProblemType.INVALID_REQUEST, detail);
   }
 
   /** Copies this for the whole of an atomic batch, given the operation that is refused. */

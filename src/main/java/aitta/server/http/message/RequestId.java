@@ -1,5 +1,6 @@
 package aitta.server.http.message;
 
+import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -13,7 +14,6 @@ public record RequestId(String id, String traceparent) {
   private static final int LONGEST = 128;
   private static final Pattern TRACEPARENT =
       Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(-[!-~]{0,64})?");
-  private static final char[] HEX = "0123456789abcdef".toCharArray();
 
   /**
    * Takes or makes an id.
@@ -28,24 +28,13 @@ public record RequestId(String id, String traceparent) {
   }
 
   private static boolean isPrintable(String id) {
-    if (id.isEmpty() || id.length() > LONGEST) {
-      return false;
-    }
-    for (int i = 0; i < id.length(); i++) {
-      if (id.charAt(i) <= ' ' || id.charAt(i) > '~') {
-        return false;
-      }
-    }
-    return true;
+    return !id.isEmpty()
+        && id.length() <= LONGEST
+        && id.chars().allMatch(one -> one > ' ' && one <= '~');
   }
 
   private static String fresh() {
-    long bits = ThreadLocalRandom.current().nextLong();
-    char[] text = new char[16];
-    for (int i = 0; i < text.length; i++) {
-      text[i] = HEX[(int) (bits >>> (4 * i)) & 15];
-    }
-    return new String(text);
+    return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
   }
 
   public HttpHeader header() {

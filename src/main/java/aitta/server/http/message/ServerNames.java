@@ -1,6 +1,5 @@
 package aitta.server.http.message;
 
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import java.util.HashSet;
 import java.util.List;
@@ -92,13 +91,12 @@ public record ServerNames(Set<String> own, Set<String> added) {
 
   private static Refusal refusal(String what, String remedy) {
     return new Refusal(
-        Problem.of(
-            ProblemType.FORBIDDEN,
-            String.join(
-                "; ",
-                List.of(
-                    what,
-                    "nothing was done",
-                    remedy + ", or let clients have tokens (AITTA_TOKENS_FILE)"))));
+        ProblemType.FORBIDDEN,
+        String.join(
+            "; ",
+            List.of(
+                what,
+                "nothing was done",
+                remedy + ", or let clients have tokens (AITTA_TOKENS_FILE)")));
   }
 }

@@ -31,7 +31,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall) {
   CompletionStage<HttpResponse> run(List<BatchItem> operations, Duration timeout) throws Refusal {
     if (operations.isEmpty()) {
-      return CompletableFuture.completedStage(answer(new BatchAnswer(List.of())));
+      return CompletableFuture.completedStage(AnswerBuilder.ok(new BatchAnswer(List.of())));
     }
     List<Request> all = new ArrayList<>(operations.size());
     for (int i = 0; i < operations.size(); i++) {
@@ -93,7 +93,7 @@ record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall
       room.hold(BatchRun.size(results.get(i)));
     }
     try {
-      return answer(new BatchAnswer(results));
+      return AnswerBuilder.ok(new BatchAnswer(results));
     } finally {
       room.giveBack();
     }
@@ -113,9 +113,5 @@ record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall
       headers.add(AnswerBuilder.etag(result.etag()));
     }
     return Problems.answer(result.problem().ofOperation(index), headers);
-  }
-
-  private static HttpResponse answer(BatchAnswer answer) {
-    return AnswerBuilder.json(200, AnswerBuilder.headers(), answer);
   }
 }

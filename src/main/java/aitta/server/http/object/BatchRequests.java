@@ -41,7 +41,7 @@ record BatchRequests(
 
   static Key key(BatchItem operation) throws Refusal {
     Key object =
-        ObjectRoutes.key(operation.get("bucket"), PercentText.decodeJson(operation.get("key")));
+        PercentText.key(operation.get("bucket"), PercentText.decodeJson(operation.get("key")));
     PartKind part = operation.part();
     return part == null
         ? object

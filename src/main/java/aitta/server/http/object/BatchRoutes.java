@@ -12,7 +12,6 @@ import aitta.server.http.message.Query;
 import aitta.server.http.message.Refusal;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -50,25 +49,22 @@ public record BatchRoutes(
   }
 
   private CompletionStage<HttpResponse> run(
-      ApiCall call, BatchRequests requests, Duration wanted, boolean isAtomic, byte[] body) {
+      ApiCall call, BatchRequests requests, Duration wanted, boolean isAtomic, byte[] body)
+      throws Refusal {
     long nanos = System.nanoTime();
-    try {
-      List<BatchItem> operations =
-          IdempotencyKey.forEach(call.idempotencyKey(), BatchParser.parse(body));
-      Duration timeout = wanted == null ? usualTimeout(operations.size()) : wanted;
-      if (isAtomic) {
-        return new AtomicBatch(call, requests, backendCall).run(operations, timeout);
-      }
-      long deadlineNanos = nanos + timeout.toNanos();
-      BatchRun batch =
-          new BatchRun(call, requests, backendCall, operations, deadlineNanos, MAX_BYTES);
-      return batch
-          .start()
-          .thenApply(answer -> AnswerBuilder.json(200, AnswerBuilder.headers(), answer))
-          .whenComplete((answer, failure) -> batch.end());
-    } catch (Refusal refusal) {
-      return CompletableFuture.failedStage(refusal);
+    List<BatchItem> operations =
+        IdempotencyKey.forEach(call.idempotencyKey(), BatchParser.parse(body));
+    Duration timeout = wanted == null ? usualTimeout(operations.size()) : wanted;
+    if (isAtomic) {
+      return new AtomicBatch(call, requests, backendCall).run(operations, timeout);
     }
+    long deadlineNanos = nanos + timeout.toNanos();
+    BatchRun batch =
+        new BatchRun(call, requests, backendCall, operations, deadlineNanos, MAX_BYTES);
+    return batch
+        .start()
+        .thenApply(AnswerBuilder::ok)
+        .whenComplete((answer, failure) -> batch.end());
   }
 
   private Duration usualTimeout(int operations) {

@@ -3,7 +3,6 @@ package aitta.server.http.object;
 import aitta.api.BatchAnswer;
 import aitta.api.FieldPage;
 import aitta.api.Problem;
-import aitta.api.ProblemType;
 import aitta.api.SiblingList;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
@@ -229,17 +228,11 @@ final class BatchRun {
   }
 
   private Problem noRoom() {
-    return new Problem(
-        ProblemType.VALUE_TOO_LARGE.uri(),
-        ProblemType.VALUE_TOO_LARGE.title(),
-        ProblemType.VALUE_TOO_LARGE.status(),
+    return Problem.valueTooLarge(
+        maxAnswerBytes,
         "with this value the answer would exceed "
             + maxAnswerBytes
-            + " bytes; get it in another batch, or alone",
-        maxAnswerBytes,
-        null,
-        null,
-        null);
+            + " bytes; get it in another batch, or alone");
   }
 
   /** Approximate size in JSON; never too small for large results. */

@@ -2,7 +2,6 @@ package aitta.server.http.object;
 
 import aitta.api.BatchAnswer;
 import aitta.api.FieldPage;
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
@@ -42,11 +41,10 @@ final class FieldAnswers {
     HttpResponse answer =
         switch (conditions.judgeFields()) {
           case SEND -> page(read, null, answers.latest(), now);
-          case NOT_MODIFIED -> AnswerBuilder.empty(304, AnswerBuilder.headers());
+          case NOT_MODIFIED -> AnswerBuilder.empty(304);
           case FAILED ->
               Problems.answer(
-                  Problem.of(ProblemType.PRECONDITION_FAILED, "the key has fields, and so no ETag"),
-                  List.of());
+                  ProblemType.PRECONDITION_FAILED, "the key has fields, and so no ETag");
         };
     return answer.addHeaders(context(read, answers, now));
   }
@@ -102,8 +100,8 @@ final class FieldAnswers {
    * @param latest whether the bucket's conflict policy is {@code latest}
    */
   static HttpResponse page(Outcome.PartsRead read, PartKind kind, boolean latest, long nowMillis) {
-    List<HttpHeader> headers = AnswerBuilder.headers();
-    headers.add(RawHeader.create("Aitta-Quorum", read.answered() + "/" + read.n()));
+    List<HttpHeader> headers =
+        AnswerBuilder.headersWith("Aitta-Quorum", read.answered() + "/" + read.n());
     PartKind shown = kind == null ? kindOf(read.page(), nowMillis) : kind;
     headers.add(RawHeader.create("Aitta-Kind", shown.label()));
     Shown page = show(read.page(), shown, latest, nowMillis);

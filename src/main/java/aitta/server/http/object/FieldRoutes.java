@@ -43,14 +43,9 @@ public record FieldRoutes(
       List.of("order", "min", "max", "after", "cursor", "limit", "r", "strict", "timeout");
   private static final int DEFAULT_LIMIT = 1000;
 
-  /**
-   * Answers a request for a page.
-   *
-   * @param bucket still percent-encoded, as is {@code name}
-   */
-  public CompletionStage<HttpResponse> answer(
-      ApiCall call, String bucket, String name, PartKind kind) throws Refusal {
-    Key key = ObjectRoutes.key(PercentText.bucket(bucket), PercentText.decodePath(name));
+  /** Answers a request for a page. */
+  public CompletionStage<HttpResponse> answer(ApiCall call, PartKind kind) throws Refusal {
+    Key key = call.key();
     Query query = call.query(kind == PartKind.RANKING ? OF_RANKING : PARAMETERS);
     BucketProperties properties = backend.properties(key.bucket());
     Request.Read options =

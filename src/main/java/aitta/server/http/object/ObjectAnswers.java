@@ -187,11 +187,9 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
         return AnswerBuilder.parts(several, headers, now);
       default:
         return Problems.answer(
-            Problem.of(
-                ProblemType.NOT_ACCEPTABLE,
-                "the key has several versions, which can be sent as application/json or"
-                    + " multipart/mixed"),
-            List.of());
+            ProblemType.NOT_ACCEPTABLE,
+            "the key has several versions, which can be sent as application/json or"
+                + " multipart/mixed");
     }
   }
 

@@ -19,7 +19,6 @@ import aitta.server.http.message.Refusal;
 import aitta.server.settings.BucketProperties;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -46,36 +45,18 @@ public record ObjectRoutes(
       List.of("number", "w", "timeout", "strict", "ttl");
   private static final List<String> OF_DELETE = List.of("w", "timeout", "strict");
 
-  /**
-   * Answers a request on one key.
-   *
-   * @param bucket still percent-encoded, as is {@code name}
-   */
-  public CompletionStage<HttpResponse> answer(ApiCall call, String bucket, String name)
-      throws Refusal {
-    return answer(call, key(PercentText.bucket(bucket), PercentText.decodePath(name)));
-  }
-
-  private CompletionStage<HttpResponse> answer(ApiCall call, Key key) throws Refusal {
+  /** Answers a request on a field of this kind; with null, on the object itself. */
+  public CompletionStage<HttpResponse> answer(ApiCall call, PartKind kind) throws Refusal {
+    Key key = named(call, kind);
     if (call.isRead()) {
       return read(call, key);
     }
     return call.method().equals("DELETE") ? delete(call, key) : write(call, key);
   }
 
-  /**
-   * Answers a request on one field.
-   *
-   * @param names bucket, key and field, still percent-encoded
-   */
-  public CompletionStage<HttpResponse> field(ApiCall call, List<String> names, PartKind kind)
-      throws Refusal {
-    return answer(call, field(names, kind));
-  }
-
-  private static Key field(List<String> names, PartKind kind) throws Refusal {
-    Key object = key(PercentText.bucket(names.get(0)), PercentText.decodePath(names.get(1)));
-    return kind == null ? object : field(object, kind, PercentText.decodePath(names.get(2)));
+  private static Key named(ApiCall call, PartKind kind) throws Refusal {
+    Key object = call.key();
+    return kind == null ? object : field(object, kind, PercentText.decodePath(call.lastName()));
   }
 
   /** Names a field, or refuses it with the rule that it breaks. */
@@ -87,15 +68,9 @@ public record ObjectRoutes(
     }
   }
 
-  /**
-   * Answers an addition.
-   *
-   * @param names bucket and key, with a {@code kind} the field, too; still percent-encoded
-   * @param kind of the field; null to add to the object's own number
-   */
-  public CompletionStage<HttpResponse> add(ApiCall call, List<String> names, PartKind kind)
-      throws Refusal {
-    Key key = field(names, kind);
+  /** Answers an addition to a field of this kind; with null, to the object's own number. */
+  public CompletionStage<HttpResponse> add(ApiCall call, PartKind kind) throws Refusal {
+    Key key = named(call, kind);
     Query query = call.query(OF_ADDITION);
     BucketProperties bucket = backend.properties(key.bucket());
     byte[] number = PercentText.bytes(query.required("number"));
@@ -159,9 +134,7 @@ public record ObjectRoutes(
     return backendCall.run(
         timeout,
         () -> backend.explain(key, timeout),
-        reply ->
-            AnswerBuilder.of(
-                reply, report -> AnswerBuilder.json(200, AnswerBuilder.headers(), report)));
+        reply -> AnswerBuilder.of(reply, AnswerBuilder::ok));
   }
 
   private CompletionStage<HttpResponse> delete(ApiCall call, Key key) throws Refusal {
@@ -199,11 +172,7 @@ public record ObjectRoutes(
         call,
         settings.maxValueBytes(),
         value -> {
-          try {
-            FieldValues.check(key, value);
-          } catch (Refusal refusal) {
-            return CompletableFuture.failedFuture(refusal);
-          }
+          FieldValues.check(key, value);
           long expires = endOf(ttl, clock);
           Request.Content content = new Request.Content(value, type, encoding, expires);
           Request.Write write = options.write(key, bucket, conditions, content, timeout).withId(id);
@@ -212,14 +181,5 @@ public record ObjectRoutes(
               () -> backend.submit(write, call.beginTrace()),
               outcome -> answers.toWrite(outcome, wantsBody, call.accept()));
         });
-  }
-
-  /** Makes a key, or refuses it with the rule that it breaks. */
-  public static Key key(String bucket, byte[] name) throws Refusal {
-    try {
-      return new Key(bucket, name);
-    } catch (IllegalArgumentException e) {
-      throw Refusal.invalid(e.getMessage());
-    }
   }
 }

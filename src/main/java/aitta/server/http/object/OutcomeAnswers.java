@@ -23,24 +23,22 @@ final class OutcomeAnswers {
     }
     if (outcome instanceof Outcome.TooManySiblings many) {
       return new Refusal(
-          Problem.of(
-              ProblemType.TOO_MANY_SIBLINGS,
-              String.format(
-                  "with this write the key would have %s siblings of %s bytes together; nothing was"
-                      + " done. Read them, and write with the context of that answer to reconcile"
-                      + " them",
-                  many.count(), many.bytes())));
+          ProblemType.TOO_MANY_SIBLINGS,
+          String.format(
+              "with this write the key would have %s siblings of %s bytes together; nothing was"
+                  + " done. Read them, and write with the context of that answer to reconcile"
+                  + " them",
+              many.count(), many.bytes()));
     }
     if (outcome instanceof Outcome.WrongKind wrong) {
       return new Refusal(
-          Problem.of(
-              ProblemType.WRONG_KIND,
-              "the object is "
-                  + wrong.detail()
-                  + "; nothing was done. "
-                  + (wrong.isOfRedis()
-                      ? "Programs made for Redis read and change it"
-                      : "Delete it first, or use another key")));
+          ProblemType.WRONG_KIND,
+          "the object is "
+              + wrong.detail()
+              + "; nothing was done. "
+              + (wrong.isOfRedis()
+                  ? "Programs made for Redis read and change it"
+                  : "Delete it first, or use another key"));
     }
     if (outcome instanceof Outcome.TooLarge large) {
       return new Refusal(

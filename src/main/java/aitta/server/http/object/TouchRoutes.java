@@ -1,7 +1,6 @@
 package aitta.server.http.object;
 
 import aitta.api.BucketProperty;
-import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
@@ -19,7 +18,6 @@ import aitta.server.http.message.BackendCall;
 import aitta.server.http.message.BodyReader;
 import aitta.server.http.message.EdgeSettings;
 import aitta.server.http.message.InFlightRequests;
-import aitta.server.http.message.PercentText;
 import aitta.server.http.message.Problems;
 import aitta.server.http.message.Query;
 import aitta.server.http.message.Refusal;
@@ -50,14 +48,9 @@ public record TouchRoutes(
   /** Limit on retries, each after another write won. */
   private static final int MAX_ATTEMPTS = 16;
 
-  /**
-   * Answers a touch.
-   *
-   * @param bucket still percent-encoded, as is {@code name}
-   */
-  public CompletionStage<HttpResponse> answer(ApiCall call, String bucket, String name)
-      throws Refusal {
-    Key key = ObjectRoutes.key(PercentText.bucket(bucket), PercentText.decodePath(name));
+  /** Answers a touch. */
+  public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
+    Key key = call.key();
     Query query = call.query(PARAMETERS);
     BucketProperties properties = backend.properties(key.bucket());
     Duration ttl =
@@ -196,9 +189,8 @@ public record TouchRoutes(
 
   private static Refusal several() {
     return new Refusal(
-        Problem.of(
-            ProblemType.TOO_MANY_SIBLINGS,
-            "the key has several versions, and a touch needs a single one; nothing was done. Read"
-                + " them, and write with the context of that answer to reconcile them"));
+        ProblemType.TOO_MANY_SIBLINGS,
+        "the key has several versions, and a touch needs a single one; nothing was done. Read"
+            + " them, and write with the context of that answer to reconcile them");
   }
 }
