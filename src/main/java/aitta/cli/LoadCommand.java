@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -272,7 +271,7 @@ final class LoadCommand implements Callable<Integer> {
 
   private void write(LoadRun.Result result) throws IOException {
     if (json != null) {
-      Files.write(json, List.of(new String(Json.bytes(result.report()), StandardCharsets.UTF_8)));
+      Files.write(json, List.of(Json.text(result.report())));
     }
     if (hdr != null) {
       try (PrintStream file = new PrintStream(Files.newOutputStream(hdr), false, "UTF-8")) {

@@ -165,9 +165,7 @@ final class LoadDriver implements AutoCloseable {
     underWay--;
   }
 
-  private static final class TimeoutException extends IOException {
-    private static final long serialVersionUID = 1L;
-  }
+  private static final class TimeoutException extends IOException {}
 
   private void sweep(long now, long patienceNanos) throws IOException {
     boolean anyReady = links.stream().anyMatch(LoadConnection::isReady);

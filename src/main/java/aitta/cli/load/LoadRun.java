@@ -34,7 +34,6 @@ public final class LoadRun {
 
   /** The run cannot begin; the message is for users. */
   public static final class CannotRunException extends Exception {
-    private static final long serialVersionUID = 1L;
 
     CannotRunException(String message) {
       super(message);

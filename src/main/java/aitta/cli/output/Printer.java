@@ -4,7 +4,6 @@ import aitta.api.Json;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Prints reports and listings in the chosen format. */
@@ -52,7 +51,7 @@ public final class Printer {
         table.add(row);
         break;
       case JSON:
-        out.println(new String(Json.bytes(document), StandardCharsets.UTF_8));
+        out.println(Json.text(document));
         break;
       default:
         out.println(String.join("\t", row));

@@ -5,7 +5,6 @@ import aitta.client.error.RefusedException;
 
 /** A transfer failed at a key, which the message names. */
 public final class TransferException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
 
   TransferException(String key, AittaException cause) {
     super("key " + key + ": " + cause.getMessage(), cause);

@@ -50,7 +50,6 @@ public final class CompletionStages {
 
   /** Stack trace of the waiting thread. */
   private static final class CalledFrom extends Exception {
-    private static final long serialVersionUID = 1L;
 
     CalledFrom() {
       super("the call was made here");

@@ -2,7 +2,6 @@ package aitta.core.codec;
 
 /** Thrown for bytes that are cut short, damaged, or of an unknown format. */
 public final class MalformedException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
 
   public MalformedException(String message) {
     super(message);

@@ -115,7 +115,6 @@ public final class FeedCursors {
 
   /** Thrown for a text that is no cursor of this bucket in this cluster. */
   public static final class InvalidCursorException extends Exception {
-    private static final long serialVersionUID = 1L;
 
     InvalidCursorException(String message) {
       super(message, null, false, false);

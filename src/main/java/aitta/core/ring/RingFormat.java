@@ -1,5 +1,6 @@
 package aitta.core.ring;
 
+import aitta.core.codec.Hashes;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * Encoding of a ring, on disk and between nodes. Numbers are big-endian; a varint has seven bits a
@@ -73,7 +73,7 @@ public final class RingFormat {
     byte[] body = out.toBytes();
     return ByteBuffer.allocate(body.length + CRC_BYTES)
         .put(body)
-        .putInt(crc(body, body.length))
+        .putInt(Hashes.crc32c(body, body.length))
         .array();
   }
 
@@ -110,7 +110,7 @@ public final class RingFormat {
       throw new MalformedException("a ring has more than " + bytes.length + " bytes");
     }
     int stored = ByteBuffer.wrap(bytes).getInt(length);
-    int computed = crc(bytes, length);
+    int computed = Hashes.crc32c(bytes, length);
     if (stored != computed) {
       throw new MalformedException(
           "the checksum of the ring is %08x, not %08x as stored: its %d bytes are damaged"
@@ -167,11 +167,5 @@ public final class RingFormat {
 
   private static int intOf(Input in) {
     return Math.toIntExact(in.getVarint());
-  }
-
-  private static int crc(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 }

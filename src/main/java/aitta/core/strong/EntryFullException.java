@@ -5,7 +5,6 @@ package aitta.core.strong;
  * an entry of its own; if it was alone in this one, it is too large for ever.
  */
 public final class EntryFullException extends RuntimeException {
-  private static final long serialVersionUID = 1;
 
   EntryFullException() {
     super(

@@ -32,7 +32,6 @@ public record RequestJudge(ObjectStore objects, int n) {
 
   /** Undoes several requests because of one. */
   private static final class RefusedException extends RuntimeException {
-    private static final long serialVersionUID = 1;
 
     private final transient Outcome.OneRefused outcome;
 

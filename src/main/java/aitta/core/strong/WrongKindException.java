@@ -4,7 +4,6 @@ import java.util.Locale;
 
 /** The object is of another kind than the one asked for. */
 public final class WrongKindException extends RuntimeException {
-  private static final long serialVersionUID = 1;
 
   private final Kind kind;
 

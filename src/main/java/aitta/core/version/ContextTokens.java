@@ -156,7 +156,6 @@ public final class ContextTokens {
    * "the context …".
    */
   public static final class InvalidContextException extends Exception {
-    private static final long serialVersionUID = 1L;
 
     public InvalidContextException(String message) {
       super(message);

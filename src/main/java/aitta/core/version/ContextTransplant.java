@@ -1,8 +1,8 @@
 package aitta.core.version;
 
+import aitta.core.codec.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Translates contexts and versions of one cluster for another one that restores its data.
@@ -22,19 +22,14 @@ public final class ContextTransplant {
    * @param secret with which the old cluster signed context tokens
    */
   public static ContextTransplant from(byte[] secret) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update("conditional writes of".getBytes(StandardCharsets.US_ASCII));
-      byte[] hash = digest.digest(secret);
-      long writer = 0;
-      for (int i = 0; i < 8; i++) {
-        writer = writer << 8 | hash[i] & 0xff;
-      }
-      return new ContextTransplant(
-          writer | Long.MIN_VALUE); // far above the ids that mean something
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+    MessageDigest digest = Hashes.digest("SHA-256");
+    digest.update("conditional writes of".getBytes(StandardCharsets.US_ASCII));
+    byte[] hash = digest.digest(secret);
+    long writer = 0;
+    for (int i = 0; i < 8; i++) {
+      writer = writer << 8 | hash[i] & 0xff;
     }
+    return new ContextTransplant(writer | Long.MIN_VALUE); // far above the ids that mean something
   }
 
   public Siblings of(Siblings siblings) {

@@ -2,9 +2,11 @@ package aitta.server.backup;
 
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
+import aitta.api.Json;
 import aitta.core.model.NodeId;
 import aitta.server.backup.BackupSteps.Answer;
 import aitta.server.backup.BackupSteps.Step;
+import aitta.server.concurrent.Stages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -185,7 +187,7 @@ public final class BackupCoordinator {
       Collection<NodeId> some, String topic, Step step) {
     Map<NodeId, CompletableFuture<Answer>> answers = ask(some, topic, step, CHECKPOINT_MILLIS);
     checkLater(step.name(), answers, Set.of());
-    return all(answers);
+    return Stages.given(answers);
   }
 
   /**
@@ -241,7 +243,7 @@ public final class BackupCoordinator {
   /** Answers of the nodes that reply in time. */
   private CompletionStage<Map<NodeId, Answer>> askAll(
       Collection<NodeId> some, String topic, Step step, int millis) {
-    return all(ask(some, topic, step, millis));
+    return Stages.given(ask(some, topic, step, millis));
   }
 
   private Map<NodeId, CompletableFuture<Answer>> ask(
@@ -251,27 +253,11 @@ public final class BackupCoordinator {
       answers.put(
           node,
           nodes
-              .ask(node, topic, BackupSteps.text(step), millis)
+              .ask(node, topic, Json.text(step), millis)
               .thenApply(BackupCoordinator::parse)
               .toCompletableFuture());
     }
     return answers;
-  }
-
-  private static CompletionStage<Map<NodeId, Answer>> all(
-      Map<NodeId, CompletableFuture<Answer>> answers) {
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              Map<NodeId, Answer> result = new TreeMap<>();
-              answers.forEach(
-                  (node, answer) -> {
-                    if (answer.join() != null) {
-                      result.put(node, answer.join());
-                    }
-                  });
-              return result;
-            });
   }
 
   private static Answer parse(String document) {

@@ -6,7 +6,6 @@ import aitta.api.Json;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Steps of a backup, as messages from the coordinating node to all nodes, and their execution. */
@@ -66,37 +65,29 @@ public final class BackupSteps {
     } catch (IOException e) {
       answer = failed(e.getMessage());
     }
-    return text(answer);
+    return Json.text(answer);
   }
 
   private static Answer run(NodeBackup backup, Reports reports, String topic, Step step)
       throws IOException {
     switch (topic) {
-      case PREPARE:
+      case PREPARE -> {
         return new Answer(backup.prepare(step.name()), null, null);
-      case FIRST_CHECKPOINT:
-        backup.firstCheckpoint(step.name());
-        return Answer.DONE;
-      case SECOND_CHECKPOINT:
-        backup.secondCheckpoint(step.name(), step.members(), step.missing());
-        return Answer.DONE;
-      case STILL_RUNNING:
-        backup.keepWaiting(step.name());
-        return Answer.DONE;
-      case ABORT:
-        backup.abort(step.name(), "the coordinating node gave it up");
-        return Answer.DONE;
-      default:
+      }
+      case FIRST_CHECKPOINT -> backup.firstCheckpoint(step.name());
+      case SECOND_CHECKPOINT ->
+          backup.secondCheckpoint(step.name(), step.members(), step.missing());
+      case STILL_RUNNING -> backup.keepWaiting(step.name());
+      case ABORT -> backup.abort(step.name(), "the coordinating node gave it up");
+      default -> {
         return new Answer(null, null, reports.of(step.name()));
+      }
     }
+    return Answer.DONE;
   }
 
   static Answer failed(String why) {
     return new Answer(null, String.valueOf(why), null);
-  }
-
-  static String text(Object document) {
-    return new String(Json.bytes(document), StandardCharsets.UTF_8);
   }
 
   static <T> T read(String document, Class<T> type) throws IOException {

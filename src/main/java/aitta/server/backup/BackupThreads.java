@@ -1,5 +1,7 @@
 package aitta.server.backup;
 
+import aitta.api.Json;
+import aitta.server.concurrent.Daemons;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -25,11 +27,7 @@ public final class BackupThreads {
           IDLE_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          step -> {
-            Thread thread = new Thread(step, "aitta-backup");
-            thread.setDaemon(true);
-            return thread;
-          });
+          Daemons.named("aitta-backup"));
 
   /**
    * Runs a step, or answers at once that there is no thread for it.
@@ -41,7 +39,7 @@ public final class BackupThreads {
       return CompletableFuture.supplyAsync(step, threads);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.completedStage(
-          BackupSteps.text(
+          Json.text(
               BackupSteps.failed(
                   "all "
                       + MOST

@@ -1,9 +1,9 @@
 package aitta.server.backup;
 
+import aitta.core.codec.Hashes;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import java.util.zip.CRC32C;
 
 /** Adds and checks the CRC-32C at the end of formats that begin with a version. */
 final class ChecksummedBytes {
@@ -35,8 +35,6 @@ final class ChecksummedBytes {
   }
 
   private static long checksum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return crc.getValue();
+    return Integer.toUnsignedLong(Hashes.crc32c(bytes));
   }
 }

@@ -4,6 +4,7 @@ import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
 import aitta.server.backup.IncrementHeader.SavedPlace;
+import aitta.server.concurrent.Daemons;
 import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
 import aitta.server.storage.TableMark;
@@ -106,12 +107,7 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   private static ScheduledExecutorService thread(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        task -> {
-          Thread thread = new Thread(task, name);
-          thread.setDaemon(true);
-          return thread;
-        });
+    return Executors.newSingleThreadScheduledExecutor(Daemons.named(name));
   }
 
   /** Begins to look for work, until {@link #close}. */

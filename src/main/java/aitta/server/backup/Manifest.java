@@ -2,6 +2,7 @@ package aitta.server.backup;
 
 import aitta.api.Json;
 import aitta.core.codec.FeatureLevel;
+import aitta.core.codec.Hashes;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * Describes a node's share of a backup. Written last: a share without it is incomplete.
@@ -81,7 +81,7 @@ public record Manifest(
   }
 
   byte[] encode() {
-    String json = new String(Json.bytes(this), StandardCharsets.UTF_8);
+    String json = Json.text(this);
     return (json + "\n" + CHECKSUM + checksum(json) + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
@@ -129,9 +129,7 @@ public record Manifest(
   }
 
   private static String checksum(String json) {
-    CRC32C crc = new CRC32C();
-    crc.update(json.getBytes(StandardCharsets.UTF_8));
-    return "%08x".formatted(crc.getValue());
+    return "%08x".formatted(Hashes.crc32c(json.getBytes(StandardCharsets.UTF_8)));
   }
 
   /**

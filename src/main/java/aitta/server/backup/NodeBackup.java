@@ -3,6 +3,7 @@ package aitta.server.backup;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.core.codec.FeatureLevel;
+import aitta.core.model.BoundedMap;
 import aitta.server.storage.Folders;
 import aitta.server.storage.TableId;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -107,15 +107,7 @@ public final class NodeBackup {
   // Guarded by this, as are the failures: backups with a thread at work in their folder, which may
   // hang there long after the backup was given up.
   private final Set<String> busy = new HashSet<>();
-  private final Map<String, BackupReport.Node> failures =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, BackupReport.Node> eldest) {
-          return size() > MAX_FAILURES;
-        }
-      };
+  private final Map<String, BackupReport.Node> failures = BoundedMap.ofLastAdded(MAX_FAILURES);
   private volatile Running running;
 
   public NodeBackup(Path root, Identity identity, Source source, Clock clock) {

@@ -1,17 +1,20 @@
 package aitta.server.backup;
 
+import aitta.api.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.model.PartKind;
 import aitta.core.ring.Route;
 import aitta.core.version.ContextTransplant;
 import aitta.core.version.Siblings;
+import aitta.server.concurrent.Stages;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -79,7 +82,7 @@ public record RestoreIntake(
 
   /** Sends secrets to every node: all must accept the contexts of restored keys. */
   private CompletionStage<String> sendSecrets(List<byte[]> more) {
-    String document = BackupSteps.text(new Secrets(more));
+    String document = Json.text(new Secrets(more));
     List<CompletableFuture<String>> problems = new ArrayList<>();
     for (NodeId node : nodes.members()) {
       problems.add(
@@ -95,14 +98,8 @@ public record RestoreIntake(
                               + (said == null ? "it cannot be reached" : said))
               .toCompletableFuture());
     }
-    return CompletableFuture.allOf(problems.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                problems.stream()
-                    .map(CompletableFuture::join)
-                    .filter(problem -> problem != null)
-                    .findFirst()
-                    .orElse(null));
+    return Stages.all(problems)
+        .thenApply(all -> all.stream().filter(Objects::nonNull).findFirst().orElse(null));
   }
 
   /** Parses the document of {@link #SECRETS}. */
@@ -135,14 +132,10 @@ public record RestoreIntake(
 
   /** Waits for all, and returns the first that failed, if any. */
   static CompletionStage<Outcome> all(List<CompletableFuture<Outcome>> outcomes) {
-    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
+    return Stages.all(outcomes)
         .thenApply(
-            done ->
-                outcomes.stream()
-                    .map(CompletableFuture::join)
-                    .filter(outcome -> outcome.problem() != null)
-                    .findFirst()
-                    .orElse(Outcome.DONE));
+            all ->
+                all.stream().filter(one -> one.problem() != null).findFirst().orElse(Outcome.DONE));
   }
 
   private CompletableFuture<Outcome> store(Key key, Siblings siblings) {

@@ -187,13 +187,13 @@ public final class SavedCluster implements AutoCloseable {
    */
   public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
     List<SavedReplica> replicas = replicas(IncrementHeader.part(range, false));
-    new SavedRange(replicas, warnings).visit(visitor::visit);
+    new SavedRange(replicas, warnings).visit(visitor);
     List<SavedReplica> newest =
         replicas(IncrementHeader.part(range, true)).stream()
             .sorted(Comparator.comparingLong(SavedReplica::collections).reversed())
             .limit(1)
             .toList();
-    new SavedRange(newest, warnings).visit(visitor::visit);
+    new SavedRange(newest, warnings).visit(visitor);
     visitLog(range, warnings, visitor);
   }
 

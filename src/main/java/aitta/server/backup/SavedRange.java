@@ -15,10 +15,6 @@ import java.util.function.Consumer;
  * could bring deleted values back. All acknowledged writes are in the others.
  */
 final class SavedRange {
-  /** Receives the keys. */
-  interface Visitor {
-    void visit(RestoreBatch.Entry entry) throws IOException;
-  }
 
   private final List<SavedReplica> replicas = new ArrayList<>();
 
@@ -39,7 +35,7 @@ final class SavedRange {
   }
 
   /** Visits all keys in order, with one key in memory at a time. */
-  void visit(Visitor visitor) throws IOException {
+  void visit(SavedCluster.Visitor visitor) throws IOException {
     List<SavedRows> sources = new ArrayList<>();
     try {
       for (SavedReplica replica : replicas) {

@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
+import aitta.server.concurrent.Stages;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
 import java.util.ArrayList;
@@ -54,11 +55,10 @@ public final class Explanation {
                             id -> new PeerMessage.FetchHint(id, key, route.owners(), true),
                             timeoutMillis)
                         .thenApply(reply -> replica(node, false, reply))));
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+    return Stages.all(answers)
         .thenApply(
-            done ->
-                answers.stream()
-                    .map(CompletableFuture::join)
+            all ->
+                all.stream()
                     .filter(one -> one.owner() || !route.isOwner(one.node()) || hasVersions(one))
                     .toList());
   }

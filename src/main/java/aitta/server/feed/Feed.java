@@ -28,7 +28,6 @@ public interface Feed {
 
   /** Thrown where a feed cannot go on; the client can, with its last cursor. */
   final class CutException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
 
     public CutException(String why) {
       super(why, null, false, false);

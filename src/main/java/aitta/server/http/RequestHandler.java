@@ -2,6 +2,7 @@ package aitta.server.http;
 
 import aitta.api.Problem;
 import aitta.api.ProblemType;
+import aitta.server.concurrent.Stages;
 import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.http.backend.RequestKind;
 import aitta.server.http.backend.Telemetry;
@@ -21,7 +22,6 @@ import aitta.server.settings.TooManySettingsException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -173,7 +173,7 @@ final class RequestHandler {
   }
 
   private static HttpResponse refused(ApiCall call, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Stages.cause(failure);
     if (cause instanceof TooManySettingsException) {
       return Problems.answer(Refusal.invalid(cause.getMessage()));
     }

@@ -1,6 +1,6 @@
 package aitta.server.journal;
 
-import aitta.server.journal.segment.RecordCodec;
+import aitta.core.codec.Hashes;
 import aitta.server.journal.segment.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ final class EventCodec {
         write.lowestSequenceNr(),
         write.highestSequenceNr(),
         body.array(),
-        RecordCodec.crcOf(body.array()));
+        Hashes.crc32c(body.array()));
   }
 
   /**

@@ -1,5 +1,6 @@
 package aitta.server.journal;
 
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
@@ -38,9 +39,7 @@ final class FsyncTimes {
 
   JournalStatistics.Fsyncs snapshot() {
     long[] copy = new long[counts.length()];
-    for (int i = 0; i < copy.length; i++) {
-      copy[i] = counts.get(i);
-    }
+    Arrays.setAll(copy, counts::get);
     return new JournalStatistics.Fsyncs(BOUNDS.clone(), copy, sumNanos.get());
   }
 }

@@ -1,10 +1,10 @@
 package aitta.server.journal;
 
+import aitta.core.codec.Hashes;
 import aitta.server.journal.index.IdIndex;
 import aitta.server.journal.index.JournalIndex;
 import aitta.server.journal.segment.JournalException;
 import aitta.server.journal.segment.JournalPluginSettings;
-import aitta.server.journal.segment.RecordCodec;
 import aitta.server.journal.segment.RecordHeader;
 import aitta.server.journal.segment.RecordType;
 import java.io.IOException;
@@ -144,7 +144,7 @@ final class GroupWriter implements Runnable {
             highest,
             to,
             NO_BODY.length,
-            RecordCodec.crcOf(NO_BODY),
+            Hashes.crc32c(NO_BODY),
             active.durable());
     active.append(header, NO_BODY);
     group.delete(id, to);

@@ -40,23 +40,5 @@ public record JournalStatistics(
     public long count() {
       return Arrays.stream(counts).sum();
     }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Fsyncs that
-          && sumNanos == that.sumNanos
-          && Arrays.equals(boundsNanos, that.boundsNanos)
-          && Arrays.equals(counts, that.counts);
-    }
-
-    @Override
-    public int hashCode() {
-      return Arrays.hashCode(counts);
-    }
-
-    @Override
-    public String toString() {
-      return "Fsyncs" + Arrays.toString(counts) + " " + sumNanos + " ns";
-    }
   }
 }

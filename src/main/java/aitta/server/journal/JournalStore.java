@@ -1,5 +1,6 @@
 package aitta.server.journal;
 
+import aitta.server.concurrent.Daemons;
 import aitta.server.journal.index.IdIndex;
 import aitta.server.journal.index.JournalExpectation;
 import aitta.server.journal.index.JournalRecords;
@@ -60,10 +61,9 @@ final class JournalStore implements AutoCloseable {
             files, disk, settings, recovered.index(), spares, recovered.nextGeneration());
     ActiveSegment active = new ActiveSegment(files, settings, recovered, opener, spares, counters);
     this.writer =
-        new Thread(
-            new GroupWriter(settings, recovered.index(), active, queue, completions, counters),
-            "aitta-journal-writer");
-    writer.setDaemon(true);
+        Daemons.named("aitta-journal-writer")
+            .newThread(
+                new GroupWriter(settings, recovered.index(), active, queue, completions, counters));
   }
 
   /**

@@ -26,7 +26,7 @@ public final class Addresses {
     return HostPort.parse(address.host().get() + ":" + address.port().get());
   }
 
-  static String hostInUri(String host) {
+  public static String hostInUri(String host) {
     return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
   }
 

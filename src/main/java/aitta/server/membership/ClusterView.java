@@ -31,6 +31,11 @@ public record ClusterView(
     peers = Map.copyOf(peers);
   }
 
+  /** The ring, for parts that only run once there is one. */
+  public Ring knownRing() {
+    return ring.orElseThrow(() -> new IllegalStateException("no ring yet"));
+  }
+
   /** Whether {@code id} can be reached. This node always can. */
   public boolean isReachable(NodeId id) {
     Peer peer = peers.get(id);

@@ -61,6 +61,11 @@ public sealed interface ExitReason {
             node, elsewhere));
   }
 
+  /** Restart on the same port, as the same node. */
+  static ExitReason restart(String reason) {
+    return new Restart(Port.SAME, false, reason);
+  }
+
   static ExitReason failure(String reason) {
     return new Exit(1, reason);
   }

@@ -4,6 +4,7 @@ import aitta.server.membership.directory.MemberRoles;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.Address;
@@ -14,6 +15,22 @@ import org.apache.pekko.remote.FailureDetectorRegistry;
 
 /** Reads {@link ObservedMember}s from Pekko's cluster state. */
 final class MemberReader {
+  /** Other members are removed, or in a full shutdown, which Aitta never requests. */
+  private static final Map<MemberStatus, MemberStage> STAGES =
+      Map.of(
+          MemberStatus.joining(),
+          MemberStage.JOINING,
+          MemberStatus.weaklyUp(),
+          MemberStage.WEAKLY_UP,
+          MemberStatus.up(),
+          MemberStage.UP,
+          MemberStatus.leaving(),
+          MemberStage.LEAVING,
+          MemberStatus.exiting(),
+          MemberStage.EXITING,
+          MemberStatus.down(),
+          MemberStage.DOWN);
+
   private MemberReader() {}
 
   /** Reads all members that carry the roles of an Aitta node. */
@@ -25,14 +42,14 @@ final class MemberReader {
     List<ObservedMember> observedMembers = new ArrayList<>();
     for (Member member : state.getMembers()) {
       Optional<MemberRoles> roles = MemberRoles.of(member.getRoles());
-      Optional<MemberStage> status = status(member.status());
-      if (roles.isPresent() && status.isPresent()) {
+      MemberStage stage = STAGES.get(member.status());
+      if (roles.isPresent() && stage != null) {
         observedMembers.add(
             new ObservedMember(
                 roles.get(),
                 Addresses.of(member.address()),
                 member.uniqueAddress().longUid(),
-                status.get(),
+                stage,
                 member.upNumber(),
                 heartbeats.isReachable(member.address(), unreachable)));
       }
@@ -44,22 +61,5 @@ final class MemberReader {
     Set<Address> addresses = new HashSet<>();
     members.forEach(member -> addresses.add(member.address()));
     return addresses;
-  }
-
-  private static Optional<MemberStage> status(MemberStatus status) {
-    if (status == MemberStatus.joining()) {
-      return Optional.of(MemberStage.JOINING);
-    } else if (status == MemberStatus.weaklyUp()) {
-      return Optional.of(MemberStage.WEAKLY_UP);
-    } else if (status == MemberStatus.up()) {
-      return Optional.of(MemberStage.UP);
-    } else if (status == MemberStatus.leaving()) {
-      return Optional.of(MemberStage.LEAVING);
-    } else if (status == MemberStatus.exiting()) {
-      return Optional.of(MemberStage.EXITING);
-    } else if (status == MemberStatus.down()) {
-      return Optional.of(MemberStage.DOWN);
-    }
-    return Optional.empty(); // removed, or in a full shutdown, which Aitta never requests
   }
 }

@@ -77,12 +77,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     INSTANCE
   }
 
+  private final Setup setup;
   private final LocalNode self;
-  private final int initialNodes;
-  private final JoinTimeouts times;
-  private final RestartHistory history;
-  private final Consumer<ExitReason> end;
-  private final ActorRef<Readiness> readiness;
   private final Cluster cluster;
   private final MemberWatch watch;
   private final ViewPublisher views;
@@ -99,10 +95,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private Optional<ActorRef<Done>> goodbye = Optional.empty();
 
   /**
-   * @param end ends the actor system; called at most once
+   * What the actor works with.
+   *
    * @param readiness told whether this node has a ring and is in its cluster
+   * @param end ends the actor system; called at most once
    */
-  public static Behavior<Command> create(
+  public record Setup(
       LocalNode self,
       ClusterSettings settings,
       JoinTimeouts times,
@@ -110,36 +108,22 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       DataDirectory data,
       ViewBoard board,
       ActorRef<Readiness> readiness,
-      Consumer<ExitReason> end) {
+      Consumer<ExitReason> end) {}
+
+  public static Behavior<Command> create(Setup setup) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new Membership(
-                        context, timers, self, settings, times, history, data, board, readiness,
-                        end)));
+        context -> Behaviors.withTimers(timers -> new Membership(context, timers, setup)));
   }
 
-  private Membership(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      LocalNode self,
-      ClusterSettings settings,
-      JoinTimeouts times,
-      RestartHistory history,
-      DataDirectory data,
-      ViewBoard board,
-      ActorRef<Readiness> readiness,
-      Consumer<ExitReason> end)
+  private Membership(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup)
       throws IOException {
     super(context);
     context.setLoggerName(Membership.class);
-    this.self = self;
-    this.initialNodes = settings.initialNodes();
-    this.times = times;
-    this.history = history;
-    this.readiness = readiness;
-    this.end = end;
+    ClusterSettings settings = setup.settings();
+    JoinTimeouts times = setup.times();
+    DataDirectory data = setup.data();
+    this.setup = setup;
+    this.self = setup.self();
     this.cluster = Cluster.get(context.getSystem());
     ActorRef<Command> me = context.getSelf();
     ProcessWatch processes =
@@ -150,7 +134,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     this.state = data.ring().map(ring -> new RingState(ring, claims, level));
     this.secrets = data.secrets();
     PeerDirectory knownPeers = new PeerDirectory(self.node(), data.peers());
-    this.views = new ViewPublisher(self, data, board, knownPeers);
+    this.views = new ViewPublisher(self, data, setup.board(), knownPeers);
     this.split = new SplitDetector(self.node(), settings.seeds());
     this.probes =
         new PeerProbes(context.getSystem(), self.at(), times, settings.seeds(), knownPeers);
@@ -170,8 +154,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         getContext()
             .messageAdapter(
                 ThisActorSystemQuarantinedEvent.class,
-                event ->
-                    new End(new ExitReason.Restart(ExitReason.Port.SAME, false, event.toString())));
+                event -> new End(ExitReason.restart(event.toString())));
     getContext()
         .getSystem()
         .classicSystem()
@@ -221,7 +204,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         plan.next(
             new JoinPlan.Progress(
                 joiner.quietFor(now),
-                now - history.unservingSinceMillis(),
+                now - setup.history().unservingSinceMillis(),
                 joiner.joiningFor(now),
                 probes.recent(now),
                 candidates));
@@ -272,7 +255,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private void follow(SplitDetector.Finding finding) {
-    if (finding instanceof SplitDetector.GiveUp giveUp && history.mayMerge(nowMillis())) {
+    if (finding instanceof SplitDetector.GiveUp giveUp && setup.history().mayMerge(nowMillis())) {
       end(new ExitReason.Restart(ExitReason.Port.SAME, true, giveUp.reason()));
     } else if (finding instanceof SplitDetector.Foreign foreign) {
       getContext().getLog().error("{}", foreign.reason());
@@ -301,11 +284,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     boolean changed = watch.look();
     if (watch.isGone()) {
       goodbye.ifPresent(waiting -> waiting.tell(Done.getInstance()));
-      end(
-          new ExitReason.Restart(
-              ExitReason.Port.SAME,
-              false,
-              "this member was removed from the cluster by its peers"));
+      end(ExitReason.restart("this member was removed from the cluster by its peers"));
     } else if (changed) {
       views.keepAddresses(watch.directory());
       publish();
@@ -322,17 +301,19 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   private void tellReadiness() {
     if (state.filter(known -> known.ring().isRemoved(self.node())).isPresent()) {
-      readiness.tell(Readiness.not("this node has left the ring and is stopping"));
+      setup.readiness().tell(Readiness.not("this node has left the ring and is stopping"));
       return;
     }
-    readiness.tell(
-        Readiness.ofMembership(
-            watch.ownStatus(),
-            watch.directory(),
-            state.isPresent(),
-            settled,
-            initialNodes,
-            probes.candidates()));
+    setup
+        .readiness()
+        .tell(
+            Readiness.ofMembership(
+                watch.ownStatus(),
+                watch.directory(),
+                state.isPresent(),
+                settled,
+                setup.settings().initialNodes(),
+                probes.candidates()));
   }
 
   private Behavior<Command> onRingIs(RingIs message) {
@@ -387,7 +368,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private void end(ExitReason reason) {
     if (!ended) {
       ended = true;
-      end.accept(reason);
+      setup.end().accept(reason);
     }
   }
 

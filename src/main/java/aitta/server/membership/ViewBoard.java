@@ -14,10 +14,6 @@ public final class ViewBoard implements Supplier<ClusterView> {
     view = next;
   }
 
-  public ClusterView view() {
-    return view;
-  }
-
   @Override
   public ClusterView get() {
     return view;

@@ -36,7 +36,7 @@ final class ViewPublisher {
   /** Sends the current view and each new one. */
   void add(ActorRef<ClusterView> watcher) {
     watchers.add(watcher);
-    watcher.tell(board.view());
+    watcher.tell(board.get());
   }
 
   void remove(ActorRef<ClusterView> watcher) {

@@ -6,13 +6,13 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
+import aitta.server.concurrent.Stages;
 import aitta.server.http.backend.NodeReply;
 import aitta.server.settings.BucketNotEmptyException;
 import aitta.server.settings.BucketProperties;
 import aitta.server.settings.BucketRegistry;
 import aitta.server.settings.BucketUpdate;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -226,19 +226,12 @@ final class ConsistencyChange {
 
   /** Tells all nodes, and returns those that did not answer. */
   private CompletionStage<List<NodeId>> tellAll(String topic, String document) {
-    Map<NodeId, CompletableFuture<String>> answers =
-        control.members().stream()
-            .collect(
-                Collectors.toMap(
-                    node -> node,
-                    node -> control.ask(node, topic, document, MILLIS).toCompletableFuture()));
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+    Map<NodeId, CompletableFuture<String>> asked = new TreeMap<>();
+    for (NodeId node : control.members()) {
+      asked.put(node, control.ask(node, topic, document, MILLIS).toCompletableFuture());
+    }
+    return Stages.given(asked)
         .thenApply(
-            done ->
-                answers.entrySet().stream()
-                    .filter(answer -> answer.getValue().join() == null)
-                    .map(Map.Entry::getKey)
-                    .sorted(Comparator.naturalOrder())
-                    .toList());
+            answers -> asked.keySet().stream().filter(node -> !answers.containsKey(node)).toList());
   }
 }

@@ -7,7 +7,6 @@ import aitta.api.MetricsReport;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
-import aitta.core.ring.Ring;
 import aitta.core.ring.Route;
 import aitta.server.clock.NodeClock;
 import aitta.server.config.Settings;
@@ -103,7 +102,8 @@ final class DataActors {
     Peers peers =
         new Peers(
             self, clock, answers, new ArteryTransport(self, system, id -> address(views, id)));
-    Owners owners = new Owners(self, () -> ringOf(views), id -> views.get().isReachable(id));
+    Owners owners =
+        new Owners(self, () -> views.get().knownRing(), id -> views.get().isReachable(id));
     shared = new SharedContext(clock, new SecureRandom(), peers, owners);
     routes = new RouteTable(views, owners, bucket -> node.buckets().propertiesOf(bucket).spread());
     reports = new NodeReports(clock::nanos);
@@ -185,10 +185,6 @@ final class DataActors {
   private boolean mayVote(int range) {
     boolean haveLogs = logs != null && !logs.running().isEmpty() || reports.haveLogs();
     return !haveLogs || logs != null && logs.isSettled(shared.owners(), range);
-  }
-
-  private static Ring ringOf(Supplier<ClusterView> views) {
-    return views.get().ring().orElseThrow(() -> new IllegalStateException("no ring yet"));
   }
 
   private static Optional<Address> address(Supplier<ClusterView> views, NodeId node) {

@@ -107,9 +107,7 @@ public final class DataPlane implements Part {
   }
 
   static void restart(NodeContext context, String why) {
-    context
-        .membership()
-        .tell(new Membership.End(new ExitReason.Restart(ExitReason.Port.SAME, false, why)));
+    context.membership().tell(new Membership.End(ExitReason.restart(why)));
   }
 
   /** Actors on the data; null before there is a ring. */

@@ -73,7 +73,7 @@ record MemberAdmin(NodeContext context, ActorSystem<?> system) {
   }
 
   private Ring ring() {
-    return context.view().get().ring().orElseThrow(() -> new IllegalStateException("no ring yet"));
+    return context.view().get().knownRing();
   }
 
   /**

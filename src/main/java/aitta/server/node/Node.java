@@ -113,14 +113,15 @@ public final class Node extends AbstractBehavior<Node.Command> {
     ActorRef<Membership.Command> membership =
         context.spawn(
             Membership.create(
-                self,
-                wiring.settings().cluster(),
-                wiring.times(),
-                wiring.history(),
-                directory,
-                board,
-                context.messageAdapter(Readiness.class, MembershipIs::new),
-                wiring.end()),
+                new Membership.Setup(
+                    self,
+                    wiring.settings().cluster(),
+                    wiring.times(),
+                    wiring.history(),
+                    directory,
+                    board,
+                    context.messageAdapter(Readiness.class, MembershipIs::new),
+                    wiring.end())),
             Membership.NAME);
     ActorRef<RingKeeper.Command> keeper =
         context.spawn(
@@ -231,11 +232,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
 
   private Behavior<Command> onChildTerminated(Terminated signal) {
     if (!stopping) {
-      wiring
-          .end()
-          .accept(
-              new ExitReason.Restart(
-                  ExitReason.Port.SAME, false, signal.getRef().path().name() + " has failed"));
+      wiring.end().accept(ExitReason.restart(signal.getRef().path().name() + " has failed"));
     }
     return this;
   }

@@ -147,8 +147,13 @@ public final class NodeLoop {
    * @return whether it has
    */
   public boolean awaitEnd(Duration limit) {
+    return await(over, limit);
+  }
+
+  /** Waits until a future completes or the time is over. Returns whether it has completed. */
+  private static boolean await(CompletableFuture<?> future, Duration limit) {
     try {
-      over.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      future.get(limit.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
       return false;
@@ -215,15 +220,7 @@ public final class NodeLoop {
 
   /** Waits before a restart, as an immediate one would often fail for the same reason. */
   private void pause() {
-    try {
-      asked.get(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      return; // the usual case: nobody asked the node to end meanwhile
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e);
-    }
+    await(asked, PAUSE);
   }
 
   private ExitReason runActorSystem(List<Integer> ports) throws IOException {
@@ -268,7 +265,10 @@ public final class NodeLoop {
             CompletableFuture.anyOf(
                     asked,
                     ending,
-                    system.getWhenTerminated().toCompletableFuture().thenApply(done -> ended()))
+                    system
+                        .getWhenTerminated()
+                        .toCompletableFuture()
+                        .thenApply(done -> ExitReason.restart("the actor system ended by itself")))
                 .join();
     LOG.info("Ending the actor system: {}", reason.reason());
     close(system, crashed, reason instanceof ExitReason.Exit ? TERMINATES : TERMINATES_BEFORE_NEXT);
@@ -287,10 +287,6 @@ public final class NodeLoop {
         LOG.error("Closed, but not in order: {}", e.getMessage());
       }
     }
-  }
-
-  private static ExitReason ended() {
-    return new ExitReason.Restart(ExitReason.Port.SAME, false, "the actor system ended by itself");
   }
 
   private ActorSystem<Node.Command> open(Node.Wiring wiring, MemberRoles roles, List<Integer> ports)

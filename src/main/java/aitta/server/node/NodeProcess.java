@@ -1,6 +1,7 @@
 package aitta.server.node;
 
 import aitta.core.model.ExplainedFailure;
+import aitta.server.concurrent.Daemons;
 import aitta.server.config.Settings;
 import aitta.server.membership.ExitReason;
 import aitta.server.membership.JoinTimeouts;
@@ -66,17 +67,14 @@ public final class NodeProcess {
 
   private static void stop(NodeLoop loop) {
     loop.stop("asked to end");
-    Thread watchdog =
-        new Thread(
-            () -> {
-              if (!loop.awaitEnd(STOPS)) {
-                LOG.error("Could not end in order within {}", STOPS);
-                Runtime.getRuntime().halt(1);
-              }
-            },
-            "aitta-watchdog");
-    watchdog.setDaemon(true);
-    watchdog.start();
+    Daemons.named("aitta-watchdog").newThread(() -> haltUnlessEnded(loop)).start();
+  }
+
+  private static void haltUnlessEnded(NodeLoop loop) {
+    if (!loop.awaitEnd(STOPS)) {
+      LOG.error("Could not end in order within {}", STOPS);
+      Runtime.getRuntime().halt(1);
+    }
   }
 
   private static void onUncaught(Thread thread, Throwable failure) {

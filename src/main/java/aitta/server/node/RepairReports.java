@@ -8,6 +8,7 @@ import aitta.core.ring.NeededNodes;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.antientropy.RepairAnswers;
+import aitta.server.concurrent.Stages;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
 import aitta.server.peer.RangeMessage;
@@ -100,20 +101,18 @@ record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> lacking) 
    */
   private CompletionStage<Map<NodeId, Optional<Said>>> caughtUp() {
     Map<NodeId, CompletableFuture<Optional<Said>>> asked = new HashMap<>();
-    owners.members().stream()
-        .filter(owners::isReachable)
-        .forEach(
-            node ->
-                asked.put(
-                    node,
-                    peers
-                        .request(node, RangeMessage.FetchCaughtUp::new, REPORT_MILLIS)
-                        .thenApply(RepairReports::saidIn)));
-    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                asked.entrySet().stream()
-                    .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().join())));
+    for (NodeId node : reachable()) {
+      asked.put(
+          node,
+          peers
+              .request(node, RangeMessage.FetchCaughtUp::new, REPORT_MILLIS)
+              .thenApply(RepairReports::saidIn));
+    }
+    return Stages.given(asked);
+  }
+
+  private List<NodeId> reachable() {
+    return owners.members().stream().filter(owners::isReachable).toList();
   }
 
   private static Optional<Said> saidIn(PeerMessage.Reply reply) {
@@ -171,18 +170,9 @@ record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> lacking) 
 
   /** Merged results of all nodes that answer within a second. */
   CompletionStage<RepairReport> report() {
-    List<CompletableFuture<List<RangeRepair>>> answers =
-        owners.members().stream()
-            .filter(owners::isReachable)
-            .map(this::progressOf)
-            .collect(Collectors.toList());
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              List<RangeRepair> all = new ArrayList<>();
-              answers.forEach(answer -> all.addAll(answer.join()));
-              return new RepairReport(merge(all), heldUpBy());
-            });
+    return Stages.all(reachable().stream().map(this::progressOf).toList())
+        .thenApply(answers -> answers.stream().flatMap(List::stream).toList())
+        .thenApply(all -> new RepairReport(merge(all), heldUpBy()));
   }
 
   private List<HeldUpBy> heldUpBy() {

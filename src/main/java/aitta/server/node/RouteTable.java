@@ -50,12 +50,8 @@ public final class RouteTable implements Route.Routes {
     return current().reachable();
   }
 
-  private static Ring ringOf(ClusterView view) {
-    return view.ring().orElseThrow(() -> new IllegalStateException("no ring yet"));
-  }
-
   private static Table tableOf(ClusterView view) {
-    Ring ring = ringOf(view);
+    Ring ring = view.knownRing();
     Set<NodeId> reachable = new HashSet<>();
     reachable.add(view.self());
     for (Peer peer : view.peers().values()) {

@@ -6,6 +6,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.concurrent.Stages;
 import aitta.server.coordinator.Explanation.ExplainedReplica;
 import aitta.server.log.LogTables;
 import java.util.ArrayList;
@@ -57,8 +58,7 @@ final class StrongExplanation {
               : CompletableFuture.completedStage(null);
       answers.add(said.thenApply(document -> replica(owner, document)).toCompletableFuture());
     }
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+    return Stages.all(answers);
   }
 
   private static ExplainedReplica replica(NodeId owner, String document) {

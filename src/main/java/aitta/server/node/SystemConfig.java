@@ -1,6 +1,7 @@
 package aitta.server.node;
 
 import aitta.server.config.Settings;
+import aitta.server.membership.Addresses;
 import aitta.server.membership.directory.ConfigCompatibility;
 import aitta.server.membership.directory.MemberRoles;
 import com.typesafe.config.Config;
@@ -29,9 +30,10 @@ final class SystemConfig {
     Map<String, Object> own = new LinkedHashMap<>();
     own.put(
         "pekko.remote.artery.transport", settings.security().securesPeers() ? "tls-tcp" : "tcp");
-    own.put("pekko.remote.artery.canonical.hostname", inUri(settings.cluster().host()));
+    own.put(
+        "pekko.remote.artery.canonical.hostname", Addresses.hostInUri(settings.cluster().host()));
     own.put("pekko.remote.artery.canonical.port", port);
-    own.put("pekko.remote.artery.bind.hostname", inUri(bind));
+    own.put("pekko.remote.artery.bind.hostname", Addresses.hostInUri(bind));
     own.put(
         "pekko.remote.artery.advanced.maximum-frame-size",
         Math.max(FRAME_BYTES, settings.ring().ranges() * RING_BYTES_PER_RANGE) + "b");
@@ -50,9 +52,5 @@ final class SystemConfig {
         .withFallback(ConfigFactory.parseResources("pekko.conf"))
         .withFallback(ConfigFactory.defaultReference())
         .resolve();
-  }
-
-  private static String inUri(String host) {
-    return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
   }
 }

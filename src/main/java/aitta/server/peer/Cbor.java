@@ -60,7 +60,6 @@ public final class Cbor {
           .build();
 
   private static final class RecordsAsArrays extends JacksonAnnotationIntrospector {
-    private static final long serialVersionUID = 1;
 
     private final transient Set<Class<?>> nullable;
 

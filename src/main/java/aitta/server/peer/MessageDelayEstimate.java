@@ -1,6 +1,6 @@
 package aitta.server.peer;
 
-import java.util.LinkedHashMap;
+import aitta.core.model.BoundedMap;
 import java.util.List;
 import java.util.Map;
 
@@ -71,15 +71,7 @@ public final class MessageDelayEstimate {
     }
   }
 
-  private final Map<Long, History> starts =
-      new LinkedHashMap<>(8, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, History> eldest) {
-          return size() > MAX_STARTS;
-        }
-      };
+  private final Map<Long, History> starts = BoundedMap.ofLastUsed(MAX_STARTS);
 
   /** Handshake of a start from which a message has come. */
   Handshake handshake(long startMillis) {

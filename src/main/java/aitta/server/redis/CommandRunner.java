@@ -1,5 +1,6 @@
 package aitta.server.redis;
 
+import aitta.server.concurrent.Stages;
 import aitta.server.http.backend.Backend;
 import aitta.server.http.connection.WaitingLine;
 import aitta.server.redis.Command.Access;
@@ -16,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -111,10 +111,7 @@ record CommandRunner(
     }
     return reply.exceptionallyCompose(
         failure -> {
-          Throwable cause = failure;
-          while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-          }
+          Throwable cause = Stages.cause(failure);
           long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
           return next - untilNanos < 0 && isUndone(call, cause)
               ? CompletableFuture.supplyAsync(

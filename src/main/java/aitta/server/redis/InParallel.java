@@ -1,5 +1,6 @@
 package aitta.server.redis;
 
+import aitta.server.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,10 +28,10 @@ final class InParallel {
     for (T item : items.subList(start, end)) {
       running.add(step.apply(item).toCompletableFuture());
     }
-    return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new))
+    return Stages.all(running)
         .thenCompose(
-            done -> {
-              running.forEach(one -> results.add(one.join()));
+            some -> {
+              results.addAll(some);
               return from(end, items, step, results);
             });
   }

@@ -14,7 +14,6 @@ import java.util.List;
 final class RespReader {
   /** Bytes that are no command. Nothing behind them can be understood. */
   static final class MalformedException extends Exception {
-    private static final long serialVersionUID = 1L;
 
     private MalformedException(String message) {
       super(message, null, false, false);
@@ -23,7 +22,6 @@ final class RespReader {
 
   /** A command that was too long to be kept. It has been read to its end; others may follow. */
   static final class TooLongException extends Exception {
-    private static final long serialVersionUID = 1L;
 
     private TooLongException() {
       super("too long", null, false, false);

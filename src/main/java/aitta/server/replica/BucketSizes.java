@@ -1,5 +1,6 @@
 package aitta.server.replica;
 
+import aitta.core.model.BoundedMap;
 import aitta.core.model.Key;
 import aitta.core.version.HybridTime;
 import aitta.core.version.ObjectEnd;
@@ -45,16 +46,7 @@ final class BucketSizes {
   private final TableId table;
   private final RowStore store;
   private final BooleanSupplier hasParts;
-  private final int cached;
-  private final Map<String, RangeStatistics> sizes = // as in the last event; oldest use first
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, RangeStatistics> eldest) {
-          return size() > cached;
-        }
-      };
+  private final Map<String, RangeStatistics> sizes; // as in the last event
 
   /**
    * @param hasParts whether some object of the replica may have parts; else no row says how many
@@ -64,7 +56,7 @@ final class BucketSizes {
     this.table = table;
     this.store = store;
     this.hasParts = hasParts;
-    this.cached = Math.max(1, MAX_CACHED / ranges);
+    this.sizes = BoundedMap.ofLastUsed(Math.max(1, MAX_CACHED / ranges));
   }
 
   /** Adds the changes that belong to a batch. The batch before it must be in the store. */

@@ -1,9 +1,9 @@
 package aitta.server.replica;
 
+import aitta.core.model.BoundedMap;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -16,15 +16,7 @@ final class LargeRows {
   /** Bytes below which a row is read in no time. */
   private static final long LARGE = 1 << 20;
 
-  private final Map<Key, Long> sizes =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Long> eldest) {
-          return size() > MAX_KEYS;
-        }
-      };
+  private final Map<Key, Long> sizes = BoundedMap.ofLastUsed(MAX_KEYS);
 
   /** Whether a key had more than a read has room for. It may have changed since. */
   boolean exceed(PeerMessage.Fetch fetch) {

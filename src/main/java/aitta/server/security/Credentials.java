@@ -1,5 +1,6 @@
 package aitta.server.security;
 
+import aitta.server.concurrent.Daemons;
 import aitta.server.config.InvalidSettingException;
 import aitta.server.config.SecuritySettings;
 import java.io.IOException;
@@ -62,12 +63,6 @@ public final class Credentials implements AutoCloseable {
     this.valid = tokens == null ? null : tokens.current().at(Instant.now());
   }
 
-  private static Thread thread(Runnable task) {
-    Thread thread = new Thread(task, "aitta-credentials");
-    thread.setDaemon(true);
-    return thread;
-  }
-
   /**
    * Reads the files that the settings name.
    *
@@ -80,7 +75,7 @@ public final class Credentials implements AutoCloseable {
             settings.tokensFile().map(Credentials::tokens).orElse(null),
             settings.tls().map(Credentials::identity).orElse(null),
             settings.secretFile().map(Credentials::secrets).orElse(null),
-            Executors.newSingleThreadScheduledExecutor(Credentials::thread));
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("aitta-credentials")));
     opened.looking.scheduleWithFixedDelay(
         opened::look, LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS);
     return opened;

@@ -1,5 +1,6 @@
 package aitta.server.security;
 
+import aitta.core.codec.Hashes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -7,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateFactory;
@@ -88,13 +88,7 @@ final class PeerAuthority {
 
   /** Tells authorities apart, in certificates and logs. Says nothing of the secret. */
   String fingerprint() {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(key.generatePublicKey().getEncoded());
-      return HexFormat.of().formatHex(hash, 0, 4);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Hashes.sha256(key.generatePublicKey().getEncoded()), 0, 4);
   }
 
   X509Certificate certificate()

@@ -1,8 +1,7 @@
 package aitta.server.security;
 
+import aitta.core.codec.Hashes;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -35,11 +34,7 @@ public final class TokenText {
 
   /** SHA-256 of a token, as tokens files hold it. */
   public static byte[] hash(String token) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
-    }
+    return Hashes.sha256(token.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Id part of a token; null where the text is not of this form. */

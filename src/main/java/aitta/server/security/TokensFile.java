@@ -45,7 +45,6 @@ public final class TokensFile {
 
   /** Names the invalid line without quoting it, since it may hold a secret by mistake. */
   public static final class MalformedException extends Exception {
-    private static final long serialVersionUID = 1L;
 
     MalformedException(String message) {
       super(message);

@@ -80,7 +80,6 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   }
 
   private static final class PartKey extends Key<SettingsTable> {
-    private static final long serialVersionUID = 1L;
 
     PartKey(int part) {
       super("aitta-settings-" + part);

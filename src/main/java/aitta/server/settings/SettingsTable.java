@@ -39,7 +39,6 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   /** Limit on emptied scopes in each part. With the buckets in use, they fit into one message. */
   static final int MAX_EMPTIED = 300;
 
-  private static final long serialVersionUID = 1L;
   private static final Cbor CBOR = new Cbor();
 
   /**

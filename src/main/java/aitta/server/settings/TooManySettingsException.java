@@ -2,7 +2,6 @@ package aitta.server.settings;
 
 /** The limit on changed buckets or settings is reached, and nothing was changed. */
 public final class TooManySettingsException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
 
   private TooManySettingsException(String message) {
     super(message);

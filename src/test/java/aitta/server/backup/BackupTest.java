@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.api.BackupReport.State;
+import aitta.api.Json;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.strong.Kind;
@@ -243,7 +244,7 @@ class BackupTest {
   }
 
   private CompletableFuture<String> ask(String topic, String name) {
-    String step = BackupSteps.text(new BackupSteps.Step(name, null, null));
+    String step = Json.text(new BackupSteps.Step(name, null, null));
     return new BackupThreads()
         .answer(() -> BackupSteps.answer(n1.backup, n1.backup::report, topic, step))
         .toCompletableFuture()

@@ -2,11 +2,11 @@ package aitta.server.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import aitta.core.codec.Hashes;
 import aitta.server.journal.segment.Disk;
 import aitta.server.journal.segment.FileDisk;
 import aitta.server.journal.segment.JournalException;
 import aitta.server.journal.segment.JournalPluginSettings;
-import aitta.server.journal.segment.RecordCodec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ final class OpenJournal implements AutoCloseable {
   static Submission.Events events(String id, long first, long last, String text) {
     byte[] body = text.getBytes(UTF_8);
     int count = (int) (last - first + 1);
-    return new Submission.Events(id, count, first, last, body, RecordCodec.crcOf(body));
+    return new Submission.Events(id, count, first, last, body, Hashes.crc32c(body));
   }
 
   CompletableFuture<Void> writeLater(Submission.Events... records) {

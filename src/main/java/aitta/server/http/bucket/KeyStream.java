@@ -3,6 +3,7 @@ package aitta.server.http.bucket;
 import aitta.api.ProblemType;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
+import aitta.server.concurrent.Stages;
 import aitta.server.http.message.AnswerBuilder;
 import aitta.server.http.message.ApiCall;
 import aitta.server.http.message.InFlightRequests;
@@ -45,7 +46,6 @@ final class KeyStream {
 
   /** Reason for cutting the connection; not shown to the client. */
   static final class CutException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
 
     CutException(String why) {
       super(why, null, false, false);
@@ -168,7 +168,7 @@ final class KeyStream {
 
   /** Treats a lack of room on this node as a page to be retried. */
   private static ListOutcome withoutRoom(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Stages.cause(failure);
     if (cause instanceof Refusal noRoom) {
       return new ListOutcome.Overloaded(noRoom.getMessage());
     }

@@ -1,5 +1,6 @@
 package aitta.server.http.cluster;
 
+import aitta.core.codec.Hashes;
 import aitta.server.http.message.AnswerBuilder;
 import aitta.server.http.message.ApiCall;
 import aitta.server.http.message.EntityTags;
@@ -9,10 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -192,12 +190,7 @@ public final class ConsoleRoutes {
     }
 
     private static String digest(byte[] bytes) {
-      try {
-        byte[] sum = MessageDigest.getInstance("SHA-256").digest(bytes);
-        return HexFormat.of().formatHex(Arrays.copyOf(sum, ETAG_BYTES));
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("every Java has SHA-256", e);
-      }
+      return HexFormat.of().formatHex(Hashes.sha256(bytes), 0, ETAG_BYTES);
     }
   }
 }

@@ -1,5 +1,6 @@
 package aitta.server.http.connection;
 
+import aitta.server.concurrent.Daemons;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -76,9 +77,7 @@ public final class ConnectionServer {
       listener.bind(address, BACKLOG);
       listener.configureBlocking(false);
       ConnectionServer server = new ConnectionServer(listener, Selector.open(), limits, opened);
-      Thread thread = new Thread(server::run, "aitta-http-connections");
-      thread.setDaemon(true);
-      thread.start();
+      Daemons.named("aitta-http-connections").newThread(server::run).start();
       return server;
     } catch (IOException e) {
       listener.close();

@@ -1,10 +1,10 @@
 package aitta.server.http.message;
 
+import aitta.core.codec.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes the first row of a listing's next page as an opaque token. A checksum detects damaged
@@ -24,7 +24,7 @@ public final class Cursor {
   public static String encode(String row) {
     byte[] name = row.getBytes(StandardCharsets.ISO_8859_1);
     ByteBuffer bytes = ByteBuffer.allocate(HEAD + name.length);
-    bytes.put((byte) FORMAT).putInt(checksum(name)).put(name);
+    bytes.put((byte) FORMAT).putInt(Hashes.crc32c(name)).put(name);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
   }
 
@@ -45,7 +45,7 @@ public final class Cursor {
       throw damaged();
     }
     byte[] name = Arrays.copyOfRange(bytes, HEAD, bytes.length);
-    if (ByteBuffer.wrap(bytes).getInt(1) != checksum(name)) {
+    if (ByteBuffer.wrap(bytes).getInt(1) != Hashes.crc32c(name)) {
       throw damaged();
     }
     String row = new String(name, StandardCharsets.ISO_8859_1);
@@ -54,12 +54,6 @@ public final class Cursor {
           "parameter 'cursor' is of another listing; give it with the prefix that it came from");
     }
     return row;
-  }
-
-  private static int checksum(byte[] name) {
-    CRC32C checksum = new CRC32C();
-    checksum.update(name);
-    return (int) checksum.getValue();
   }
 
   private static Refusal damaged() {

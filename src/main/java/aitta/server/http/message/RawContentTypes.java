@@ -21,7 +21,6 @@ public final class RawContentTypes extends AbstractFunction2<String, String, Opt
 
   /** Ends the parsing of one header. A single instance without a stack is reused. */
   private static final class LeftAsText extends RuntimeException {
-    private static final long serialVersionUID = 1L;
 
     LeftAsText() {
       super("content types are left as text", null, false, false);

@@ -6,6 +6,7 @@ import aitta.api.Problem;
 import aitta.api.SiblingList;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
+import aitta.server.concurrent.Stages;
 import aitta.server.coordinator.Caller;
 import aitta.server.http.backend.Backend;
 import aitta.server.http.message.AccessGuard;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -186,7 +186,7 @@ final class BatchRun {
   }
 
   private static BatchAnswer.Result failed(Step step, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Stages.cause(failure);
     Refusal refusal =
         cause instanceof Refusal known
             ? known

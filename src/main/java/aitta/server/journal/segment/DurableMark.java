@@ -1,8 +1,8 @@
 package aitta.server.journal.segment;
 
+import aitta.core.codec.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * Note behind a segment's header: everything before this offset was forced to disk. Written when
@@ -34,8 +34,6 @@ final class DurableMark {
   }
 
   private static int crc(long salt, int durable) {
-    CRC32C crc = new CRC32C();
-    crc.update(ByteBuffer.allocate(12).putLong(salt).putInt(durable).flip());
-    return (int) crc.getValue();
+    return Hashes.crc32c(ByteBuffer.allocate(12).putLong(salt).putInt(durable).array());
   }
 }

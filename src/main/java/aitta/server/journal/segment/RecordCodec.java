@@ -32,12 +32,6 @@ public final class RecordCodec {
     seed.putLong(0, salt);
   }
 
-  public static int crcOf(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
-  }
-
   /**
    * Writes {@code header} at the position of {@code to}; {@code offset} is its place in the
    * segment.

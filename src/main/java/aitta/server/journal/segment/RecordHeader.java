@@ -1,5 +1,6 @@
 package aitta.server.journal.segment;
 
+import aitta.core.codec.Hashes;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -35,7 +36,7 @@ public record RecordHeader(
 
   /** Header of a record without a persistence id. */
   public static RecordHeader control(RecordType type, byte[] body, int durableBefore) {
-    int crc = RecordCodec.crcOf(body);
+    int crc = Hashes.crc32c(body);
     return new RecordHeader(type, NO_ID, 0, 0, 0, 0, 0, body.length, crc, durableBefore);
   }
 

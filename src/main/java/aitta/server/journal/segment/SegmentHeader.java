@@ -1,10 +1,10 @@
 package aitta.server.journal.segment;
 
+import aitta.core.codec.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * First 64 bytes of a segment file. A {@link DurableMark} and the records follow.
@@ -28,7 +28,7 @@ public record SegmentHeader(
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     bytes.putLong(MAGIC).putInt(FORMAT).putInt(segmentBytes);
     bytes.putLong(generation).putLong(salt).putLong(createdAtMillis).putInt(headEnd);
-    bytes.putInt(BYTES - 4, crc(bytes));
+    bytes.putInt(BYTES - 4, Hashes.crc32c(bytes.array(), BYTES - 4));
     return bytes.clear();
   }
 
@@ -40,7 +40,9 @@ public record SegmentHeader(
   public static Optional<SegmentHeader> read(Disk.Handle file, Path path) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     int read = file.read(bytes, 0);
-    if (read < BYTES || bytes.getLong(0) != MAGIC || bytes.getInt(BYTES - 4) != crc(bytes)) {
+    if (read < BYTES
+        || bytes.getLong(0) != MAGIC
+        || bytes.getInt(BYTES - 4) != Hashes.crc32c(bytes.array(), BYTES - 4)) {
       return Optional.empty();
     }
     if (bytes.getInt(8) != FORMAT) {
@@ -57,11 +59,5 @@ public record SegmentHeader(
             bytes.getInt(12),
             bytes.getLong(32),
             bytes.getInt(40)));
-  }
-
-  private static int crc(ByteBuffer bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.array(), 0, BYTES - 4);
-    return (int) crc.getValue();
   }
 }

@@ -1,5 +1,6 @@
 package aitta.server.journal.segment;
 
+import aitta.core.codec.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ public final class SegmentReader implements AutoCloseable {
       return false;
     }
     header = found;
-    return RecordCodec.crcOf(body()) == found.bodyCrc();
+    return Hashes.crc32c(body()) == found.bodyCrc();
   }
 
   /** Body of the record of this type at {@code offset}; empty if there is no intact one. */

@@ -1,5 +1,6 @@
 package aitta.server.journal.segment;
 
+import aitta.server.concurrent.Daemons;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -46,11 +47,7 @@ public final class SparePool implements AutoCloseable {
           0,
           TimeUnit.SECONDS,
           new ArrayBlockingQueue<>(MAX_CHORES),
-          chore -> {
-            Thread thread = new Thread(chore, "aitta-journal-files");
-            thread.setDaemon(true);
-            return thread;
-          },
+          Daemons.named("aitta-journal-files"),
           new ThreadPoolExecutor.CallerRunsPolicy());
 
   public SparePool(JournalFiles files, Disk disk, JournalPluginSettings settings) {

@@ -1,5 +1,6 @@
 package aitta.server.membership.directory;
 
+import aitta.core.codec.Hashes;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
@@ -20,7 +21,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -195,8 +195,6 @@ final class AtomicFile {
   }
 
   private static long checksum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return crc.getValue();
+    return Integer.toUnsignedLong(Hashes.crc32c(bytes));
   }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
  * changed.
  */
 public final class DataDirectoryException extends IOException {
-  private static final long serialVersionUID = 1L;
 
   public DataDirectoryException(String message) {
     super(message);

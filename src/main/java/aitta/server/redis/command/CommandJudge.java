@@ -8,6 +8,7 @@ import aitta.core.strong.Notice;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.WrongKindException;
+import aitta.server.concurrent.Daemons;
 import aitta.server.log.Judge;
 import aitta.server.log.TakesLongException;
 import aitta.server.storage.CorruptionException;
@@ -66,11 +67,7 @@ public final class CommandJudge {
             10,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(), // each log has one request in it at most
-            work -> {
-              Thread thread = new Thread(work, "aitta-script");
-              thread.setDaemon(true);
-              return thread;
-            });
+            Daemons.named("aitta-script"));
     threads.allowCoreThreadTimeOut(true);
     return threads;
   }

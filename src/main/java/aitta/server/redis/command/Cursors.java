@@ -1,11 +1,11 @@
 package aitta.server.redis.command;
 
+import aitta.core.model.BoundedMap;
 import aitta.core.model.Key;
 import aitta.core.model.Md5;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -21,15 +21,7 @@ public final class Cursors {
   /** Some clients take no numbers of more than 53 bits, and a cluster needs some for the range. */
   public static final int BITS = 39;
 
-  private final Map<Long, byte[]> names =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, byte[]> eldest) {
-          return size() > MOST;
-        }
-      };
+  private final Map<Long, byte[]> names = BoundedMap.ofLastAdded(MOST);
 
   /**
    * Returns a cursor that goes on at a name.

@@ -5,7 +5,6 @@ import java.util.List;
 
 /** Ends a command that waits until there is something for it. */
 final class NothingYetException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
 
   private final transient List<Key> keys;
   private final transient Reply nothing;

@@ -8,7 +8,6 @@ import aitta.server.config.Sizes;
  * stack, since it is no defect.
  */
 public final class RedisError extends RuntimeException {
-  private static final long serialVersionUID = 1L;
 
   public static final String SYNTAX = "ERR syntax error";
   static final String NO_INTEGER = "ERR value is not an integer or out of range";

@@ -2,7 +2,6 @@ package aitta.server.redis.script;
 
 /** Tells of an argument that a function can't take. The function adds its name. */
 final class BadArgumentException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
 
   private final int at;
 

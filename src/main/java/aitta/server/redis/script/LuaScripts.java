@@ -141,7 +141,6 @@ public final class LuaScripts implements ScriptRunner {
 
   /** A script that is none. */
   private static final class SyntaxError extends LuaError {
-    private static final long serialVersionUID = 1L;
 
     SyntaxError(String text) {
       super(text);

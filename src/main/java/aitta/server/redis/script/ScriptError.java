@@ -10,7 +10,6 @@ import org.luaj.vm2.LuaValue;
 
 /** Error that a script can catch, with its value as it is. */
 final class ScriptError extends LuaError {
-  private static final long serialVersionUID = 1L;
 
   static final LuaString ERR = LuaValue.valueOf("err");
 

@@ -5,7 +5,6 @@ package aitta.server.redis.script;
  * catch of all exceptions.
  */
 final class StoppedError extends Error {
-  private static final long serialVersionUID = 1L;
 
   StoppedError(String why) {
     super(why, null, false, false);
