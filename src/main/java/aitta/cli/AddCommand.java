@@ -1,6 +1,5 @@
 package aitta.cli;
 
-import aitta.cli.option.DurationConverter;
 import aitta.cli.option.ExitCodes;
 import aitta.client.AittaClient;
 import aitta.client.WriteOptions;
@@ -32,7 +31,6 @@ final class AddCommand extends ClientVerb {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
       description = "Time to live of a number that begins now, or of all fields of the key.")
   private Duration ttl;
 

@@ -1,5 +1,7 @@
 package aitta.cli;
 
+import aitta.api.DurationText;
+import aitta.cli.BucketCommand.BucketSetCommand;
 import aitta.cli.local.CannotStartException;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.Console;
@@ -9,9 +11,12 @@ import aitta.core.model.ExplainedFailure;
 import aitta.core.model.NearestName;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -19,6 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** Root of the command line; every verb is a subcommand. */
 @Command(
@@ -105,9 +111,22 @@ public final class AittaCommand implements Runnable {
     aitta.getSubcommands().values().forEach(AittaCommand::complete);
     return aitta
         .setExpandAtFiles(false) // keys and values may begin with @
+        .registerConverter(Duration.class, AittaCommand::duration)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(AittaCommand::onWrongUse)
         .setExecutionExceptionHandler(AittaCommand::onException);
+  }
+
+  /** Converts durations written as in the API. */
+  private static Duration duration(String text) {
+    Duration duration = DurationText.parse(text);
+    if (duration == null) {
+      throw new TypeConversionException(
+          "'"
+              + text
+              + "' is not a duration; write an integer and ms, s, m, h or d, such as 500ms or 7d");
+    }
+    return duration;
   }
 
   private static boolean isNamed(Class<?> verb, String name) {
@@ -210,6 +229,27 @@ public final class AittaCommand implements Runnable {
       return new String[] {
         "Aitta " + number(), "Java ${java.version} (${java.vendor}), ${os.name} ${os.arch}"
       };
+    }
+  }
+
+  /** Names of flags, in place of those of HTTP, in what a node says about a request. */
+  private static final class FlagNames {
+    private static final Pattern PARAMETER = Pattern.compile("parameter '([a-z-]+)'");
+    private static final Pattern SWITCH = Pattern.compile("\\b(accept-loss|dry-run|force)=true\\b");
+
+    private FlagNames() {}
+
+    /** Replaces those parameters and headers that the user gave as flags of {@code verb}. */
+    static String in(String text, CommandSpec verb) {
+      String switches = SWITCH.matcher(text).replaceAll("--$1");
+      return PARAMETER
+          .matcher(switches.replace("header Aitta-Context", "--context"))
+          .replaceAll(
+              found ->
+                  Matcher.quoteReplacement(
+                      verb.findOption("--" + found.group(1)) == null
+                          ? found.group()
+                          : "--" + found.group(1)));
     }
   }
 }

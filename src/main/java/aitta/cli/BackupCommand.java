@@ -4,13 +4,10 @@ import static aitta.cli.output.Report.row;
 
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
-import aitta.cli.option.DurationConverter;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.option.ProgressWait;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.output.ProgressBar;
-import aitta.cli.output.Report;
 import aitta.client.AittaClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,14 +39,12 @@ final class BackupCommand extends ClientVerb {
   @Option(
       names = "--every",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
       description = "Save what has changed again and again, such as 1m; at least 1s.")
   private Duration every;
 
   @Option(
       names = "--keep",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
       description = "How far back a restore can go; 7d by default. Requires --every.")
   private Duration keep;
 
@@ -155,8 +150,6 @@ final class BackupCommand extends ClientVerb {
                         node.path(),
                         node.detail()))
             .toList();
-    printer(OutputFormat.TABLE)
-        .print(
-            new Report(List.of("NODE", "STATE", "AGE", "BYTES", "PATH", "DETAIL"), rows, report));
+    printTable(List.of("NODE", "STATE", "AGE", "BYTES", "PATH", "DETAIL"), rows, report);
   }
 }

@@ -1,8 +1,27 @@
 package aitta.cli;
 
+import static aitta.cli.output.Report.row;
+
+import aitta.api.BucketDocument;
+import aitta.api.BucketProperty;
+import aitta.api.BucketSizePage.BucketSize;
+import aitta.cli.option.ExitCodes;
+import aitta.cli.output.Amounts;
+import aitta.cli.output.OutputFormat;
+import aitta.cli.output.Printer;
+import aitta.cli.output.Report;
+import aitta.client.AittaClient;
+import aitta.client.BucketChange;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code aitta bucket}: groups the verbs for buckets and their properties. */
@@ -10,10 +29,10 @@ import picocli.CommandLine.Spec;
     name = "bucket",
     description = "Buckets: list them, show, change and reset their properties, delete their keys.",
     subcommands = {
-      BucketListCommand.class,
-      BucketGetCommand.class,
-      BucketSetCommand.class,
-      BucketResetCommand.class,
+      BucketCommand.BucketListCommand.class,
+      BucketCommand.BucketGetCommand.class,
+      BucketCommand.BucketSetCommand.class,
+      BucketCommand.BucketResetCommand.class,
       BucketDeleteKeysCommand.class
     })
 final class BucketCommand implements Runnable {
@@ -23,5 +42,128 @@ final class BucketCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(), "what about buckets? list, get, set, reset or delete-keys");
+  }
+
+  /** {@code aitta bucket list}: lists buckets. */
+  @Command(
+      name = "list",
+      description = "List the buckets. --output json prints one document per line.")
+  static final class BucketListCommand extends ClientVerb {
+    @Option(names = "--prefix", paramLabel = "NAME", description = "Only buckets with this prefix.")
+    private String prefix;
+
+    @Option(
+        names = {"-l", "--long"},
+        description = "Show how many keys and bytes each has, about.")
+    private boolean isLong;
+
+    @Override
+    int run(AittaClient client) {
+      if (isLong) {
+        return sizes(client, printer(OutputFormat.TABLE));
+      }
+      Printer printer = printer(OutputFormat.RAW);
+      printer.begin(List.of("BUCKET"));
+      try (Stream<String> buckets = client.buckets().list(prefix)) {
+        buckets.forEachOrdered(name -> printer.entry(row(name), Map.of("bucket", name)));
+      }
+      printer.end();
+      return ExitCodes.OK;
+    }
+
+    private int sizes(AittaClient client, Printer printer) {
+      printer.begin(List.of("BUCKET", "KEYS", "SIZE"));
+      boolean forPeople = printer.format() == OutputFormat.TABLE;
+      try (Stream<BucketSize> buckets = client.buckets().sizes(prefix)) {
+        for (Iterator<BucketSize> sizes = buckets.iterator(); sizes.hasNext(); ) {
+          BucketSize size = sizes.next();
+          Object bytes = forPeople ? Amounts.bytes(size.bytes()) : size.bytes();
+          printer.entry(row(size.bucket(), size.keys(), bytes), size);
+        }
+      }
+      printer.end();
+      return ExitCodes.OK;
+    }
+  }
+
+  /** {@code aitta bucket get}: shows the properties of a bucket. */
+  @Command(
+      name = "get",
+      description = "Show the properties of a bucket: the defaults, if it was never used.")
+  static final class BucketGetCommand extends ClientVerb {
+    @Parameters(paramLabel = "BUCKET", description = "The bucket.")
+    private String bucket;
+
+    @Override
+    int run(AittaClient client) {
+      printTable(report(client.buckets().properties(legal(bucket))));
+      return ExitCodes.OK;
+    }
+  }
+
+  /** {@code aitta bucket set}: changes properties. */
+  @Command(name = "set")
+  static final class BucketSetCommand extends ClientVerb {
+    @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
+    private String bucket;
+
+    @Parameters(
+        index = "1",
+        arity = "1..*",
+        paramLabel = "PROPERTY=VALUE",
+        description = "As in: conflicts=latest w=all ttl=30d")
+    private List<String> changes;
+
+    @Override
+    int run(AittaClient client) {
+      BucketChange change = BucketChange.nothing();
+      for (String text : changes) {
+        int equals = text.indexOf('=');
+        if (equals < 1) {
+          throw wrong("'" + text + "' is not a change; write for example conflicts=latest");
+        }
+        String name = text.substring(0, equals);
+        change = change.with(name, value(name, text.substring(equals + 1)));
+      }
+      printTable(report(client.buckets().change(legal(bucket), change)));
+      return ExitCodes.OK;
+    }
+
+    private static Object value(String name, String text) {
+      return BucketProperty.find(name).map(one -> one.jsonOf(text)).orElse(text);
+    }
+
+    /** Names all properties and their values, for the help. */
+    static String[] properties() {
+      return Stream.concat(
+              Stream.of("Change properties of a bucket, then show all of them:"),
+              Arrays.stream(BucketProperty.values())
+                  .map(one -> "  " + one.label() + ": " + one.typed()))
+          .toArray(String[]::new);
+    }
+  }
+
+  /** {@code aitta bucket reset}: restores the default properties. */
+  @Command(
+      name = "reset",
+      description = "Restore the default properties of a bucket. Its keys stay.")
+  static final class BucketResetCommand extends ClientVerb {
+    @Parameters(paramLabel = "BUCKET", description = "The bucket.")
+    private String bucket;
+
+    @Override
+    int run(AittaClient client) {
+      client.buckets().reset(legal(bucket));
+      return ExitCodes.OK;
+    }
+  }
+
+  private static Report report(BucketDocument bucket) {
+    return new Report(
+        List.of("PROPERTY", "VALUE"),
+        bucket.properties().entrySet().stream()
+            .map(one -> row(one.getKey(), one.getValue() == null ? "none" : one.getValue()))
+            .toList(),
+        bucket);
   }
 }

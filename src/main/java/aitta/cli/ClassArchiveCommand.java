@@ -14,11 +14,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code aitta class-archive}: puts beside the jar what the JVM needs for a quick start, and a link
@@ -31,7 +28,7 @@ import picocli.CommandLine.Spec;
       "It is for the Java of JAVA_HOME, or else for the newest one here, which is used from then",
       "on. From Java 25 on it also has what the compiler learns in half a minute under load."
     })
-final class ClassArchiveCommand implements Callable<Integer> {
+final class ClassArchiveCommand extends Verb {
   /** First Java that archives what its compilers have learned, too. Only nodes gain by that. */
   private static final int LEARNS = 25;
 
@@ -43,8 +40,6 @@ final class ClassArchiveCommand implements Callable<Integer> {
       return home.resolve("bin").resolve("java").toString();
     }
   }
-
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import aitta.cli.option.ConnectionOptions;
 import aitta.cli.output.Console;
 import aitta.cli.output.OutputFormat;
 import aitta.cli.output.Printer;
+import aitta.cli.output.Report;
 import aitta.cli.transfer.TransferException;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
@@ -13,20 +14,17 @@ import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Base of all verbs that call a cluster: provides a client and the output format. */
-public abstract class ClientVerb implements Callable<Integer> {
+abstract class ClientVerb extends Verb {
   /** Time after which somebody wonders what a verb waits for. */
   private static final Duration PATIENCE = Duration.ofMillis(1_200);
 
@@ -39,8 +37,6 @@ public abstract class ClientVerb implements Callable<Integer> {
       paramLabel = "FORM",
       description = "table (for people), json, or raw (for shells): ${COMPLETION-CANDIDATES}.")
   private OutputFormat format;
-
-  @Spec private CommandSpec spec;
 
   /**
    * Runs the verb.
@@ -127,17 +123,17 @@ public abstract class ClientVerb implements Callable<Integer> {
     return new Printer(format(otherwise), console().out());
   }
 
+  /** Prints a result: as a table, unless the user wants another form. */
+  final void printTable(Report report) {
+    printer(OutputFormat.TABLE).print(report);
+  }
+
+  final void printTable(List<String> heading, List<List<String>> rows, Object document) {
+    printTable(new Report(heading, rows, document));
+  }
+
   final OutputFormat format(OutputFormat otherwise) {
     return format == null ? otherwise : format;
-  }
-
-  final Console console() {
-    return ((AittaCommand) spec.root().userObject()).console();
-  }
-
-  /** Makes an exception for wrong usage. */
-  public final ParameterException wrong(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 
   /** Checks the name of a bucket. */

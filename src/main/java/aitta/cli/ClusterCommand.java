@@ -6,12 +6,8 @@ import aitta.cli.local.Heap;
 import aitta.cli.local.LocalCluster;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code aitta cluster}: starts a few nodes on this machine, each in a process of its own, to try
@@ -23,7 +19,7 @@ import picocli.CommandLine.Spec;
       "Start some nodes on this machine, each in its own process, on loopback.",
       "Ctrl-C stops them all; the same command continues with the data."
     })
-final class ClusterCommand implements Callable<Integer> {
+final class ClusterCommand extends Verb {
   @Option(
       names = "--nodes",
       paramLabel = "N",
@@ -60,8 +56,6 @@ final class ClusterCommand implements Callable<Integer> {
       description = "Data and log of each node, in DIR/n1 and so on (default: ${DEFAULT-VALUE}).")
   private Path data;
 
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws InterruptedException {
     ClusterPlan plan;
@@ -70,7 +64,7 @@ final class ClusterCommand implements Callable<Integer> {
       plan = new ClusterPlan(nodes, port, httpPort, data.toAbsolutePath().normalize());
       jvm = ChildJvm.likeThisOne(Heap.parse(heap));
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw wrong(e.getMessage());
     }
     plan = plan.under(System.getenv()).offeringRedis(System.getenv());
     PrintWriter out = spec.commandLine().getOut();

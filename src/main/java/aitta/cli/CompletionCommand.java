@@ -1,12 +1,8 @@
 package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.Console;
-import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code aitta completion}: prints a script for shell completion. */
 @Command(
@@ -16,14 +12,12 @@ import picocli.CommandLine.Spec;
       "  alias aitta=/path/to/target/aitta",
       "  source <(aitta completion)"
     })
-final class CompletionCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class CompletionCommand extends Verb {
 
   @Override
   public Integer call() {
-    Console console = ((AittaCommand) spec.root().userObject()).console();
-    console.out().print(AutoComplete.bash("aitta", AittaCommand.commandLine(console)));
-    console.out().flush();
+    console().out().print(AutoComplete.bash("aitta", AittaCommand.commandLine(console())));
+    console().out().flush();
     return ExitCodes.OK;
   }
 }

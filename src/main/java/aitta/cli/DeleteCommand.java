@@ -3,7 +3,6 @@ package aitta.cli;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.VersionReports;
 import aitta.cli.option.WriteFlags;
-import aitta.cli.output.OutputFormat;
 import aitta.client.AittaClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,8 +26,7 @@ final class DeleteCommand extends ClientVerb {
 
   @Override
   int run(AittaClient client) {
-    printer(OutputFormat.TABLE)
-        .print(VersionReports.of(client.delete(key.of(this), write.options(null))));
+    printTable(VersionReports.of(client.delete(key.of(this), write.options(null))));
     return ExitCodes.OK;
   }
 }

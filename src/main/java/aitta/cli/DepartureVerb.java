@@ -8,9 +8,7 @@ import aitta.api.MovePlan;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.option.ProgressWait;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.output.ProgressBar;
-import aitta.cli.output.Report;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
 import java.util.List;
@@ -54,7 +52,7 @@ abstract class DepartureVerb extends ClientVerb {
       MovePlan plan = plan(client, node);
       List<List<String>> rows =
           plan.moves().stream().map(move -> row(move.range(), move.from(), move.to())).toList();
-      printer(OutputFormat.TABLE).print(new Report(List.of("RANGE", "FROM", "TO"), rows, plan));
+      printTable(List.of("RANGE", "FROM", "TO"), rows, plan);
       return ExitCodes.OK;
     }
     if (!waiting.isWanted()) {

@@ -4,8 +4,6 @@ import static aitta.cli.output.Report.row;
 
 import aitta.api.ExplainReport;
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.OutputFormat;
-import aitta.cli.output.Report;
 import aitta.client.AittaClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,10 +43,7 @@ final class ExplainCommand extends ClientVerb {
                 version.dot()));
       }
     }
-    printer(OutputFormat.TABLE)
-        .print(
-            new Report(
-                List.of("NODE", "ROLE", "STATE", "ETAG", "SIZE", "MODIFIED", "DOT"), rows, report));
+    printTable(List.of("NODE", "ROLE", "STATE", "ETAG", "SIZE", "MODIFIED", "DOT"), rows, report);
     return ExitCodes.OK;
   }
 }

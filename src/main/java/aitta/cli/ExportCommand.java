@@ -5,9 +5,7 @@ import static aitta.cli.output.Report.row;
 import aitta.api.KeyText;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.output.ProgressBar;
-import aitta.cli.output.Report;
 import aitta.cli.transfer.Export;
 import aitta.cli.transfer.Format;
 import aitta.cli.transfer.Import;
@@ -110,12 +108,10 @@ final class ExportCommand extends ClientVerb {
     document.put("keys", export.items());
     document.put("verified", verify);
     document.put("different", different);
-    printer(OutputFormat.TABLE)
-        .print(
-            new Report(
-                List.of("BUCKET", "KEYS", "VERIFIED", "DIFFERENT"),
-                List.of(row(bucket, export.items(), verify ? "yes" : "no", different)),
-                document));
+    printTable(
+        List.of("BUCKET", "KEYS", "VERIFIED", "DIFFERENT"),
+        List.of(row(bucket, export.items(), verify ? "yes" : "no", different)),
+        document);
     return different == 0 ? ExitCodes.OK : ExitCodes.FAILED;
   }
 

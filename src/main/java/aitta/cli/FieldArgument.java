@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Arguments that name a key, or one field of it. */
-public final class FieldArgument {
+final class FieldArgument {
   @Mixin private KeyArgument key;
   @ArgGroup private Field field;
 
@@ -27,7 +27,7 @@ public final class FieldArgument {
    *
    * @param verb reports an invalid key
    */
-  public Key of(ClientVerb verb) {
+  Key of(ClientVerb verb) {
     if (field == null) {
       return key.of(verb);
     }

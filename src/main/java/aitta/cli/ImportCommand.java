@@ -4,9 +4,7 @@ import static aitta.cli.output.Report.row;
 
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.output.ProgressBar;
-import aitta.cli.output.Report;
 import aitta.cli.transfer.Format;
 import aitta.cli.transfer.Import;
 import aitta.cli.transfer.LeftOut;
@@ -130,18 +128,11 @@ final class ImportCommand extends ClientVerb {
     document.put("verified", verified);
     document.put("different", work.different());
     document.put("leftOut", leftOut.count());
-    printer(OutputFormat.TABLE)
-        .print(
-            new Report(
-                List.of("BUCKET", "KEYS", "EXPIRED", "VERIFIED", "DIFFERENT"),
-                List.of(
-                    row(
-                        bucket,
-                        work.items(),
-                        work.expired(),
-                        verified ? "yes" : "no",
-                        work.different())),
-                document));
+    printTable(
+        List.of("BUCKET", "KEYS", "EXPIRED", "VERIFIED", "DIFFERENT"),
+        List.of(
+            row(bucket, work.items(), work.expired(), verified ? "yes" : "no", work.different())),
+        document);
     return work.different() == 0 ? ExitCodes.OK : ExitCodes.FAILED;
   }
 }

@@ -5,7 +5,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Arguments that name a key. */
-public final class KeyArgument {
+final class KeyArgument {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "The key's bucket.")
   private String bucket;
 
@@ -23,7 +23,7 @@ public final class KeyArgument {
    *
    * @param verb reports an invalid key
    */
-  public Key of(ClientVerb verb) {
+  Key of(ClientVerb verb) {
     byte[] bytes = names.typed(name, verb);
     try {
       return new Key(bucket, bytes);

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Option;
 
 /** Converts keys between bytes and the text that users type and see, percent-encoded on request. */
-public final class KeyNames {
+final class KeyNames {
   @Option(
       names = {"-e", "--encoded"},
       description = "Keys are percent-encoded, as in a%%2Fb, in what is read and what is shown.")
@@ -20,7 +20,7 @@ public final class KeyNames {
    * @param typed null for none
    * @param verb reports invalid text
    */
-  public byte[] typed(String typed, ClientVerb verb) {
+  byte[] typed(String typed, ClientVerb verb) {
     if (typed == null) {
       return null;
     }
@@ -32,7 +32,7 @@ public final class KeyNames {
   }
 
   /** Shows a key as text where it is printable text, else percent-encoded. */
-  public String shown(Key key) {
+  String shown(Key key) {
     return shown(key.name());
   }
 

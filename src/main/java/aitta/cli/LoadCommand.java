@@ -6,7 +6,6 @@ import aitta.cli.load.LoadReport;
 import aitta.cli.load.LoadRun;
 import aitta.cli.load.Workload;
 import aitta.cli.option.CredentialOptions;
-import aitta.cli.option.DurationConverter;
 import aitta.cli.option.ExitCodes;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -16,14 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.HdrHistogram.HistogramLogWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code aitta load}: puts load on running nodes, checks what it reads, and reports latency and CPU
@@ -35,7 +30,7 @@ import picocli.CommandLine.Spec;
       "Put load on running nodes, check all reads, and report latency and CPU time.",
       "Writes the keys first, warms up, then measures. Ends by --duration or --operations."
     })
-final class LoadCommand implements Callable<Integer> {
+final class LoadCommand extends Verb {
   private enum Protocol {
     HTTP,
     REDIS
@@ -93,7 +88,6 @@ final class LoadCommand implements Callable<Integer> {
       names = "--duration",
       paramLabel = "TIME",
       defaultValue = "30s",
-      converter = DurationConverter.class,
       description = "Duration of the measurement (default: ${DEFAULT-VALUE}).")
   private Duration duration;
 
@@ -109,7 +103,6 @@ final class LoadCommand implements Callable<Integer> {
       names = "--warmup",
       paramLabel = "TIME",
       defaultValue = "5s",
-      converter = DurationConverter.class,
       description = "Duration of the same load before the measurement (default: ${DEFAULT-VALUE}).")
   private Duration warmup;
 
@@ -168,7 +161,6 @@ final class LoadCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "TIME",
       defaultValue = "5s",
-      converter = DurationConverter.class,
       description = "Time after which a request counts as failed (default: ${DEFAULT-VALUE}).")
   private Duration timeout;
 
@@ -196,8 +188,6 @@ final class LoadCommand implements Callable<Integer> {
   @Option(names = "--quiet", description = "Print no line of progress each second.")
   private boolean quiet;
 
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     LoadPlan plan = plan();
@@ -207,7 +197,7 @@ final class LoadCommand implements Callable<Integer> {
     try {
       result = new LoadRun(plan, quiet ? line -> {} : err::println).run();
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw wrong(e.getMessage());
     } catch (LoadRun.CannotRunException | IOException e) {
       err.println("aitta: " + e.getMessage());
       return e instanceof IOException ? ExitCodes.UNAVAILABLE : ExitCodes.FAILED;
@@ -244,7 +234,7 @@ final class LoadCommand implements Callable<Integer> {
           seed,
           access());
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw wrong(e.getMessage());
     }
   }
 

@@ -4,8 +4,6 @@ import static aitta.cli.output.Report.row;
 
 import aitta.api.LocateReport;
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.OutputFormat;
-import aitta.cli.output.Report;
 import aitta.client.AittaClient;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -21,17 +19,15 @@ final class LocateCommand extends ClientVerb {
   @Override
   int run(AittaClient client) {
     LocateReport place = client.cluster().locate(key.of(this));
-    printer(OutputFormat.TABLE)
-        .print(
-            new Report(
-                List.of("HASH", "RANGE", "OWNERS", "STAND-INS"),
-                List.of(
-                    row(
-                        place.hash(),
-                        place.range(),
-                        String.join(",", place.owners()),
-                        place.standIns().isEmpty() ? null : String.join(",", place.standIns()))),
-                place));
+    printTable(
+        List.of("HASH", "RANGE", "OWNERS", "STAND-INS"),
+        List.of(
+            row(
+                place.hash(),
+                place.range(),
+                String.join(",", place.owners()),
+                place.standIns().isEmpty() ? null : String.join(",", place.standIns()))),
+        place);
     return ExitCodes.OK;
   }
 }

@@ -1,10 +1,8 @@
 package aitta.cli;
 
-import aitta.cli.option.DurationConverter;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.VersionReports;
 import aitta.cli.option.WriteFlags;
-import aitta.cli.output.OutputFormat;
 import aitta.client.AittaClient;
 import aitta.client.Value;
 import aitta.core.model.Key;
@@ -64,7 +62,6 @@ final class PutCommand extends ClientVerb {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
       description = "Time to live, such as 30s, 12h or 7d (default: the bucket's).")
   private Duration ttl;
 
@@ -83,8 +80,7 @@ final class PutCommand extends ClientVerb {
     Key named = key.of(this);
     boolean isMember = named.kind() == PartKind.SET && text == null && file == null;
     Value value = new Value(isMember ? new byte[0] : bytes(), type(), encoding);
-    printer(OutputFormat.TABLE)
-        .print(VersionReports.of(client.put(named, value, write.options(ttl))));
+    printTable(VersionReports.of(client.put(named, value, write.options(ttl))));
     return ExitCodes.OK;
   }
 

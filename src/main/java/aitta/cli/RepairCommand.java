@@ -7,9 +7,7 @@ import aitta.api.RepairReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.option.ProgressWait;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.output.ProgressBar;
-import aitta.cli.output.Report;
 import aitta.client.AittaClient;
 import java.util.HashMap;
 import java.util.List;
@@ -126,11 +124,9 @@ final class RepairCommand extends ClientVerb {
                         one.inSync() ? "yes" : "no",
                         one.waitingFor().isEmpty() ? null : String.join(", ", one.waitingFor())))
             .toList();
-    printer(OutputFormat.TABLE)
-        .print(
-            new Report(
-                List.of("RANGE", "LAST-RUN", "COMPARED", "REPAIRED", "IN-SYNC", "WAITING-FOR"),
-                rows,
-                new RepairReport(wanted(report), report.heldUpBy())));
+    printTable(
+        List.of("RANGE", "LAST-RUN", "COMPARED", "REPAIRED", "IN-SYNC", "WAITING-FOR"),
+        rows,
+        new RepairReport(wanted(report), report.heldUpBy()));
   }
 }

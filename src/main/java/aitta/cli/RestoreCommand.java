@@ -5,9 +5,7 @@ import static aitta.cli.output.Report.row;
 import aitta.api.ClusterReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.output.ProgressBar;
-import aitta.cli.output.Report;
 import aitta.cli.transfer.Restorer;
 import aitta.cli.transfer.Selection;
 import aitta.client.AittaClient;
@@ -191,18 +189,16 @@ final class RestoreCommand extends ClientVerb {
     document.put("buckets", restorer.buckets());
     document.put("missing", backup.missing());
     document.put("savedUntil", backup.savedUntil());
-    printer(OutputFormat.TABLE)
-        .print(
-            new Report(
-                List.of("BACKUP", "AS OF", "KEYS", "BYTES", "BUCKETS"),
-                List.of(
-                    row(
-                        backup.name(),
-                        Collections.min(backup.savedUntil().values()),
-                        restorer.keys(),
-                        restorer.bytes(),
-                        restorer.buckets())),
-                document));
+    printTable(
+        List.of("BACKUP", "AS OF", "KEYS", "BYTES", "BUCKETS"),
+        List.of(
+            row(
+                backup.name(),
+                Collections.min(backup.savedUntil().values()),
+                restorer.keys(),
+                restorer.bytes(),
+                restorer.buckets())),
+        document);
     return ExitCodes.OK;
   }
 }

@@ -4,8 +4,6 @@ import static aitta.cli.output.Report.row;
 
 import aitta.api.RingReport;
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.OutputFormat;
-import aitta.cli.output.Report;
 import aitta.client.AittaClient;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -28,9 +26,7 @@ final class RingCommand extends ClientVerb {
                         range.pending().isEmpty() ? null : String.join(",", range.pending()),
                         range.version()))
             .toList();
-    printer(OutputFormat.TABLE)
-        .print(
-            new Report(List.of("RANGE", "FROM", "TO", "OWNERS", "PENDING", "VERSION"), rows, ring));
+    printTable(List.of("RANGE", "FROM", "TO", "OWNERS", "PENDING", "VERSION"), rows, ring);
     return ExitCodes.OK;
   }
 }

@@ -1,7 +1,6 @@
 package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.Console;
 import aitta.server.security.BadCredentialsException;
 import aitta.server.security.PeerSecret;
 import java.io.IOException;
@@ -10,12 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code aitta secret}: makes a secret for the nodes of a cluster. Contacts no node. */
 @Command(
@@ -24,7 +19,7 @@ import picocli.CommandLine.Spec;
       "Make a secret of 256 random bits, by which the nodes of a cluster know each other.",
       "Run it once, and copy the file that AITTA_SECRET_FILE names to each node."
     })
-final class SecretCommand implements Callable<Integer> {
+final class SecretCommand extends Verb {
   @Option(
       names = "--file",
       paramLabel = "FILE",
@@ -34,15 +29,12 @@ final class SecretCommand implements Callable<Integer> {
       })
   private Path file;
 
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException {
     String secret = PeerSecret.fresh(new SecureRandom());
     if (file == null) {
-      Console console = ((AittaCommand) spec.root().userObject()).console();
-      console.out().println(secret);
-      console.out().flush();
+      console().out().println(secret);
+      console().out().flush();
       return ExitCodes.OK;
     }
     if (!Files.exists(file)) {
@@ -54,7 +46,7 @@ final class SecretCommand implements Callable<Integer> {
     try {
       PeerSecret.parse(before + added);
     } catch (BadCredentialsException e) {
-      throw new ParameterException(spec.commandLine(), file + ": " + e.getMessage(), e);
+      throw wrong(file + ": " + e.getMessage());
     }
     Files.writeString(file, added, StandardOpenOption.APPEND);
     return ExitCodes.OK;

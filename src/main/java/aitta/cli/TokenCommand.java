@@ -1,8 +1,6 @@
 package aitta.cli;
 
-import aitta.cli.option.DurationConverter;
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.Console;
 import aitta.server.security.Grant;
 import aitta.server.security.Role;
 import aitta.server.security.TokenTable;
@@ -18,14 +16,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code aitta token}: makes a new token, and its line for the tokens file. Contacts no node. */
@@ -36,7 +30,7 @@ import picocli.CommandLine.TypeConversionException;
       "Nodes adopt changes of the file within two seconds. The token itself is not stored.",
       "To change a token: aitta token ID --replace --keep 1h --file FILE"
     })
-final class TokenCommand implements Callable<Integer> {
+final class TokenCommand extends Verb {
   @Parameters(
       index = "0",
       paramLabel = "ID",
@@ -70,11 +64,8 @@ final class TokenCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
       description = "With --replace: the old token stays valid for so long, such as 1h.")
   private Duration keep;
-
-  @Spec private CommandSpec spec;
 
   static final class AsGrant implements ITypeConverter<Grant> {
     @Override
@@ -113,27 +104,22 @@ final class TokenCommand implements Callable<Integer> {
     String token = TokenText.fresh(id, new SecureRandom());
     String line = TokensFile.line(id, TokenText.hash(token), granted);
     check(line);
-    Console console = ((AittaCommand) spec.root().userObject()).console();
     if (file == null) {
-      console.out().println("token (AITTA_TOKEN):  " + token);
-      console.out().println("line (tokens file):   " + line);
+      console().out().println("token (AITTA_TOKEN):  " + token);
+      console().out().println("line (tokens file):   " + line);
     } else {
       write(before, line);
-      console.out().println(token);
+      console().out().println(token);
     }
-    console.out().flush();
+    console().out().flush();
     return ExitCodes.OK;
-  }
-
-  private ParameterException wrong(String what) {
-    return new ParameterException(spec.commandLine(), what);
   }
 
   private TokenTable check(String lines) {
     try {
       return TokensFile.parse(lines);
     } catch (TokensFile.MalformedException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw wrong(e.getMessage());
     }
   }
 

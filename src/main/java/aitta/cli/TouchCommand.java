@@ -1,9 +1,7 @@
 package aitta.cli;
 
-import aitta.cli.option.DurationConverter;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.VersionReports;
-import aitta.cli.output.OutputFormat;
 import aitta.client.AittaClient;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -23,7 +21,6 @@ final class TouchCommand extends ClientVerb {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
       description = "Time to live, such as 30s, 12h or 7d (default: the bucket's).")
   private Duration ttl;
 
@@ -34,7 +31,7 @@ final class TouchCommand extends ClientVerb {
 
   @Override
   int run(AittaClient client) {
-    printer(OutputFormat.TABLE).print(VersionReports.of(client.touch(key.of(this), ttl)));
+    printTable(VersionReports.of(client.touch(key.of(this), ttl)));
     return ExitCodes.OK;
   }
 }

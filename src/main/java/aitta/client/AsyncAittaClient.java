@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -33,14 +34,12 @@ public final class AsyncAittaClient {
   }
 
   public CompletionStage<ReadResult> get(Key key, ReadOptions options) {
-    HttpCall call = ObjectRequests.read(key, options);
-    return send(call, reply -> ResultParser.toRead(call, reply));
+    return send(ObjectRequests.read(key, options), ResultParser::toRead);
   }
 
   /** Reads one of several siblings. The context covers only that version. */
   public CompletionStage<ReadResult> getSibling(Key key, String etag, ReadOptions options) {
-    HttpCall call = ObjectRequests.sibling(key, etag, options);
-    return send(call, reply -> ResultParser.toRead(call, reply));
+    return send(ObjectRequests.sibling(key, etag, options), ResultParser::toRead);
   }
 
   public CompletionStage<WriteResult> put(Key key, Value value) {
@@ -48,8 +47,7 @@ public final class AsyncAittaClient {
   }
 
   public CompletionStage<WriteResult> put(Key key, Value value, WriteOptions options) {
-    HttpCall call = ObjectRequests.put(key, value, options, false);
-    return send(call, reply -> ResultParser.toWritten(call, reply));
+    return send(ObjectRequests.put(key, value, options, false), ResultParser::toWritten);
   }
 
   /**
@@ -58,15 +56,17 @@ public final class AsyncAittaClient {
    */
   public CompletionStage<ReadResult> putAndGet(Key key, Value value, WriteOptions options) {
     HttpCall call = ObjectRequests.put(key, value, options, true);
-    return send(
-        call,
-        reply -> {
-          if (reply.status() != 204) {
-            return ResultParser.toRead(call, reply);
-          }
-          WriteResult written = ResultParser.toWritten(call, reply); // expired already, for example
-          return new ReadResult.Missing(written.context());
-        });
+    return dispatcher
+        .send(call)
+        .thenApply(
+            reply -> {
+              if (reply.status() != 204) {
+                return ResultParser.toRead(call, reply);
+              }
+              WriteResult written =
+                  ResultParser.toWritten(call, reply); // expired already, for example
+              return new ReadResult.Missing(written.context());
+            });
   }
 
   public CompletionStage<WriteResult> delete(Key key) {
@@ -75,8 +75,7 @@ public final class AsyncAittaClient {
 
   /** Deletes a key. Succeeds even if the key does not exist. */
   public CompletionStage<WriteResult> delete(Key key, WriteOptions options) {
-    HttpCall call = ObjectRequests.delete(key, options);
-    return send(call, reply -> ResultParser.toWritten(call, reply));
+    return send(ObjectRequests.delete(key, options), ResultParser::toWritten);
   }
 
   /**
@@ -86,8 +85,7 @@ public final class AsyncAittaClient {
    * @param ttl null for the bucket's default
    */
   public CompletionStage<WriteResult> touch(Key key, Duration ttl) {
-    HttpCall call = ObjectRequests.touch(key, ttl);
-    return send(call, reply -> ResultParser.toWritten(call, reply));
+    return send(ObjectRequests.touch(key, ttl), ResultParser::toWritten);
   }
 
   /** Adds to a number; see {@link AittaClient#add}. */
@@ -96,14 +94,12 @@ public final class AsyncAittaClient {
   }
 
   public CompletionStage<BigDecimal> add(Key key, BigDecimal number, WriteOptions options) {
-    HttpCall call = ObjectRequests.add(key, number, options);
-    return send(call, reply -> ResultParser.toNumber(call, reply));
+    return send(ObjectRequests.add(key, number, options), ResultParser::toNumber);
   }
 
   /** Reads a page of an object's fields. */
   public CompletionStage<ReadResult.Fields> page(Key object, FieldOptions options) {
-    HttpCall call = options.call(object);
-    return send(call, reply -> ResultParser.toFields(call, reply));
+    return send(options.call(object), ResultParser::toFields);
   }
 
   /** Reads, merges and writes until no siblings are left; see {@link AittaClient#update}. */
@@ -152,17 +148,19 @@ public final class AsyncAittaClient {
       ids.add(isRead ? null : (write.id() == null ? write.once() : write).idOfCall());
     }
     HttpCall call = BatchCodec.atomic(all, ids, options);
-    return send(call, reply -> BatchCodec.results(call, reply, all));
+    return dispatcher.send(call).thenApply(reply -> BatchCodec.results(call, reply, all));
   }
 
   /** Returns the state of a key on each owner and fallback node, not merged. */
   public CompletionStage<ExplainReport> explain(Key key) {
     HttpCall call = ObjectRequests.explain(key);
-    return send(call, reply -> ResultParser.json(call, reply, ExplainReport.class));
+    return dispatcher
+        .send(call)
+        .thenApply(reply -> ResultParser.json(call, reply, ExplainReport.class));
   }
 
-  private <T> CompletableFuture<T> send(HttpCall call, Function<HttpReply, T> use) {
-    return dispatcher.send(call).thenApply(use);
+  private <T> CompletableFuture<T> send(HttpCall call, BiFunction<HttpCall, HttpReply, T> parser) {
+    return dispatcher.send(call).thenApply(reply -> parser.apply(call, reply));
   }
 
   void close() {

@@ -3,7 +3,6 @@ package aitta.client;
 import aitta.api.BatchAnswer;
 import aitta.api.BatchRequest;
 import aitta.api.FieldPage;
-import aitta.api.Json;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.SiblingList;
@@ -71,8 +70,7 @@ final class BatchCodec {
     return HttpCall.change("POST", target.toString(), repeat)
         .patient(timeout)
         .within(options.timeout())
-        .with("Content-Type", "application/json")
-        .with(Json.bytes(new BatchRequest(sent)));
+        .withJson(new BatchRequest(sent));
   }
 
   /** Grows with each hundred operations, as the server's does, but leaves time for another node. */

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** Sends a batch, and repeats the operations that failed if they may be repeated. */
 final class BatchSender {
@@ -49,11 +50,7 @@ final class BatchSender {
     if (operations.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    List<Integer> all = new ArrayList<>(operations.size());
-    for (int i = 0; i < operations.size(); i++) {
-      all.add(i);
-    }
-    return round(all, 0);
+    return round(IntStream.range(0, operations.size()).boxed().toList(), 0);
   }
 
   private CompletionStage<List<BatchResult>> round(List<Integer> open, int round) {

@@ -5,7 +5,6 @@ import aitta.api.BucketPage;
 import aitta.api.BucketSizePage;
 import aitta.api.ConflictPage;
 import aitta.api.DeletionReport;
-import aitta.api.Json;
 import aitta.client.error.AittaException;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;
@@ -91,8 +90,7 @@ public final class Buckets {
     return document(
         HttpCall.change("PUT", TargetBuilder.bucket(bucket).toString(), Repeat.HARMLESS)
             .patient(CHANGE)
-            .with("Content-Type", "application/json")
-            .with(Json.bytes(change.properties())));
+            .withJson(change.properties()));
   }
 
   private BucketDocument document(HttpCall call) {

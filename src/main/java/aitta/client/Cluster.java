@@ -4,7 +4,6 @@ import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
 import aitta.api.DurationText;
-import aitta.api.Json;
 import aitta.api.KeyText;
 import aitta.api.LocateReport;
 import aitta.api.LossReport;
@@ -128,10 +127,7 @@ public final class Cluster {
 
   private BackupReport backup(Map<String, ?> fields, Repeat repeat) {
     HttpCall call =
-        HttpCall.change("POST", "/v1/cluster/backup", repeat)
-            .patient(CHANGE)
-            .with("Content-Type", "application/json")
-            .with(Json.bytes(fields));
+        HttpCall.change("POST", "/v1/cluster/backup", repeat).patient(CHANGE).withJson(fields);
     return sent(call, BackupReport.class);
   }
 

@@ -13,8 +13,6 @@ final class HttpRequestWriter implements RequestWriter {
   private final byte[] writeAfter;
 
   /**
-   * Prepares the writer.
-   *
    * @param readQuery empty, or beginning with a question mark, as is {@code writeQuery}
    * @param token empty for none
    */

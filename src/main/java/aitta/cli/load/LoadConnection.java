@@ -30,8 +30,6 @@ final class LoadConnection {
   private long retryNanos;
 
   /**
-   * Prepares a connection.
-   *
    * @param encryption null for none
    */
   LoadConnection(

@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,8 +46,6 @@ public final class LoadRun {
   private final Consumer<String> say;
 
   /**
-   * Prepares a run.
-   *
    * @param say receives a line of progress each second
    * @throws IllegalArgumentException if the plan's authorities cannot be read
    */
@@ -215,8 +214,6 @@ public final class LoadRun {
     private int round;
 
     /**
-     * Prepares the phase.
-     *
      * @param acknowledged number of the newest acknowledged write, by key; updated
      */
     FillPhase(TestValues values, int[] acknowledged) {
@@ -258,12 +255,8 @@ public final class LoadRun {
     }
 
     /** Number of keys that could not be written. */
-    int missing() {
-      int missing = 0;
-      for (int number : acknowledged) {
-        missing += number == 0 ? 1 : 0;
-      }
-      return missing;
+    long missing() {
+      return Arrays.stream(acknowledged).filter(number -> number == 0).count();
     }
   }
 }

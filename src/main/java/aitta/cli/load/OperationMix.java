@@ -19,8 +19,6 @@ final class OperationMix implements OperationSource {
   private boolean overlaps; // whether writes of the key overlapped, so that their order is unknown
 
   /**
-   * Prepares the mix.
-   *
    * @param acknowledged number of the newest acknowledged write, by key, 0 for none; updated
    */
   OperationMix(

@@ -16,8 +16,6 @@ final class RedisRequestWriter implements RequestWriter {
   private final byte[] size;
 
   /**
-   * Prepares the writer.
-   *
    * @param database number of the database
    * @param token empty for none
    */

@@ -37,8 +37,6 @@ public final class LocalCluster {
   private boolean stopping;
 
   /**
-   * Prepares a cluster.
-   *
    * @param command makes the command line of a node
    * @param out receives the progress
    */

@@ -13,10 +13,6 @@ import java.nio.file.Path;
 public record NodePlan(String id, int peerPort, int httpPort, Path data, boolean encrypted) {
   static final String HOST = "127.0.0.1";
 
-  NodePlan(String id, int peerPort, int httpPort, Path data) {
-    this(id, peerPort, httpPort, data, false);
-  }
-
   /** Log file of the node; warnings and errors go to the console, too. */
   public Path logFile() {
     return data.resolve("node.log");

@@ -2,6 +2,7 @@ package aitta.cli.local;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -47,11 +48,8 @@ public final class ParentWatch {
   }
 
   private static void awaitEnd(InputStream fromParent) {
-    byte[] ignored = new byte[64];
     try {
-      while (fromParent.read(ignored) >= 0) {
-        // Nothing is ever sent; any bytes are ignored.
-      }
+      fromParent.transferTo(OutputStream.nullOutputStream()); // nothing is ever sent
     } catch (IOException e) {
       // An unreadable pipe also means that the parent is gone.
       return;

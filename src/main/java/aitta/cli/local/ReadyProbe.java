@@ -1,9 +1,9 @@
 package aitta.cli.local;
 
+import aitta.api.Json;
 import aitta.client.TrustedServers;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,13 +23,10 @@ final class ReadyProbe {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private final ObjectMapper json = new ObjectMapper();
   private final HttpClient client;
   private final Duration timeout;
 
   /**
-   * Prepares the probe.
-   *
    * @param authorities PEM file of the authorities trusted for https; null where the nodes speak
    *     http
    * @throws CannotStartException if it cannot be read
@@ -77,16 +74,13 @@ final class ReadyProbe {
     return cause.getMessage();
   }
 
-  private String detail(HttpResponse<String> response) {
+  private static String detail(HttpResponse<String> response) {
+    String otherwise = "answers " + response.statusCode();
     try {
-      JsonNode detail = json.readTree(response.body()).path("detail");
-      if (detail.isTextual()) {
-        return detail.textValue();
-      }
+      JsonNode detail = Json.MAPPER.readTree(response.body()).path("detail");
+      return detail.isTextual() ? detail.textValue() : otherwise;
     } catch (JsonProcessingException e) {
-      // Not a problem document, so the status has to do.
-      return "answers " + response.statusCode();
+      return otherwise; // not a problem document, so the status has to do
     }
-    return "answers " + response.statusCode();
   }
 }

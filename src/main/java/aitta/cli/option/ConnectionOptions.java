@@ -25,7 +25,6 @@ public final class ConnectionOptions {
       names = "--deadline",
       paramLabel = "TIME",
       defaultValue = "10s",
-      converter = DurationConverter.class,
       description = "Time after which to give up, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
   private Duration deadline;
 

@@ -30,28 +30,18 @@ public final class ExitCodes {
     if (failure instanceof PreconditionFailedException) {
       return PRECONDITION;
     }
-    return failure instanceof RefusedException refused ? of(refused.type().orElse(null)) : FAILED;
+    return failure instanceof RefusedException refused
+        ? refused.type().map(ExitCodes::of).orElse(FAILED)
+        : FAILED;
   }
 
   private static int of(ProblemType type) {
-    if (type == null) {
-      return FAILED;
-    }
-    switch (type) {
-      case INVALID_REQUEST:
-        return USAGE;
-      case NOT_FOUND:
-        return NOT_FOUND;
-      case UNAUTHENTICATED:
-      case FORBIDDEN:
-        return FORBIDDEN;
-      case OVERLOADED:
-      case BUSY:
-      case QUORUM_NOT_MET:
-      case NOT_READY:
-        return UNAVAILABLE;
-      default:
-        return FAILED;
-    }
+    return switch (type) {
+      case INVALID_REQUEST -> USAGE;
+      case NOT_FOUND -> NOT_FOUND;
+      case UNAUTHENTICATED, FORBIDDEN -> FORBIDDEN;
+      case OVERLOADED, BUSY, QUORUM_NOT_MET, NOT_READY -> UNAVAILABLE;
+      default -> FAILED;
+    };
   }
 }

@@ -16,7 +16,6 @@ public final class ProgressWait {
       names = "--wait",
       paramLabel = "TIME",
       defaultValue = "1h",
-      converter = DurationConverter.class,
       description =
           "Longest wait for the end (default: ${DEFAULT-VALUE}); the cluster continues afterwards.")
   private Duration limit;

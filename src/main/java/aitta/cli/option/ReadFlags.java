@@ -19,7 +19,6 @@ public final class ReadFlags {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
       description = "Time limit of the cluster for a request, 1ms to 60s (default: 2s).")
   private Duration timeout;
 

@@ -22,7 +22,6 @@ public final class WriteFlags {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
       description = "Time limit of the cluster for a request, 1ms to 60s (default: 2s).")
   private Duration timeout;
 

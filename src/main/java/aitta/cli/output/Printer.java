@@ -47,14 +47,9 @@ public final class Printer {
    */
   public void entry(List<String> row, Object document) {
     switch (format) {
-      case TABLE:
-        table.add(row);
-        break;
-      case JSON:
-        out.println(Json.text(document));
-        break;
-      default:
-        out.println(String.join("\t", row));
+      case TABLE -> table.add(row);
+      case JSON -> out.println(Json.text(document));
+      default -> out.println(String.join("\t", row));
     }
   }
 

@@ -35,8 +35,6 @@ public final class ProgressBar {
   private String heldUpBy = "";
 
   /**
-   * Prepares the display.
-   *
    * @param what name of the operation, such as {@code import}
    * @param unit of the count, such as {@code keys}
    * @param nanos clock, as {@link System#nanoTime} counts

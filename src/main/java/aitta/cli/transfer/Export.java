@@ -35,8 +35,6 @@ public final class Export {
       System.nanoTime() - NOTE_NANOS; // the first batch writes a checkpoint at once
 
   /**
-   * Prepares an export.
-   *
    * @param prefix null for all keys
    */
   public Export(AittaClient client, String bucket, Format format, byte[] prefix, ProgressBar bar) {

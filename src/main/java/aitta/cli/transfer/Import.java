@@ -6,7 +6,6 @@ import aitta.client.AittaClient;
 import aitta.client.ReadResult;
 import aitta.core.model.Key;
 import java.io.BufferedInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.zip.CRC32;
 import java.util.zip.Checksum;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
+import org.apache.commons.io.input.BoundedInputStream;
 
 /** Imports a file or a stream into a bucket, with a checkpoint. */
 public final class Import {
@@ -41,8 +41,6 @@ public final class Import {
   private long notedAt = System.nanoTime();
 
   /**
-   * Prepares an import.
-   *
    * @param verifies whether all values are read back and compared
    */
   public Import(
@@ -182,14 +180,17 @@ public final class Import {
 
   private String through(Path file, InputStream standard, Work work) throws IOException {
     long total = file == null ? 0 : Files.size(file);
-    try (Counted in = new Counted(file == null ? standard : Files.newInputStream(file))) {
+    try (BoundedInputStream in =
+        BoundedInputStream.builder()
+            .setInputStream(file == null ? standard : Files.newInputStream(file))
+            .get()) {
       String refusal =
           work.run(
               format.reader(unpacked(in), leftOut),
               finished -> {
                 items += finished.size();
                 finished.forEach(item -> item.addTo(sum));
-                bar.at(items, in.count, total);
+                bar.at(items, in.getCount(), total);
               });
       if (refusal == null) {
         bar.end(items);
@@ -224,28 +225,5 @@ public final class Import {
 
   private Checkpoint checkpoint(String last) {
     return new Checkpoint("import", cluster, bucket, format, null, items, sum.getValue(), last);
-  }
-
-  /** Counts the bytes that were read. */
-  private static final class Counted extends FilterInputStream {
-    private long count;
-
-    Counted(InputStream in) {
-      super(in);
-    }
-
-    @Override
-    public int read() throws IOException {
-      int b = super.read();
-      count += b < 0 ? 0 : 1;
-      return b;
-    }
-
-    @Override
-    public int read(byte[] buffer, int from, int length) throws IOException {
-      int read = super.read(buffer, from, length);
-      count += Math.max(0, read);
-      return read;
-    }
   }
 }

@@ -56,8 +56,6 @@ public final class Importer {
   private long expired;
 
   /**
-   * Prepares the importer.
-   *
    * @param format of the source
    * @param comparison reads back what was written; null for none
    */
@@ -223,7 +221,7 @@ public final class Importer {
     // 409: more siblings than this cluster allows.
     boolean isItsFault = Set.of(400, 409, 413).contains(problem.status());
     if (!isItsFault || !leftOut.isKept()) {
-      throw TransferException.of(item, problem);
+      throw new TransferException(item.name(), problem);
     }
     try {
       leftOut.keep(item);

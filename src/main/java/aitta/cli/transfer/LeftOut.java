@@ -12,8 +12,6 @@ public final class LeftOut {
   private long count;
 
   /**
-   * Prepares the count.
-   *
    * @param file receives lines and items that can't be imported; null if these end the import
    */
   public LeftOut(Path file) {

@@ -53,8 +53,6 @@ public final class Restorer {
   private long bytes;
 
   /**
-   * Prepares a restore.
-   *
    * @param warnings receives a line for each skipped part
    */
   public Restorer(

@@ -8,6 +8,7 @@ import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -214,10 +215,8 @@ final class TarReader implements ItemReader {
     }
 
     boolean isComplete() throws IOException {
-      byte[] rest = new byte[BUFFER];
-      while (read(rest, 0, rest.length) >= 0) {
-        // padding
-      }
+      transferTo(OutputStream.nullOutputStream()); // padding
+
       return zeros >= EMPTY_RECORDS;
     }
   }

@@ -1,7 +1,6 @@
 package aitta.cli.transfer;
 
 import aitta.client.error.AittaException;
-import aitta.client.error.RefusedException;
 
 /** A transfer failed at a key, which the message names. */
 public final class TransferException extends RuntimeException {
@@ -13,9 +12,5 @@ public final class TransferException extends RuntimeException {
   /** Reason of the failure. */
   public AittaException reason() {
     return (AittaException) getCause();
-  }
-
-  static TransferException of(Item item, RefusedException cause) {
-    return new TransferException(item.name(), cause);
   }
 }

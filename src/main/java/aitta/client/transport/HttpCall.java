@@ -1,5 +1,6 @@
 package aitta.client.transport;
 
+import aitta.api.Json;
 import aitta.core.model.Key;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -65,6 +66,10 @@ public record HttpCall(
   public HttpCall with(byte[] bytes) {
     return new HttpCall(
         method, target, headers, bytes, key, firstOwner, repeat, patience, isWanted);
+  }
+
+  public HttpCall withJson(Object document) {
+    return with("Content-Type", "application/json").with(Json.bytes(document));
   }
 
   /**

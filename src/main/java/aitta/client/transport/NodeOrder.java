@@ -2,6 +2,7 @@ package aitta.client.transport;
 
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,12 +48,8 @@ final class NodeOrder {
   }
 
   private static List<URI> rotated(List<URI> nodes, int start) {
-    if (nodes.size() < 2) {
-      return nodes;
-    }
-    int first = Math.floorMod(start, nodes.size());
-    List<URI> rotated = new ArrayList<>(nodes.subList(first, nodes.size()));
-    rotated.addAll(nodes.subList(0, first));
+    List<URI> rotated = new ArrayList<>(nodes);
+    Collections.rotate(rotated, -Math.floorMod(start, Math.max(1, nodes.size())));
     return rotated;
   }
 }

@@ -51,20 +51,13 @@ public final class RetryPolicy {
   }
 
   static Verdict judge(HttpReply reply) {
-    switch (reply.status()) {
-      case 408:
-      case 429:
-        return Verdict.NOT_DONE;
-      case 500:
-        return Verdict.DEFECT;
-      case 502: // from a proxy in front of the nodes
-      case 504:
-        return Verdict.LOST;
-      case 503:
-        return judge503(reply);
-      default:
-        return Verdict.OVER;
-    }
+    return switch (reply.status()) {
+      case 408, 429 -> Verdict.NOT_DONE;
+      case 500 -> Verdict.DEFECT;
+      case 502, 504 -> Verdict.LOST; // from a proxy in front of the nodes
+      case 503 -> judge503(reply);
+      default -> Verdict.OVER;
+    };
   }
 
   private static Verdict judge503(HttpReply reply) {

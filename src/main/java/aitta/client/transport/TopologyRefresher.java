@@ -57,11 +57,7 @@ public final class TopologyRefresher {
     lastNanos = System.nanoTime();
     started = true;
     suspected = false;
-    refresh()
-        .whenComplete(
-            (done, failure) -> {
-              running.set(false);
-            });
+    refresh().whenComplete((done, failure) -> running.set(false));
   }
 
   private boolean isDue(long now) {

@@ -23,7 +23,7 @@
  * }</pre>
  *
  * <p>{@link aitta.core.strong.RequestJudge} does so for requests of the HTTP API, and {@link
- * aitta.core.strong.RangeListing} answers listings.
+ * aitta.core.strong.RangeListing} makes the entries of listings.
  *
  * <ul>
  *   <li>Answers, also those of reads, are given once the entry is decided; at once if it

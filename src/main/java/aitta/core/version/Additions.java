@@ -82,13 +82,10 @@ public sealed interface Additions {
   }
 
   private static Additions readKind(int kind, Input in) {
-    switch (kind) {
-      case 1:
-        return new Total(Dot.readFrom(in));
-      case 2:
-        return new Replaced(readTotals(in));
-      default:
-        throw new MalformedException("additions of unknown kind " + kind);
-    }
+    return switch (kind) {
+      case 1 -> new Total(Dot.readFrom(in));
+      case 2 -> new Replaced(readTotals(in));
+      default -> throw new MalformedException("additions of unknown kind " + kind);
+    };
   }
 }

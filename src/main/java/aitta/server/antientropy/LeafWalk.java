@@ -64,8 +64,6 @@ final class LeafWalk {
   private boolean done;
 
   /**
-   * Prepares a walk.
-   *
    * @param differing in ascending order
    */
   LeafWalk(List<Leaf> differing) {

@@ -144,7 +144,7 @@ final class ChannelCommands {
     }
     boolean isOfNames = what.endsWith("NUMSUB");
     if (isOfNames && call.size() == 2) {
-      return Reply.all(List.of()).now();
+      return Reply.array().now();
     }
     if (!isOfNames && call.size() > 3) {
       throw call.wrongNumber();

@@ -62,25 +62,18 @@ final class ConfigCommand {
       String letters = settings.getOrDefault(nameOfKeyEvents(call.session()), "");
       all.put(KEY_EVENTS, KeyEvents.normalized(letters));
     }
-    Map<String, String> found = new TreeMap<>();
+    Map<String, Reply> found = new TreeMap<>();
     for (int i = 2; i < call.size(); i++) {
       Glob pattern =
           new Glob(call.text(i).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
       all.forEach(
           (name, value) -> {
             if (pattern.matches(name.getBytes(StandardCharsets.UTF_8))) {
-              found.put(name, value);
+              found.put(name, Reply.of(value));
             }
           });
     }
-    return out -> {
-      out.map(found.size());
-      found.forEach(
-          (name, value) -> {
-            out.bulk(name);
-            out.bulk(value);
-          });
-    };
+    return Reply.map(found);
   }
 
   private static CompletionStage<Reply> set(Invocation call) {

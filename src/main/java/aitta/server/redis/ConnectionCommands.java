@@ -5,7 +5,6 @@ import aitta.server.redis.command.Arguments;
 import aitta.server.redis.command.Keys;
 import aitta.server.redis.command.RedisError;
 import aitta.server.redis.command.Reply;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Commands on the connection itself. */
@@ -30,10 +29,10 @@ final class ConnectionCommands {
     }
     if (call.session().onlyListens()) {
       byte[] sent = call.size() == 1 ? new byte[0] : call.bytes(1);
-      return Reply.all(List.of(Reply.of("pong"), Reply.of(sent))).now();
+      return Reply.array(Reply.of("pong"), Reply.of(sent)).now();
     }
-    Reply pong = out -> out.simple("PONG");
-    return (call.size() == 1 ? pong : Reply.of(call.bytes(1))).now();
+
+    return (call.size() == 1 ? Reply.simple("PONG") : Reply.of(call.bytes(1))).now();
   }
 
   private static CompletionStage<Reply> quit(Invocation call) {
@@ -43,8 +42,7 @@ final class ConnectionCommands {
 
   private static CompletionStage<Reply> reset(Invocation call) {
     call.session().reset();
-    Reply done = out -> out.simple("RESET");
-    return done.now();
+    return Reply.simple("RESET").now();
   }
 
   private static CompletionStage<Reply> select(Invocation call) {

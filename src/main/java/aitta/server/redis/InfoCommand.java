@@ -85,18 +85,19 @@ final class InfoCommand {
     return List.of(
         "redis_version:" + ServerCommands.VERSION,
         "redis_mode:" + ServerCommands.mode(call.session()),
-        "os:" + String.join(" ", property("os.name"), property("os.version"), property("os.arch")),
-        "arch_bits:" + (property("os.arch").contains("64") ? 64 : 32),
+        "os:"
+            + String.join(
+                " ",
+                System.getProperty("os.name"),
+                System.getProperty("os.version"),
+                System.getProperty("os.arch")),
+        "arch_bits:" + (System.getProperty("os.arch").contains("64") ? 64 : 32),
         "process_id:" + ProcessHandle.current().pid(),
         "run_id:" + RUN_ID,
         "tcp_port:" + call.session().port(),
         "server_time_usec:" + System.currentTimeMillis() * 1000,
         "uptime_in_seconds:" + seconds,
         "uptime_in_days:" + seconds / 86_400);
-  }
-
-  private static String property(String name) {
-    return System.getProperty(name);
   }
 
   private static List<String> clients(Invocation call) {

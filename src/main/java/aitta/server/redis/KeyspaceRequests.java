@@ -130,12 +130,7 @@ final class KeyspaceRequests {
   private static CompletionStage<Reply> scan(Invocation call) {
     Session session = call.session();
     List<Integer> ranges = searched(call, patternOf(call));
-    long cursor;
-    try {
-      cursor = Long.parseUnsignedLong(call.text(1));
-    } catch (NumberFormatException e) {
-      throw new RedisError("ERR invalid cursor");
-    }
+    long cursor = call.cursor(1);
     // A range that another node has got meanwhile is told by that one.
     int next = (int) Math.min(Integer.MAX_VALUE, cursor >>> Cursors.BITS);
     int range = ranges.stream().filter(one -> one >= next).findFirst().orElse(-1);
@@ -156,13 +151,7 @@ final class KeyspaceRequests {
   }
 
   private static CompletionStage<Reply> step(long cursor, byte[] names) {
-    Reply step =
-        out -> {
-          out.array(2);
-          out.bulk(Long.toString(cursor));
-          out.encoded(names);
-        };
-    return step.now();
+    return Reply.array(Reply.of(Long.toString(cursor)), out -> out.encoded(names)).now();
   }
 
   private static CompletionStage<Reply> flushAll(Invocation call) {

@@ -32,8 +32,7 @@ public final class RedisTraffic {
 
   /** Is told of each command that ends. Must be cheap, and not block. */
   public interface Meter {
-    /** Measures nothing. */
-    Meter NONE = (family, result, nanos) -> {};
+    ;
 
     void ended(CommandFamily family, Result result, long nanos);
   }

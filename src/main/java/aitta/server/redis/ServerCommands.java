@@ -27,8 +27,8 @@ final class ServerCommands {
         1,
         Access.ANY_TOKEN,
         Keys.NONE,
-        call -> Reply.all(List.of(Reply.of("master"), Reply.of(0), Reply.all(List.of()))).now());
-    table.add("TIME", 1, Access.ANY_TOKEN, Keys.NONE, ServerCommands::time);
+        call -> Reply.array(Reply.of("master"), Reply.of(0), Reply.array()).now());
+    table.add("TIME", 1, Access.ANY_TOKEN, Keys.NONE, call -> time().now());
     table.add("WAIT", 3, Access.ANY_TOKEN, Keys.NONE, ServerCommands::await);
     table.add("WAITAOF", 4, Access.ANY_TOKEN, Keys.NONE, ServerCommands::awaitDisks);
     table.add("CONFIG", -2, Access.ANY_TOKEN, Keys.NONE, ConfigCommand::run);
@@ -40,15 +40,10 @@ final class ServerCommands {
     return session.isOfCluster() ? "cluster" : "standalone";
   }
 
-  private static CompletionStage<Reply> time(Invocation call) {
+  private static Reply time() {
     long now = System.currentTimeMillis();
-    Reply time =
-        out -> {
-          out.array(2);
-          out.bulk(Long.toString(now / 1000));
-          out.bulk(Long.toString(now % 1000 * 1000));
-        };
-    return time.now();
+    return Reply.array(
+        Reply.of(Long.toString(now / 1000)), Reply.of(Long.toString(now % 1000 * 1000)));
   }
 
   /** Each write was on the disks of so many others before it was answered. */
@@ -67,7 +62,7 @@ final class ServerCommands {
       throw new RedisError("ERR value is out of range, must be positive");
     }
     checkTimeout(call, 3);
-    return others(call).thenApply(count -> Reply.all(List.of(Reply.of(1), Reply.of(count))));
+    return others(call).thenApply(count -> Reply.array(Reply.of(1), Reply.of(count)));
   }
 
   private static void checkTimeout(Invocation call, int at) {

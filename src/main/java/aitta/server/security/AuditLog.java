@@ -27,8 +27,6 @@ public final class AuditLog implements AuditSink {
   }
 
   /**
-   * Prepares the log.
-   *
    * @param nanos monotonic clock
    */
   AuditLog(LongSupplier nanos) {

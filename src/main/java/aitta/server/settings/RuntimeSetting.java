@@ -114,31 +114,27 @@ public enum RuntimeSetting {
    */
   public static String wrong(String key, String value) {
     Form form = find(key).map(one -> one.form).orElse(Form.LEVEL);
-    switch (form) {
-      case RATE:
-        return isWithin(bytes(value), 64L << 10, 10L << 30)
-            ? null
-            : "a size from 64KiB to 10GiB, such as 16MiB";
-      case HINTS:
-        return isWithin(number(value), 1, 10_000) ? null : "a number from 1 to 10000";
-      case CONCURRENCY:
-        return isWithin(number(value), 1, 64) ? null : "a number from 1 to 64";
-      case EVENTS:
-        return value.matches("[KEAg$lshzxetdmn]{0,32}")
-            ? null
-            : "letters of KEA g$lshzxetd mn, or none";
-      case SCHEDULE:
-        return value.isEmpty() || BackupSchedule.parse(value) != null
-            ? null
-            : "such as 'shop every 1m keep 7d', or empty for none";
-      default:
-        return level(value) != null
-            ? null
-            : "one of "
-                + Arrays.stream(Level.values())
-                    .map(level -> level.name().toLowerCase(Locale.ROOT))
-                    .collect(Collectors.joining(", "));
-    }
+    return switch (form) {
+      case RATE ->
+          isWithin(bytes(value), 64L << 10, 10L << 30)
+              ? null
+              : "a size from 64KiB to 10GiB, such as 16MiB";
+      case HINTS -> isWithin(number(value), 1, 10_000) ? null : "a number from 1 to 10000";
+      case CONCURRENCY -> isWithin(number(value), 1, 64) ? null : "a number from 1 to 64";
+      case EVENTS ->
+          value.matches("[KEAg$lshzxetdmn]{0,32}") ? null : "letters of KEA g$lshzxetd mn, or none";
+      case SCHEDULE ->
+          value.isEmpty() || BackupSchedule.parse(value) != null
+              ? null
+              : "such as 'shop every 1m keep 7d', or empty for none";
+      default ->
+          level(value) != null
+              ? null
+              : "one of "
+                  + Arrays.stream(Level.values())
+                      .map(level -> level.name().toLowerCase(Locale.ROOT))
+                      .collect(Collectors.joining(", "));
+    };
   }
 
   private static boolean isWithin(long value, long least, long most) {

@@ -27,7 +27,7 @@ class ChildJvmTest {
 
   @Test
   void heapAndOptionsReachTheLauncherAsOneText() {
-    NodePlan farm = new NodePlan("n1", 7600, 8080, Path.of("/data of Anna's farm/n1"));
+    NodePlan farm = new NodePlan("n1", 7600, 8080, Path.of("/data of Anna's farm/n1"), false);
     ChildJvm jvm = new ChildJvm(Path.of("/jdk"), Path.of("a.jar"), "-Da=b", new Heap(512));
     assertThat(jvm.command(farm))
         .containsExactly(
@@ -42,7 +42,7 @@ class ChildJvmTest {
 
   @Test
   void garbageCollectorOfTheUserReplacesThatOfTheHeap() {
-    NodePlan node = new NodePlan("n1", 7600, 8080, Path.of("/data"));
+    NodePlan node = new NodePlan("n1", 7600, 8080, Path.of("/data"), false);
     ChildJvm jvm = new ChildJvm(Path.of("/jdk"), Path.of("a"), "-XX:+UseZGC", new Heap(512));
     assertThat(jvm.command(node).get(2)).contains("UseZGC", "-Xmx512m").doesNotContain("SerialGC");
   }

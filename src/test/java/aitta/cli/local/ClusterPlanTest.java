@@ -25,9 +25,9 @@ class ClusterPlanTest {
   void nodesHaveNumbersAndPortsInARow() {
     assertThat(plan(3).list())
         .containsExactly(
-            new NodePlan("n1", 7600, 8080, folder.resolve("n1")),
-            new NodePlan("n2", 7601, 8081, folder.resolve("n2")),
-            new NodePlan("n3", 7602, 8082, folder.resolve("n3")));
+            new NodePlan("n1", 7600, 8080, folder.resolve("n1"), false),
+            new NodePlan("n2", 7601, 8081, folder.resolve("n2"), false),
+            new NodePlan("n3", 7602, 8082, folder.resolve("n3"), false));
   }
 
   @Test

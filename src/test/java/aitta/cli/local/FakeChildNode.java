@@ -30,7 +30,7 @@ final class FakeChildNode {
     List<String> orders = Arrays.asList(args);
     if (orders.contains("--again")) {
       int http = Integer.parseInt(System.getenv("AITTA_HTTP_PORT"));
-      NodePlan node = new NodePlan(id, 0, http, Path.of(System.getenv("AITTA_DATA_DIR")));
+      NodePlan node = new NodePlan(id, 0, http, Path.of(System.getenv("AITTA_DATA_DIR")), false);
       Integer done = new StartRequest(node).toCluster(null, System.out);
       if (done != null) {
         System.exit(done);

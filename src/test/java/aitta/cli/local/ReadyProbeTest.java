@@ -102,6 +102,6 @@ class ReadyProbeTest {
   }
 
   private static Answer ask(int port) throws InterruptedException {
-    return new ReadyProbe(null, TIMEOUT).ask(new NodePlan("n1", 7600, port, Path.of("n1")));
+    return new ReadyProbe(null, TIMEOUT).ask(new NodePlan("n1", 7600, port, Path.of("n1"), false));
   }
 }

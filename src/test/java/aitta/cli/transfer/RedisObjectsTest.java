@@ -6,7 +6,7 @@ import aitta.client.AittaClient;
 import aitta.core.model.Key;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.RangeListing;
+import aitta.core.strong.RangePages;
 import aitta.core.strong.RequestJudge;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
@@ -71,7 +71,7 @@ class RedisObjectsTest {
                 decide(objects -> new RequestJudge(objects, 3).run(request)));
     edge.backend.listScript =
         request ->
-            CompletableFuture.completedFuture(decide(one -> RangeListing.page(one, request)));
+            CompletableFuture.completedFuture(decide(one -> RangePages.page(one, request)));
     decide(
         objects -> {
           fill(objects);

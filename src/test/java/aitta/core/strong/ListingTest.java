@@ -70,6 +70,6 @@ class ListingTest {
   private ListOutcome.Page list(Show show, String from, String to, int limit) {
     ListRequest request =
         new ListRequest(show, from, to, limit, 1 << 20, false, Duration.ofSeconds(1));
-    return decided.decide(objects -> RangeListing.page(objects, request));
+    return decided.decide(objects -> RangePages.page(objects, request));
   }
 }

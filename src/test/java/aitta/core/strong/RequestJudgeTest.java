@@ -114,7 +114,7 @@ class RequestJudgeTest {
     assertThat(put(KEY.inMap("a"), "1")).isEqualTo(aList);
     assertThat(read(KEY.inMap("a")).siblings().isEmpty()).isTrue();
     ListRequest all = new ListRequest(Show.META, "", "", 10, 1 << 20, false, Duration.ofSeconds(1));
-    assertThat(decided.decide(store -> RangeListing.page(store, all)).entries())
+    assertThat(decided.decide(store -> RangePages.page(store, all)).entries())
         .extracting(ListEntry::kind)
         .containsExactly(PartKind.LIST);
     Outcome.PreconditionFailed refused =

@@ -3,6 +3,7 @@ package aitta.server.http;
 import aitta.core.version.ContextTokens;
 import aitta.server.http.backend.Backend;
 import aitta.server.http.backend.Protection;
+import aitta.server.http.backend.RequestKind;
 import aitta.server.http.backend.Telemetry;
 import aitta.server.http.message.EdgeSettings;
 import aitta.server.http.message.ServerNames;
@@ -13,6 +14,8 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
@@ -26,6 +29,23 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * each finds the backend empty; in another it serves one test.
  */
 public final class RunningEdge implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+  /** Counts nothing and reports nothing. */
+  private static final Telemetry NO_TELEMETRY =
+      new Telemetry() {
+        @Override
+        public void answered(RequestKind kind, int status, long nanos) {}
+
+        @Override
+        public CompletionStage<String> text() {
+          return CompletableFuture.completedFuture("");
+        }
+
+        @Override
+        public Duration slowRequest() {
+          return Duration.ofDays(1);
+        }
+      };
+
   public static final int MAX_VALUE = 100_000;
 
   /**
@@ -75,7 +95,7 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
   }
 
   public static RunningEdge start(EdgeSettings settings) {
-    return start(settings, Telemetry.NONE);
+    return start(settings, NO_TELEMETRY);
   }
 
   public static RunningEdge start(EdgeSettings settings, Telemetry telemetry) {
@@ -84,7 +104,7 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
 
   static RunningEdge start(Protection protection) {
     EdgeSettings settings = settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30));
-    return new RunningEdge(settings, Telemetry.NONE, protection);
+    return new RunningEdge(settings, NO_TELEMETRY, protection);
   }
 
   RunningEdge forOneTest() {

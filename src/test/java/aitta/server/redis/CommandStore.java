@@ -9,7 +9,7 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.Notice;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.RangeListing;
+import aitta.core.strong.RangePages;
 import aitta.server.redis.command.CommandJudge;
 import aitta.server.redis.command.CommandRequest;
 import aitta.server.redis.script.LuaScripts;
@@ -108,7 +108,7 @@ public final class CommandStore {
 
   /** Lists what is in one range. */
   ListOutcome list(ListRequest request) {
-    return decide(objects -> RangeListing.page(objects, request));
+    return decide(objects -> RangePages.page(objects, request));
   }
 
   private synchronized <T> T decide(int range, Function<ObjectStore, T> work) {

@@ -41,7 +41,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
     backend.channels = channels.of(0);
     channels.events =
         bucket -> backend.administration.settings.getOrDefault(RuntimeSetting.KEY_EVENTS.key(), "");
-    traffic = new RedisTraffic(settings.http(), RedisTraffic.Meter.NONE);
+    traffic = new RedisTraffic(settings.http(), (family, result, nanos) -> {});
     try {
       server =
           RedisServer.bind(

@@ -59,8 +59,6 @@ final class KeyStream {
   private final InFlightRequests.Room room; // for the lines that the client has not taken
 
   /**
-   * Prepares a stream.
-   *
    * @param whole the listing from its beginning; its limit is ignored
    * @param stall longest time without a line
    * @param room for what it holds

@@ -20,8 +20,6 @@ final class PermittedBuckets {
   private final List<String> prefixes;
 
   /**
-   * Prepares a listing.
-   *
    * @param prefixes sorted; none begins with another
    */
   PermittedBuckets(

@@ -44,8 +44,6 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   private volatile AsyncCallback<Integer> arrivals; // null where the length is known
 
   /**
-   * Prepares the sink.
-   *
    * @param nanos clock, as {@link System#nanoTime} counts
    */
   BodySink(

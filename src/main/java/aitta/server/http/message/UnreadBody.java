@@ -28,8 +28,6 @@ final class UnreadBody {
   private long read;
 
   /**
-   * Prepares the limits.
-   *
    * @param announced length of the whole body; -1 where unknown
    */
   UnreadBody(long announced) {

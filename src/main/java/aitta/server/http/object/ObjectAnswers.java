@@ -63,15 +63,12 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
       }
       view = new ClientView.One(version);
     }
-    switch (conditions.judge(view, now)) {
-      case FAILED:
-        return failed(seen, view);
-      case NOT_MODIFIED:
-        return AnswerBuilder.notModified(
-            view.currentEtag(), AnswerBuilder.headers(token(seen), quorum));
-      default:
-        return shown(view, seen, quorum, () -> SiblingsForm.of(accept), now);
-    }
+    return switch (conditions.judge(view, now)) {
+      case FAILED -> failed(seen, view);
+      case NOT_MODIFIED ->
+          AnswerBuilder.notModified(view.currentEtag(), AnswerBuilder.headers(token(seen), quorum));
+      default -> shown(view, seen, quorum, () -> SiblingsForm.of(accept), now);
+    };
   }
 
   private static Version find(ClientView view, String etag) {
@@ -180,17 +177,15 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
       return AnswerBuilder.value(one.version(), headers, now);
     }
     ClientView.Several several = (ClientView.Several) view;
-    switch (form.get()) {
-      case JSON:
-        return AnswerBuilder.siblings(several, headers, now);
-      case MULTIPART:
-        return AnswerBuilder.parts(several, headers, now);
-      default:
-        return Problems.answer(
-            ProblemType.NOT_ACCEPTABLE,
-            "the key has several versions, which can be sent as application/json or"
-                + " multipart/mixed");
-    }
+    return switch (form.get()) {
+      case JSON -> AnswerBuilder.siblings(several, headers, now);
+      case MULTIPART -> AnswerBuilder.parts(several, headers, now);
+      default ->
+          Problems.answer(
+              ProblemType.NOT_ACCEPTABLE,
+              "the key has several versions, which can be sent as application/json or"
+                  + " multipart/mixed");
+    };
   }
 
   private HttpResponse nothing(Siblings siblings, String quorum) {

@@ -116,4 +116,13 @@ public class Arguments {
     throw new RedisError(
         String.format("ERR unknown subcommand '%s'. Try %s HELP.", text(1), word(0)));
   }
+
+  /** Reads the cursor of a scan. */
+  public long cursor(int at) {
+    try {
+      return Long.parseUnsignedLong(text(at));
+    } catch (NumberFormatException e) {
+      throw new RedisError("ERR invalid cursor");
+    }
+  }
 }

@@ -135,8 +135,7 @@ final class FieldCommands {
     Key key = call.key();
     Fields fields = call.fields(kind);
     byte[] from =
-        call.cursors()
-            .find(ScanOptions.cursor(call, 2), call.bucket(), key, fields.all(), Field::name);
+        call.cursors().find(call.cursor(2), call.bucket(), key, fields.all(), Field::name);
     List<Reply> found = new ArrayList<>();
     int looked = 0;
     long bytes = 0;

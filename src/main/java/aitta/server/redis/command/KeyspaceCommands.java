@@ -72,7 +72,7 @@ final class KeyspaceCommands {
     byte[] from =
         call.cursors()
             .find(
-                ScanOptions.cursor(call, 1),
+                call.cursor(1),
                 call.bucket(),
                 null,
                 bucket(call).objects(),

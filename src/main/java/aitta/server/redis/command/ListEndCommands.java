@@ -149,6 +149,6 @@ final class ListEndCommands {
       return call.await(keys, Reply.NO_ARRAY);
     }
     List<byte[]> taken = take(call, key, fromLeft, count);
-    return Reply.all(List.of(Reply.of(key.name()), Reply.values(taken)));
+    return Reply.array(Reply.of(key.name()), Reply.values(taken));
   }
 }

@@ -6,9 +6,9 @@ import java.util.List;
 /** Ends a command that waits until there is something for it. */
 final class NothingYetException extends RuntimeException {
 
-  private final transient List<Key> keys;
-  private final transient Reply nothing;
-  private final transient List<byte[]> again;
+  private final List<Key> keys;
+  private final Reply nothing;
+  private final List<byte[]> again;
 
   /**
    * @param keys objects of which one has to change before

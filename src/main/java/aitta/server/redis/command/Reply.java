@@ -3,6 +3,7 @@ package aitta.server.redis.command;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -64,6 +65,22 @@ public interface Reply {
     return out -> {
       out.array(replies.size());
       replies.forEach(reply -> reply.writeTo(out));
+    };
+  }
+
+  static Reply array(Reply... replies) {
+    return all(List.of(replies));
+  }
+
+  /** Replies with names and what they stand for, in the order of the map. */
+  static Reply map(Map<String, Reply> all) {
+    return out -> {
+      out.map(all.size());
+      all.forEach(
+          (name, value) -> {
+            out.bulk(name);
+            value.writeTo(out);
+          });
     };
   }
 

@@ -45,15 +45,7 @@ record ScanOptions(Glob pattern, int count, String type, boolean isBare) {
     return new ScanOptions(pattern, (int) Math.min(MOST, Math.max(LEAST, count)), type, isBare);
   }
 
-  static long cursor(Arguments call, int at) {
-    try {
-      return Long.parseUnsignedLong(call.text(at));
-    } catch (NumberFormatException e) {
-      throw new RedisError("ERR invalid cursor");
-    }
-  }
-
   static Reply step(long cursor, List<Reply> found) {
-    return Reply.all(List.of(Reply.of(Long.toString(cursor)), Reply.all(found)));
+    return Reply.array(Reply.of(Long.toString(cursor)), Reply.all(found));
   }
 }

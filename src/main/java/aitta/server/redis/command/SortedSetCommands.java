@@ -60,7 +60,7 @@ final class SortedSetCommands {
       return withScore ? Reply.NO_ARRAY : Reply.NIL;
     }
     Reply rank = Reply.of(reversed ? members.count() - 1 - lower : lower);
-    return withScore ? Reply.all(List.of(rank, Score.reply(members.score(call.bytes(2))))) : rank;
+    return withScore ? Reply.array(rank, Score.reply(members.score(call.bytes(2)))) : rank;
   }
 
   private static Reply pop(Call call, boolean reversed) {
@@ -89,8 +89,7 @@ final class SortedSetCommands {
       return call.await(keys, Reply.NO_ARRAY);
     }
     Field taken = pop(call, key, reversed, 1).get(0);
-    return Reply.all(
-        List.of(Reply.of(key.name()), Reply.of(taken.name()), Score.reply(Score.of(taken))));
+    return Reply.array(Reply.of(key.name()), Reply.of(taken.name()), Score.reply(Score.of(taken)));
   }
 
   /**
@@ -113,6 +112,6 @@ final class SortedSetCommands {
       return call.await(keys, Reply.NO_ARRAY);
     }
     List<Field> taken = pop(call, key, options.has("MAX"), count);
-    return Reply.all(List.of(Reply.of(key.name()), pairs(taken, 2)));
+    return Reply.array(Reply.of(key.name()), pairs(taken, 2));
   }
 }

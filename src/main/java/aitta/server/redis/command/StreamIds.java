@@ -2,6 +2,7 @@ package aitta.server.redis.command;
 
 import aitta.core.strong.StreamId;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Reads ids of streams' entries as commands name them: {@code 1700000000000-0}. */
 final class StreamIds {
@@ -67,7 +68,6 @@ final class StreamIds {
   }
 
   private static byte[] rest(byte[] text) {
-    return new String(text, 1, text.length - 1, StandardCharsets.ISO_8859_1)
-        .getBytes(StandardCharsets.ISO_8859_1);
+    return Arrays.copyOfRange(text, 1, text.length);
   }
 }

@@ -48,7 +48,7 @@ final class StreamReads {
     long most = options.has("COUNT") ? call.integer(options.at("COUNT")) : Long.MAX_VALUE;
     StreamEntries stream = call.stream();
     if (stream.object() == null) {
-      return Reply.all(List.of());
+      return Reply.array();
     }
     return most <= 0 ? Reply.NO_ARRAY : read(call, stream.range(start, end, reversed), most);
   }
@@ -66,7 +66,7 @@ final class StreamReads {
   }
 
   private static Reply shown(Entry entry) {
-    return Reply.all(List.of(Reply.of(entry.id().toString()), Reply.values(entry.fields())));
+    return Reply.array(Reply.of(entry.id().toString()), Reply.values(entry.fields()));
   }
 
   private static Reply readNew(Call call) {
@@ -167,7 +167,7 @@ final class StreamReads {
       throw new RedisError("ERR no such key");
     }
     return switch (what) {
-      case "GROUPS" -> Reply.all(List.of());
+      case "GROUPS" -> Reply.array();
       case "CONSUMERS" ->
           throw new RedisError(
               String.format(
@@ -200,20 +200,13 @@ final class StreamReads {
     if (isFull) {
       long most = count == 0 ? Long.MAX_VALUE : count < 0 ? 10 : count;
       all.put("entries", read(call, stream.range(StreamId.ZERO, StreamId.MAX, false), most));
-      all.put("groups", Reply.all(List.of()));
+      all.put("groups", Reply.array());
     } else {
       all.put("groups", Reply.of(0));
       all.put("first-entry", edge(stream, false));
       all.put("last-entry", edge(stream, true));
     }
-    return out -> {
-      out.map(all.size());
-      all.forEach(
-          (name, value) -> {
-            out.bulk(name);
-            value.writeTo(out);
-          });
-    };
+    return Reply.map(all);
   }
 
   private static Reply edge(StreamEntries stream, boolean isLast) {
