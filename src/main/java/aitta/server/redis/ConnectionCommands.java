@@ -31,7 +31,6 @@ final class ConnectionCommands {
       byte[] sent = call.size() == 1 ? new byte[0] : call.bytes(1);
       return Reply.array(Reply.of("pong"), Reply.of(sent)).now();
     }
-
     return (call.size() == 1 ? Reply.simple("PONG") : Reply.of(call.bytes(1))).now();
   }
 

@@ -107,7 +107,6 @@ public record BucketRoutes(
               ? property.parse(value.toString(), replicas)
               : Optional.empty();
       if (parsed.isEmpty() && !(value == null && property.takes(null))) {
-
         throw Refusal.invalid(
             "property '"
                 + property.label()
