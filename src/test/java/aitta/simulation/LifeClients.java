@@ -17,6 +17,7 @@ import aitta.simulation.LifeWrites.Kind;
 import aitta.simulation.LifeWrites.Sent;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -83,6 +84,7 @@ final class LifeClients {
     Sent sent =
         new Sent(kind, key, text, ttl, condition, node, cluster.timeline().now(), isCutOff(node));
     writes.all.add(sent);
+    notesForgotten(sent);
     seesNumber(sent, 0);
     if (ttl != 0) {
       seesNumber(sent, ttl - SKEW);
@@ -115,6 +117,40 @@ final class LifeClients {
     } else {
       cluster.timeline().after(after, look);
     }
+  }
+
+  /**
+   * A plain write replaces what the owners know that can be reached. A and B acknowledge a field; B
+   * loses its disk, and A is out of reach. B and C then take a delete, which the field survives.
+   */
+  private void notesForgotten(Sent by) {
+    if (!by.isConditional && cluster.ledger().isDiskLost()) {
+      writes.all.stream()
+          .filter(one -> one.isDone() && isForgotten(one))
+          .forEach(by.forgotten::add);
+    }
+  }
+
+  /**
+   * Whether a quorum lacks a write, one of them is catching up, and the others are out of reach.
+   */
+  private boolean isForgotten(Sent write) {
+    int range = write.key.range(SimulatedCluster.RANGES);
+    List<SimulatedNode> owners = cluster.ownersOf(write.key);
+    List<SimulatedNode> unaware =
+        owners.stream()
+            .filter(SimulatedNode::isUp)
+            .filter(one -> !one.process().state().held(write.key).context().covers(write.dot))
+            .toList();
+    return unaware.size() > owners.size() / 2
+        && unaware.stream().anyMatch(one -> !one.process().state().isCaughtUp(range))
+        && owners.stream()
+            .filter(other -> !unaware.contains(other))
+            .noneMatch(other -> unaware.stream().allMatch(one -> reaches(one, other)));
+  }
+
+  private boolean reaches(SimulatedNode from, SimulatedNode to) {
+    return cluster.isReachable(from, to) && from.believesReachable(to.id);
   }
 
   private long numbers() {
@@ -199,8 +235,10 @@ final class LifeClients {
     if (isFound && sent.kind == Kind.FIELD && !writes.mayBeFound(sent)) {
       cluster.wrong(describe(sent) + " found a field that had ended");
     }
-    if (outcome instanceof Outcome.WriteDone) {
+    if (outcome instanceof Outcome.WriteDone done) {
+      notesForgotten(sent);
       sent.done = Math.min(sent.done, now);
+      sent.dot = done.dot();
       if (sent.needsNothing()) {
         for (Sent field : writes.all) {
           boolean isSeen = sent.kind == Kind.FIELD ? field.isOfSameField(sent) : field.isOfField();

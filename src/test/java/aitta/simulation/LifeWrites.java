@@ -1,10 +1,13 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
+import aitta.core.version.Dot;
 import aitta.core.version.Precondition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Writes to an object with times to live, and what must follow from them. */
 final class LifeWrites {
@@ -32,7 +35,9 @@ final class LifeWrites {
     final SimulatedNode node;
     final long asked;
     final boolean wasCutOff; // from all owners
+    final Set<Sent> forgotten = new HashSet<>(); // earlier writes that no owner could tell it of
     long done = NEVER;
+    Dot dot; // null unless it is done
     boolean isRefused;
     boolean knewAll = true; // the owners, of the number, when this ended it
 
@@ -155,7 +160,9 @@ final class LifeWrites {
       }
       boolean replaces = other.endsAll() || other.isOfSameField(field);
       boolean isLater = other.done <= now && other.asked > field.done;
-      boolean knows = other.isSure() && field.isSure() || isSameSide(field, other);
+      boolean knows =
+          other.isSure() && field.isSure() && !other.forgotten.contains(field)
+              || isSameSide(field, other);
       if (replaces && isLater && knows && other != field && !isRenewed(field, other)) {
         return true;
       }
@@ -286,6 +293,7 @@ final class LifeWrites {
     return end.kind == Kind.DELETE
         && !value.wasCutOff
         && end.isSure()
+        && !end.forgotten.contains(value)
         && end.asked > value.latest()
         && end.done < before.asked;
   }

@@ -53,7 +53,7 @@
  * <p>Not promised: peers notice a restored disk only if they know its replicas to have been further
  * ahead ({@link aitta.simulation.DiskRollback}). Strict reads wait for an operator if too few
  * replicas are caught up: after the loss of a disk, after a forced removal of most owners, or with
- * two owners of which one is new.
+ * two owners of which one is new. Plain writes do not wait, and replace what can be found out.
  *
  * <p>A failing plan is shrunk ({@link aitta.simulation.Shrinker}) and printed with its trace.
  * {@link aitta.simulation.FlawsTest} makes deliberate mistakes, and the simulation must find each;
