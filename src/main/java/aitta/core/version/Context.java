@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Causal context: a set of dots, as a version vector and single dots. The entry {@code i:n} of the
@@ -168,6 +170,20 @@ public final class Context {
       }
     }
     return kept.size() == dots.size() ? this : new Context(writers, counters, List.copyOf(kept));
+  }
+
+  /**
+   * Leaves out the dots of markers, see {@link Dot#ofDerived}. These do not end with their object,
+   * so its context need not have one more entry for each writer that has added to a field.
+   */
+  public Context withoutMarkers() {
+    Set<Long> derived =
+        Arrays.stream(writers).mapToObj(Dot::derivedFrom).collect(Collectors.toSet());
+    long[] kept = Arrays.stream(writers).filter(writer -> !derived.contains(writer)).toArray();
+    return new Context(
+        kept,
+        Arrays.stream(kept).map(this::counterOf).toArray(),
+        dots.stream().filter(dot -> !derived.contains(dot.writer())).toList());
   }
 
   /**

@@ -63,8 +63,12 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
    * from one writer's have one writer, too, so that the last replaces the others.
    */
   public Dot ofDerived() {
+    return new Dot(derivedFrom(writer), counter);
+  }
+
+  static long derivedFrom(long writer) {
     long bits = writer * 0xbf58476d1ce4e5b9L;
-    return new Dot(bits ^ bits >>> 31 | Long.MIN_VALUE, counter);
+    return bits ^ bits >>> 31 | Long.MIN_VALUE;
   }
 
   public void writeTo(Output out) {

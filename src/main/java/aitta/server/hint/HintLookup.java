@@ -46,7 +46,7 @@ record HintLookup(RowStore store, TableId table, HintState state) {
     return key.isPart() ? known.joinObject(joined(key.object(), owners, hints)) : known;
   }
 
-  /** Returns the context of all fields of an object in the hints for these owners. */
+  /** Returns the context that ends all fields of an object in the hints for these owners. */
   Context fieldsOf(Key object, List<NodeId> owners) {
     Context context = Context.EMPTY;
     for (NodeId owner : owners) {
@@ -55,7 +55,7 @@ record HintLookup(RowStore store, TableId table, HintState state) {
         context = hint == null ? context : context.join(hint.siblings().context());
       }
     }
-    return context;
+    return context.withoutMarkers();
   }
 
   private Set<HintId> fieldsOf(NodeId owner, Key object) {

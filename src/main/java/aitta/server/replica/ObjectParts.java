@@ -54,7 +54,7 @@ final class ObjectParts {
     return exist() && PartCount.of(object, table, store).live() > 0;
   }
 
-  /** Returns the context of all parts of an object, written or not. */
+  /** Returns the context that ends all parts of an object, written or not. */
   Context contextOf(Key object) {
     Context context = Context.EMPTY;
     if (!has(object)) {
@@ -69,7 +69,7 @@ final class ObjectParts {
     for (Key pending : state.pendingParts(object)) {
       context = context.join(state.pending(pending).context());
     }
-    return context;
+    return context.withoutMarkers();
   }
 
   /** Sums up the fields of an object, to judge a condition on all of it. */

@@ -220,6 +220,19 @@ class ObjectPartsTest {
   }
 
   @Test
+  void theContextOfAnObjectDoesNotNameTheMarkersOfItsFields() {
+    long now = replica.clock.millis();
+    Siblings first = added(Siblings.EMPTY, "5", now);
+    get(replica.store(field("apples"), first));
+    int entries = write(Writes.delete(OBJECT)).context().size();
+    get(replica.store(field("apples"), added(first, "2", now)));
+    assertThat(replica.fetch(field("apples")).versions()).hasSize(2); // a total and a marker
+
+    assertThat(write(Writes.delete(OBJECT)).context().size()).isEqualTo(entries);
+    assertThat(shown(field("apples"))).isNull();
+  }
+
+  @Test
   void aValueReplacesAllFields() {
     write(Writes.put(field("apples"), "2"));
     write(Writes.put(OBJECT, "sold"));
