@@ -38,4 +38,16 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
                     shared, running, () -> start(shared, write, earlierAttempts, running))
                 : WriteForwarder.create(shared, task, running, refused));
   }
+
+  /** Returns the write once an owner was told to go on with a version. */
+  RoutedWrite after(ClientContext made) {
+    return new RoutedWrite(request, earlierAttempts.join(made), route);
+  }
+
+  /**
+   * Whether an owner asked before may have stored it. Then no refusal says that nothing was done.
+   */
+  boolean mayBeStored() {
+    return !earlierAttempts.context().isEmpty();
+  }
 }

@@ -50,7 +50,7 @@ class WriteCoordinator implements Coordinator {
   private final OnRefusal onRefusal;
   private final long assignUntil;
   private final PlainWrite write;
-  private final boolean mayBeStored; // by an owner that was asked before
+  private final RoutedWrite task;
   private Waiting waiting = new Waiting(); // for the newest version
   private SentVersion sent; // the newest one; null before the first
   private ContextReader reader; // null unless the context is being read
@@ -69,7 +69,7 @@ class WriteCoordinator implements Coordinator {
     this.running = running;
     this.onRefusal = onRefusal;
     this.assignUntil = assignUntil;
-    this.mayBeStored = !task.earlierAttempts().context().isEmpty();
+    this.task = task;
     long fallbackAfter = shared.fallbackAfter().toNanos();
     this.write =
         new PlainWrite(
@@ -217,7 +217,7 @@ class WriteCoordinator implements Coordinator {
     }
     if (write.isPreparing()) {
       running.answer(
-          mayBeStored
+          task.mayBeStored()
               ? WriteOutcomes.notMet(write.route(), request, 0)
               : WriteOutcomes.ofRejected(outcome));
       return end();

@@ -4,7 +4,6 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
-import aitta.core.version.ClientContext;
 import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.PeerMessage;
 import aitta.server.replica.WaitingWrite;
@@ -41,10 +40,10 @@ final class WriteForwarder implements Coordinator {
    *
    * @param patienceMillis how long to wait once it is working
    * @param untilNanos when the next owner gets the write
-   * @param before versions that others may have made
+   * @param before the write as it got it
    */
   private record Asked(
-      NodeId owner, int patienceMillis, boolean isWorking, long untilNanos, ClientContext before) {
+      NodeId owner, int patienceMillis, boolean isWorking, long untilNanos, RoutedWrite before) {
     Asked working(long nowNanos) {
       long patience = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
       return isWorking ? this : new Asked(owner, patienceMillis, true, nowNanos + patience, before);
@@ -57,8 +56,7 @@ final class WriteForwarder implements Coordinator {
 
   private final CoordinatorContext shared;
   private final Request.Write write;
-  private ClientContext
-      earlierAttempts; // versions of the write that owners asked before may have made
+  private RoutedWrite task; // with what owners asked so far may have made
   private final Route route;
   private final long deadlineNanos;
   private final RequestTrace trace;
@@ -75,7 +73,7 @@ final class WriteForwarder implements Coordinator {
   private WriteForwarder(CoordinatorContext shared, RoutedWrite task, RunningRequest running) {
     this.shared = shared;
     this.write = task.request();
-    this.earlierAttempts = task.earlierAttempts();
+    this.task = task;
     this.route = task.route();
     this.deadlineNanos = running.deadlineNanos();
     this.trace = running.caller().trace();
@@ -125,11 +123,14 @@ final class WriteForwarder implements Coordinator {
     int silence = silenceMillis(left);
     int patience = patienceMillis(left, silence);
     long until = shared.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(silence);
-    asked = new Asked(next, patience, false, until, earlierAttempts);
+    asked = new Asked(next, patience, false, until, task);
     int timeout = left - Math.min(MAX_RETURN_MILLIS, left / 8);
     PeerMessage.Forward forward =
         new PeerMessage.Forward(
-            id, write.within(Duration.ofMillis(timeout)), patience - silence, earlierAttempts);
+            id,
+            write.within(Duration.ofMillis(timeout)),
+            patience - silence,
+            task.earlierAttempts());
     trace.add("forwarded to", next);
     shared.statistics().forwarded();
     shared.peers().ask(next, forward, silence);
@@ -163,7 +164,7 @@ final class WriteForwarder implements Coordinator {
     }
     return WriteCoordinator.create(
         shared,
-        new RoutedWrite(write, earlierAttempts, route),
+        task,
         running,
         refused ->
             Retry.isReplicaSetChanging(refused.reason()) && Retry.isTime(shared, deadlineNanos)
@@ -183,7 +184,7 @@ final class WriteForwarder implements Coordinator {
    * stored a version before it handed the write back.
    */
   private boolean nothingDone() {
-    return waiting == 0 && earlierAttempts.context().isEmpty();
+    return waiting == 0 && !task.mayBeStored();
   }
 
   private Outcome outcomeOf(WaitingWrite.Refused refused) {
@@ -210,7 +211,7 @@ final class WriteForwarder implements Coordinator {
       refused(message.from(), refused.reason(), refused.detail());
       if (refused.reason() == PeerMessage.Reason.OVERLOADED
           && message.from().equals(asked.owner())) {
-        earlierAttempts = asked.before(); // what it had prepared is never stored
+        task = asked.before(); // what it had prepared is never stored
       }
     }
     if (settled != null) {
@@ -248,7 +249,7 @@ final class WriteForwarder implements Coordinator {
   private Coordinator restart() {
     close();
     return Retry.create(
-        shared, running, () -> RoutedWrite.start(shared, write, earlierAttempts, running));
+        shared, running, () -> RoutedWrite.start(shared, write, task.earlierAttempts(), running));
   }
 
   /**
@@ -264,7 +265,7 @@ final class WriteForwarder implements Coordinator {
       if (write.adds()) {
         asked = asked.until(deadlineNanos); // another owner would add a second time
       } else {
-        earlierAttempts = earlierAttempts.join(underway.made());
+        task = task.after(underway.made());
       }
       goesOn = asked.owner();
       shared.peers().tell(asked.owner(), new PeerMessage.GoOn(underway.back()));
