@@ -4,12 +4,10 @@ import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.server.replica.StagedRows;
 import aitta.server.storage.RowChange;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,15 +22,13 @@ final class HintState {
   /** Changes that are written as one event. */
   record Batch(List<HintId> ids, List<RowChange> changes, byte[] metadata) {}
 
-  /** Writer id that assigns a key's versions here, with its last counter. */
-  private record Writer(long id, long last) {}
-
   private static final int FORMAT = 1;
 
   private final StagedRows<HintId, Hint> staging = new StagedRows<>();
   private final Map<NodeId, Long> counts = new TreeMap<>();
   private final Set<NodeId> targets = new HashSet<>();
-  private final Map<Key, Writer> writers = new HashMap<>(); // of keys with versions assigned here
+  private final HintWriters writers = new HintWriters();
+  private final HintWriters expiryWriters = new HintWriters();
   private final long maxBytes;
   private long bytes;
 
@@ -99,27 +95,23 @@ final class HintState {
     }
     bytes -= current.sizeBound();
     counts.computeIfPresent(id.target(), (target, count) -> count > 1 ? count - 1 : null);
-    writers.remove(id.key());
+    writers.forget(id.key());
+    expiryWriters.forget(id.key());
     staging.stage(id, Hint.DELETED, 64);
     return true;
   }
 
-  /**
-   * Returns the writer id for a key's next version: the one in use while the hints here include all
-   * its dots, else {@code fresh}. Hints from an earlier epoch may lack some.
-   *
-   * @param current joined siblings from the hints for the current owners
-   */
-  long writerOf(Key key, Siblings current, long fresh) {
-    Writer writer = writers.get(key);
-    return writer != null && current.context().counterOf(writer.id()) == writer.last()
-        ? writer.id()
-        : fresh;
+  /** Writer ids for the writes of clients. */
+  HintWriters writers() {
+    return writers;
   }
 
-  /** Records that a dot is used, under an id from {@link #writerOf}. */
-  void assigned(Key key, Dot dot) {
-    writers.put(key, new Writer(dot.writer(), dot.counter()));
+  /**
+   * Writer ids for the expiries of objects. Under the id of a value they could not be sent with
+   * fields, see {@link aitta.core.version.Related#ends}.
+   */
+  HintWriters expiryWriters() {
+    return expiryWriters;
   }
 
   Batch nextBatch(long maxBatchBytes) {

@@ -18,6 +18,7 @@ import aitta.server.replica.VersionAssignment;
 import aitta.server.replica.WaitingWrite;
 import aitta.server.storage.StorageException;
 import aitta.server.storage.TableMark;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -129,7 +130,8 @@ final class OpenHints {
   }
 
   private void assignVersion(HintStore.AssignVersion message) {
-    Key key = message.write().key();
+    Request.Write write = message.write();
+    Key key = write.key();
     WaitingWrite waiting = message.waiting();
     long above = Math.max(message.above(), setup.clock().hybrid());
     long now = setup.clock().millis();
@@ -138,63 +140,44 @@ final class OpenHints {
       waiting.assigned(new WaitingWrite.Refused(Reason.LATE, "hints"));
       return;
     }
-    Context readContext = message.readContext();
-    if (!key.isPart() && message.write().replacesAll()) {
-      readContext = readContext.join(lookup.fieldsOf(key, message.owners()));
-    }
-    NextVersion outcome = next(message, current, readContext, 0, above, now);
-    long until = key.isPart() ? message.write().untilMillis() : 0;
-    if (until != 0 && outcome instanceof AssignedVersion) { // what is refused sets no time to live
-      outcome = next(message, current, readContext, until, above, now);
-    }
+    boolean endsFields = !key.isPart() && write.replacesAll();
+    Context replaced =
+        message
+            .readContext()
+            .join(endsFields ? lookup.fieldsOf(key, message.owners()) : Context.EMPTY);
+    NextVersion outcome =
+        VersionAssignment.withExpiry(
+            write,
+            current,
+            write.untilMillis(),
+            now,
+            until -> updateExpiry(key.object(), message.owners(), until, above, now),
+            own -> {
+              long writer = state.writers().of(key, own, Dot.drawWriter(setup.random()));
+              return VersionAssignment.onFallback(
+                  writer, own, write, replaced, above, now, setup.limits().ofKey());
+            });
     waiting.assigned(new WaitingWrite.Assigned(outcome));
     if (outcome instanceof AssignedVersion assigned) {
-      state.assigned(key, assigned.dot());
+      state.writers().assigned(key, assigned.dot());
       setup.clock().observe(assigned.timestamp());
       PeerMessage.HintStored stored = new PeerMessage.HintStored(0, Set.copyOf(message.owners()));
       store(key, assigned.siblings(), stored, waiting::stored);
     }
   }
 
-  /** Makes the version of a write, without storing it. */
-  private NextVersion next(
-      HintStore.AssignVersion message,
-      Siblings known,
-      Context readContext,
-      long until,
-      long above,
-      long now) {
-    Request.Write write = message.write();
-    Siblings current =
-        write.key().isPart() || write.adds()
-            ? updateExpiry(message, known, until, above, now)
-            : known;
-    long writer = state.writerOf(write.key(), current, Dot.drawWriter(setup.random()));
-    return VersionAssignment.onFallback(
-        writer, current, write, readContext, above, now, setup.limits().ofKey());
-  }
-
-  /**
-   * Records that an object has expired, or its new time to live, before a write to one of its
-   * fields or to its number.
-   *
-   * @return the siblings on which the write builds
-   */
-  private Siblings updateExpiry(
-      HintStore.AssignVersion message, Siblings current, long until, long above, long now) {
-    Key key = message.write().key();
-    Key object = key.object();
-    Siblings before =
-        key.isPart() ? HintLookup.joined(object, message.owners(), lookup::newest) : current;
-    long writer = state.writerOf(object, before, Dot.drawWriter(setup.random()));
+  /** Brings the expiry in the hints for an object up to date, and returns its siblings. */
+  private Siblings updateExpiry(Key object, List<NodeId> owners, long until, long above, long now) {
+    Siblings before = HintLookup.joined(object, owners, lookup::newest);
+    long writer = state.expiryWriters().of(object, before, Dot.drawWriter(setup.random()));
     long[] last = {before.context().highestOf(writer)};
     Siblings row = ObjectLife.updated(before, () -> new Dot(writer, ++last[0]), until, above, now);
     if (row != before) {
-      state.assigned(object, new Dot(writer, last[0]));
-      PeerMessage.HintStored stored = new PeerMessage.HintStored(0, Set.copyOf(message.owners()));
+      state.expiryWriters().assigned(object, new Dot(writer, last[0]));
+      PeerMessage.HintStored stored = new PeerMessage.HintStored(0, Set.copyOf(owners));
       store(object, row, stored, reply -> {}); // it is also sent with the field
     }
-    return key.isPart() ? current.joinObject(row).withoutEnded(now) : row;
+    return row;
   }
 
   // Storing and deleting

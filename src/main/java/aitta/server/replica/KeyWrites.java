@@ -7,7 +7,6 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
-import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -15,6 +14,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Stores versions of single keys: those of other nodes, and new ones that this replica assigns.
@@ -117,76 +117,93 @@ final class KeyWrites {
 
   /** Assigns the next version of a key, if its client still waits. */
   void assign(RangeReplica.AssignVersion message) {
-    Key key = message.write().key();
+    Request.Write write = message.write();
+    Key key = write.key();
     long above = Math.max(message.above(), shared.clock().hybrid());
     long now = shared.clock().millis();
     if (!message.waiting().isWanted()) {
       message.waiting().assigned(new WaitingWrite.Refused(Reason.LATE, "range " + range));
       return;
     }
-    if (message.write().precondition() != null) {
-      AssignedVersion version = prolong(message.write(), message.prepared(), now);
+    if (write.precondition() != null) {
+      AssignedVersion version = prolong(write, message.prepared(), now);
       message.waiting().assigned(new WaitingWrite.Assigned(version));
       return;
     }
-    // What was prepared has been judged, and has its time to live: a value since is concurrent.
-    Key conflict = message.prepared() == null ? parts.conflict(message.write(), now) : null;
+    Key conflict = parts.conflict(write, now);
     if (conflict != null) {
       message.waiting().assigned(new WaitingWrite.Assigned(new NextVersion.WrongKind(conflict)));
       return;
     }
-    Context readContext = message.readContext();
-    if (!key.isPart() && message.write().replacesAll()) {
-      readContext = readContext.join(parts.contextOf(key));
-    }
-    Siblings sendable = sendable(message.write(), 0, above, now);
-    if (setsExpiry(message)) {
-      NextVersion trial =
-          state.prepare(siblings.newest(key), sendable, message.write(), readContext, above, now);
-      if (!(trial instanceof AssignedVersion)) { // what is refused sets no time to live
-        message.waiting().assigned(new WaitingWrite.Assigned(trial));
-        return;
-      }
-      sendable = sendable(message.write(), message.write().untilMillis(), above, now);
-    }
-    Siblings current = siblings.newest(key);
     NextVersion outcome = null;
     if (message.prepared() != null) {
-      outcome = state.assign(current, sendable, message.write(), message.prepared());
-    } else if (message.storeNow()) {
-      outcome = state.assign(current, sendable, message.write(), readContext, above, now);
+      outcome =
+          next(
+              write,
+              true,
+              above,
+              now,
+              own -> state.prepareAgain(siblings.newest(key), own, write, message.prepared()));
     }
+    boolean storesNow = message.prepared() == null ? message.storeNow() : outcome != null;
     if (outcome == null) {
-      outcome = state.prepare(current, sendable, message.write(), readContext, above, now);
-      if (outcome instanceof AssignedVersion prepared) {
-        shared.clock().observe(prepared.timestamp());
-      }
-    } else if (outcome instanceof AssignedVersion assigned) {
-      keepSent(key, assigned.siblings());
+      boolean endsFields = !key.isPart() && write.replacesAll();
+      Context replaced =
+          message.readContext().join(endsFields ? parts.contextOf(key) : Context.EMPTY);
+      // An overwrite is sent as it was prepared. Other writes are judged again, and may be refused.
+      outcome =
+          next(
+              write,
+              storesNow || write.replacesAll(),
+              above,
+              now,
+              own -> state.prepare(siblings.newest(key), own, write, replaced, above, now));
+    }
+    if (outcome instanceof AssignedVersion assigned) {
       shared.clock().observe(assigned.timestamp());
-      if (key.isPart()) {
-        parts.fieldChanged(key, current);
-      } else if (parts.exist()) {
-        dropFieldsIfEnded(key, current, siblings.newest(key));
+      if (storesNow) {
+        store(key, assigned, message.waiting());
       }
-      pending.waitFor(
-          key,
-          new PendingAcknowledgements.Waiter(
-              0,
-              assigned.timestamp(),
-              isCaughtUp.getAsBoolean(),
-              false,
-              message.waiting()::stored));
     }
     message.waiting().assigned(new WaitingWrite.Assigned(outcome));
   }
 
-  /** Not an addition that is only prepared: it is judged again, and may be refused then. */
-  private static boolean setsExpiry(RangeReplica.AssignVersion message) {
-    Request.Write write = message.write();
-    return write.key().isPart()
-        && write.untilMillis() != 0
-        && (message.storeNow() || !write.adds());
+  /**
+   * See {@link VersionAssignment#withExpiry}.
+   *
+   * @param isFinal whether nothing judges the version after this
+   */
+  private NextVersion next(
+      Request.Write write,
+      boolean isFinal,
+      long above,
+      long now,
+      Function<Siblings, NextVersion> version) {
+    Key key = write.key();
+    Siblings current = siblings.newest(key);
+    long floor = Math.max(above, current.highestTimestamp());
+    return VersionAssignment.withExpiry(
+        write,
+        isCaughtUp.getAsBoolean() ? current : sent.of(key),
+        isFinal ? write.untilMillis() : 0,
+        now,
+        until -> updateExpiry(key.object(), until, floor),
+        version);
+  }
+
+  private void store(Key key, AssignedVersion assigned, WaitingWrite waiting) {
+    Siblings current = siblings.newest(key);
+    state.store(key, current, assigned);
+    keepSent(key, assigned.siblings());
+    if (key.isPart()) {
+      parts.fieldChanged(key, current);
+    } else if (parts.exist()) {
+      dropFieldsIfEnded(key, current, siblings.newest(key));
+    }
+    pending.waitFor(
+        key,
+        new PendingAcknowledgements.Waiter(
+            0, assigned.timestamp(), isCaughtUp.getAsBoolean(), false, waiting::stored));
   }
 
   /**
@@ -202,25 +219,6 @@ final class KeyWrites {
     AssignedVersion version = VersionAssignment.withObject(judged, row, now);
     shared.clock().observe(version.timestamp());
     return version;
-  }
-
-  /**
-   * Returns the siblings on which a new version builds. Before a write to a field, or an addition,
-   * the object's expiry is brought up to date, see {@link ReplicaState#updateExpiry}; it is sent
-   * with the field.
-   *
-   * @param until see {@link ObjectLife#updated}
-   */
-  private Siblings sendable(Request.Write write, long until, long above, long now) {
-    Key key = write.key();
-    Siblings current = siblings.newest(key);
-    boolean caughtUp = isCaughtUp.getAsBoolean();
-    Siblings own = caughtUp ? current : sent.of(key);
-    if (!key.isPart() && !write.adds()) {
-      return own;
-    }
-    Siblings row = updateExpiry(key.object(), until, Math.max(above, current.highestTimestamp()));
-    return key.isPart() ? own.withObject(row).withoutEnded(now) : row;
   }
 
   /**

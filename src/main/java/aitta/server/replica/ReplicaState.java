@@ -143,62 +143,26 @@ public final class ReplicaState {
     return staging.isWriting(key);
   }
 
-  /** Assigns the next version of a key whose siblings may all be sent. */
+  /** Prepares the next version of a key whose siblings may all be sent, and stores it. */
   public NextVersion assign(
       Siblings current, Request.Write write, Context readContext, long above, long nowMillis) {
-    return assign(current, current, write, readContext, above, nowMillis);
+    NextVersion outcome = prepare(current, current, write, readContext, above, nowMillis);
+    if (outcome instanceof AssignedVersion assigned) {
+      store(write.key(), current, assigned);
+    }
+    return outcome;
   }
 
   /**
-   * Assigns the next version of a key.
+   * Makes the next version of a key, without storing it.
    *
    * @param current newest siblings of the key, pending or stored
    * @param sent the part of them that may be sent: at least what was sent with this writer's last
    *     version
-   * @param write write of the client
    * @param readContext context that was read from other owners; a plain overwrite supersedes it
    * @param above the version's timestamp is higher than this
    * @param nowMillis wall clock
    */
-  NextVersion assign(
-      Siblings current,
-      Siblings sent,
-      Request.Write write,
-      Context readContext,
-      long above,
-      long nowMillis) {
-    NextVersion outcome = prepare(current, sent, write, readContext, above, nowMillis);
-    if (outcome instanceof AssignedVersion assigned) {
-      stage(write.key(), current, current.join(assigned.siblings()));
-    }
-    return outcome;
-  }
-
-  /**
-   * Assigns a version that was prepared, under its dot. Not for plain overwrites, nor for
-   * additions: the total may have grown since.
-   *
-   * @return null if the key has got a later version since, whose context covers this dot or which
-   *     would lose to it: then another version has to be prepared
-   */
-  public NextVersion assign(
-      Siblings current, Siblings sent, Request.Write write, AssignedVersion prepared) {
-    Dot dot = prepared.dot();
-    if (dot.writer() != writer.id(write)
-        || dot.counter() <= current.context().highestOf(dot.writer())
-        || prepared.timestamp() <= current.highestTimestamp()) {
-      return null;
-    }
-    long floor = prepared.timestamp() - 1;
-    NextVersion outcome =
-        VersionAssignment.of(dot, prepared.superseded(), sent, write, floor, 0, limits);
-    if (outcome instanceof AssignedVersion assigned) {
-      stage(write.key(), current, current.join(assigned.siblings()));
-    }
-    return outcome;
-  }
-
-  /** Assigns the next version of a key, as {@link #assign}, without storing it. */
   public NextVersion prepare(
       Siblings current,
       Siblings sent,
@@ -210,10 +174,38 @@ public final class ReplicaState {
   }
 
   /**
+   * Makes a version that was prepared a while ago once more, under its dot. Not for plain
+   * overwrites, nor for additions: the total may have grown since.
+   *
+   * @return null if the key has got a later version since, whose context covers this dot or which
+   *     would lose to it, or if its object has ended: then another version has to be prepared
+   */
+  public NextVersion prepareAgain(
+      Siblings current, Siblings sent, Request.Write write, AssignedVersion prepared) {
+    Dot dot = prepared.dot();
+    if (dot.writer() != writer.id(write)
+        || dot.counter() <= current.context().highestOf(dot.writer())
+        || prepared.timestamp() <= current.highestTimestamp()) {
+      return null;
+    }
+    long floor = prepared.timestamp() - 1;
+    NextVersion outcome =
+        VersionAssignment.of(dot, prepared.superseded(), sent, write, floor, 0, limits);
+    boolean hasEnded =
+        outcome instanceof AssignedVersion again && !again.siblings().shown(0).has(dot);
+    return hasEnded ? null : outcome;
+  }
+
+  /** Stores a version that has just been prepared. */
+  public void store(Key key, Siblings current, AssignedVersion version) {
+    stage(key, current, current.join(version.siblings()));
+  }
+
+  /**
    * Records that an object has expired, and its new time to live, before a write to one of its
    * fields or to its number.
    *
-   * @param sent the part of its siblings that may be sent, as in {@link #assign}
+   * @param sent the part of its siblings that may be sent, as in {@link #prepare}
    * @param untilMillis see {@link ObjectLife#updated}
    * @return siblings of the object, to be sent with the write
    */

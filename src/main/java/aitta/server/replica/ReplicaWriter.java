@@ -51,7 +51,7 @@ final class ReplicaWriter {
     return new Dot(ofExpiries, ++counter);
   }
 
-  /** Makes the next version of a key; see {@link ReplicaState#assign}. */
+  /** Makes the next version of a key; see {@link ReplicaState#prepare}. */
   NextVersion next(
       Siblings current,
       Siblings sent,

@@ -15,10 +15,42 @@ import aitta.core.version.Version;
 import aitta.server.replica.ReplicaState.Limits;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /** Makes the version of a write: what it replaces, its timestamp, its content. */
 public final class VersionAssignment {
   private VersionAssignment() {}
+
+  /**
+   * Makes the version of a plain write, on an owner or a fallback node. Before a write to a field,
+   * or an addition, it is written down what has expired. The time to live of a field follows only
+   * once it has a version: what is refused sets none.
+   *
+   * @param own siblings of the key
+   * @param untilMillis time to live to be set now for a field; 0 for none
+   * @param object stores the object's row with such a time, see {@link ObjectLife#updated}, and
+   *     returns it
+   * @param next makes the version on top of some siblings, without storing it
+   * @return what {@code next} has made; a field with the row of its object
+   */
+  public static NextVersion withExpiry(
+      Request.Write write,
+      Siblings own,
+      long untilMillis,
+      long nowMillis,
+      LongFunction<Siblings> object,
+      Function<Siblings, NextVersion> next) {
+    if (!write.key().isPart()) {
+      return next.apply(write.adds() ? object.apply(0) : own);
+    }
+    NextVersion outcome = next.apply(own.joinObject(object.apply(0)).withoutEnded(nowMillis));
+    if (untilMillis == 0 || !(outcome instanceof AssignedVersion field)) {
+      return outcome;
+    }
+    Siblings sent = field.siblings().joinObject(object.apply(untilMillis));
+    return new AssignedVersion(sent, field.dot(), field.superseded(), field.timestamp());
+  }
 
   /**
    * Assigns a version on a fallback node, under a writer id that is used for this key alone.

@@ -114,9 +114,9 @@ final class FakeReplica {
     Siblings current = newest(write.key());
     NextVersion outcome = null;
     if (message.prepared() != null) {
-      outcome = state.assign(current, current, write, message.prepared());
+      outcome = state.prepareAgain(current, current, write, message.prepared());
     } else if (message.storeNow()) {
-      outcome = state.assign(current, write, context, floor, clock.millis());
+      outcome = state.prepare(current, current, write, context, floor, clock.millis());
     }
     if (outcome == null) {
       waiting.assigned(
@@ -126,6 +126,7 @@ final class FakeReplica {
     }
     waiting.assigned(new WaitingWrite.Assigned(outcome));
     if (outcome instanceof AssignedVersion version) {
+      state.store(write.key(), current, version);
       clock.observe(version.timestamp());
       PeerMessage.Stored stored =
           new PeerMessage.Stored(0, version.timestamp(), caughtUp, false, 0, 0);

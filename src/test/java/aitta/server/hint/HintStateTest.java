@@ -137,8 +137,9 @@ class HintStateTest {
   @Test
   void aKeyHasOneWriterWhileItsHintsAreHere() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
-    assertThat(state.writerOf(KEY, one, SECOND)).isEqualTo(FIRST);
-    assertThat(state.writerOf(Key.of("bucket", "other"), Siblings.EMPTY, SECOND)).isEqualTo(SECOND);
+    assertThat(state.writers().of(KEY, one, SECOND)).isEqualTo(FIRST);
+    assertThat(state.writers().of(Key.of("bucket", "other"), Siblings.EMPTY, SECOND))
+        .isEqualTo(SECOND);
   }
 
   @Test
@@ -147,7 +148,7 @@ class HintStateTest {
     store(FOR_A, one, 10);
     store(FOR_B, one, 10);
     deliver(FOR_A, one);
-    assertThat(state.writerOf(KEY, one, SECOND)).isEqualTo(SECOND);
+    assertThat(state.writers().of(KEY, one, SECOND)).isEqualTo(SECOND);
   }
 
   /** Happens when a range's owners have changed: hints for the new ones lack the dots. */
@@ -155,13 +156,13 @@ class HintStateTest {
   void aKeyHasAFreshWriterWhereHintsLackDots() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
     assign(FIRST, 2, one);
-    assertThat(state.writerOf(KEY, Siblings.EMPTY, SECOND)).isEqualTo(SECOND);
-    assertThat(state.writerOf(KEY, one, SECOND)).isEqualTo(SECOND);
+    assertThat(state.writers().of(KEY, Siblings.EMPTY, SECOND)).isEqualTo(SECOND);
+    assertThat(state.writers().of(KEY, one, SECOND)).isEqualTo(SECOND);
   }
 
   private Siblings assign(long writer, long counter, Siblings current) {
-    assertThat(state.writerOf(KEY, current, writer)).isEqualTo(writer);
-    state.assigned(KEY, new Dot(writer, counter));
+    assertThat(state.writers().of(KEY, current, writer)).isEqualTo(writer);
+    state.writers().assigned(KEY, new Dot(writer, counter));
     return Writes.plus(current, writer, counter, "value " + counter);
   }
 

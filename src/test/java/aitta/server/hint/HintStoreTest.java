@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -196,6 +197,16 @@ class HintStoreTest {
             .assigned());
     get(hints.assign(Writes.put(KEY.inMap("pears"), "2"), A).stored());
     assertThat(hints.fetch(KEY, A).versions()).isEmpty();
+  }
+
+  @Test
+  void aFieldIsSentWithItsTimeToLiveAlsoBesideAValueOfTheSameFallbackNode() {
+    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+    get(hints.assign(Writes.put(KEY, "value"), A).stored());
+    long until = hints.clock.millis() + 3_600_000;
+    NewVersion field = hints.assign(Writes.until(Writes.put(KEY.inMap("apples"), "2"), until), A);
+    Siblings ends = field.outcome().siblings().related().ends();
+    assertThat(ObjectEnd.of(ends).expiresAtMillis()).isEqualTo(until);
   }
 
   @Test

@@ -131,6 +131,52 @@ class ObjectPartsTest {
     assertThat(replica.fetch(field("apples")).hasLive(until)).isTrue();
   }
 
+  @Test
+  void aForwardedFieldThatFindsTooManySiblingsAtLastSetsNoTimeToLive() {
+    system.stop(replica.actor);
+    replica = ReplicaUnderTest.limited(system, 5);
+    replica.judge(RangeReplica.Verdict.CONFIRMED);
+    long until = replica.clock.millis() + 3_600_000;
+    Request.Write write = Writes.until(Writes.add(field("apples"), "mine"), until);
+    AssignedVersion prepared = replica.forwarded(write, null).outcome();
+    get(replica.store(field("apples"), Writes.set(PEER, 1, "other")));
+
+    assertThat(get(replica.forwarded(write, prepared).assigned()))
+        .isEqualTo(new WaitingWrite.Assigned(new NextVersion.TooMany(2, 9)));
+    assertThat(replica.fetch(OBJECT)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void aForwardedFieldIsStoredAndSentWithItsTimeToLive() {
+    long until = replica.clock.millis() + 3_600_000;
+    Request.Write write = Writes.until(Writes.add(field("apples"), "2"), until);
+    AssignedVersion prepared = replica.forwarded(write, null).outcome();
+
+    NewVersion version = replica.forwarded(write, prepared);
+
+    get(version.stored());
+    assertThat(version.outcome().dot()).isEqualTo(prepared.dot());
+    for (Siblings field : List.of(version.outcome().siblings(), replica.fetch(field("apples")))) {
+      assertThat(field.hasLive(until - 1)).isTrue();
+      assertThat(field.hasLive(until)).isFalse();
+    }
+  }
+
+  /** Else its time to live would be that of the next object, and the field gone with the last. */
+  @Test
+  void aForwardedFieldIsPreparedAnewIfItsObjectHasEndedSince() {
+    long until = replica.clock.millis() + 3_600_000;
+    Request.Write write = Writes.until(Writes.add(field("apples"), "2"), until);
+    AssignedVersion prepared = replica.forwarded(write, null).outcome();
+    write(Writes.add(field("pears"), "3"));
+    write(Writes.delete(OBJECT));
+
+    AssignedVersion next = replica.forwarded(write, prepared).outcome();
+
+    assertThat(next.siblings().hasLive(replica.clock.millis())).isTrue();
+    assertThat(ObjectEnd.of(replica.fetch(OBJECT)).expiresAtMillis()).isZero();
+  }
+
   /** The value is hidden by the newer field, and is not sent with fields. */
   @Test
   void aFieldIsSentWithItsTimeToLiveAlsoBesideAValueOfTheSameReplica() {

@@ -235,6 +235,20 @@ final class ReplicaUnderTest {
     return assign;
   }
 
+  /**
+   * Asks as for a forwarded write.
+   *
+   * @param prepared version to be stored; null to have one prepared
+   */
+  NewVersion forwarded(Request.Write write, AssignedVersion prepared) {
+    NewVersion assign = new NewVersion(() -> true);
+    int epoch = PeerMessage.OfReplica.ANY_EPOCH;
+    inbox.tell(
+        new RangeReplica.AssignVersion(
+            epoch, write, Context.EMPTY, 0, prepared, prepared != null, assign));
+    return assign;
+  }
+
   /** Asks for the time to live of a conditional write whose condition holds. */
   AssignedVersion prolong(Request.Write write, AssignedVersion judged) {
     NewVersion assign = new NewVersion(() -> true);
