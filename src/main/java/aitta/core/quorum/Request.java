@@ -203,6 +203,11 @@ public sealed interface Request {
       return content == null ? 0 : content.expiresAtMillis();
     }
 
+    /** Whether a plain write only says when the fields of an object end. */
+    public boolean givesTimeToLive() {
+      return content != null && content.isPresent();
+    }
+
     /** Whether it adds to a number: done twice, it would count twice. */
     public boolean adds() {
       return supersedes == Supersedes.OwnTotal.INSTANCE;

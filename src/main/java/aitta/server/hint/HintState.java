@@ -101,7 +101,7 @@ final class HintState {
     return true;
   }
 
-  /** Writer ids for the writes of clients. */
+  /** Writer ids for values and deletes. */
   HintWriters writers() {
     return writers;
   }

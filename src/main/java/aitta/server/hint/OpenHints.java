@@ -145,6 +145,7 @@ final class OpenHints {
         message
             .readContext()
             .join(endsFields ? lookup.fieldsOf(key, message.owners()) : Context.EMPTY);
+    HintWriters writers = write.givesTimeToLive() ? state.expiryWriters() : state.writers();
     NextVersion outcome =
         VersionAssignment.withExpiry(
             write,
@@ -153,13 +154,13 @@ final class OpenHints {
             now,
             until -> updateExpiry(key.object(), message.owners(), until, above, now),
             own -> {
-              long writer = state.writers().of(key, own, Dot.drawWriter(setup.random()));
+              long writer = writers.of(key, own, Dot.drawWriter(setup.random()));
               return VersionAssignment.onFallback(
                   writer, own, write, replaced, above, now, setup.limits().ofKey());
             });
     waiting.assigned(new WaitingWrite.Assigned(outcome));
     if (outcome instanceof AssignedVersion assigned) {
-      state.writers().assigned(key, assigned.dot());
+      writers.assigned(key, assigned.dot());
       setup.clock().observe(assigned.timestamp());
       PeerMessage.HintStored stored = new PeerMessage.HintStored(0, Set.copyOf(message.owners()));
       store(key, assigned.siblings(), stored, waiting::stored);

@@ -16,7 +16,7 @@ import aitta.core.version.Siblings;
 final class ReplicaWriter {
   private final ReplicaState.Limits limits;
   private long ofFields; // fields, and additions
-  private long ofObjects; // writes with a context
+  private long ofObjects; // values and deletes with a context
   private long ofExpiries; // apart from values, so that they can be sent with fields
   private long ofOverwrites;
   private long counter;
@@ -43,7 +43,7 @@ final class ReplicaWriter {
 
   /** Writer id of a write that replaces a client's context. */
   long id(Request.Write write) {
-    return write.key().isPart() ? ofFields : ofObjects;
+    return write.key().isPart() ? ofFields : write.givesTimeToLive() ? ofExpiries : ofObjects;
   }
 
   /** Returns the dot for a version that the store itself writes to the row of an object. */

@@ -140,15 +140,10 @@ public final class VersionAssignment {
     Context known =
         write.replacesAll()
             ? current.context()
-            : givesTimeToLive(write) ? ObjectLife.timesToLive(current).context() : Context.EMPTY;
+            : write.givesTimeToLive() ? ObjectLife.timesToLive(current).context() : Context.EMPTY;
     return write.supersedes() instanceof Request.Supersedes.Exactly exactly
         ? exactly.seen().context().join(known).join(readContext)
         : known.join(readContext);
-  }
-
-  /** Whether a write only says when the fields of an object end. */
-  private static boolean givesTimeToLive(Request.Write write) {
-    return write.content() != null && write.content().isPresent();
   }
 
   /**
@@ -193,7 +188,7 @@ public final class VersionAssignment {
   private static Version version(
       Dot dot, Siblings current, long timestamp, Request.Write write, boolean latest) {
     Request.Content content = write.content();
-    if (givesTimeToLive(write)) {
+    if (write.givesTimeToLive()) {
       return ObjectLife.timeToLive(current, dot, timestamp, content.expiresAtMillis());
     }
     Version version =

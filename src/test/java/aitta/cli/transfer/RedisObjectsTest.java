@@ -70,8 +70,7 @@ class RedisObjectsTest {
             CompletableFuture.completedFuture(
                 decide(objects -> new RequestJudge(objects, 3).run(request)));
     edge.backend.listScript =
-        request ->
-            CompletableFuture.completedFuture(decide(one -> RangePages.page(one, request)));
+        request -> CompletableFuture.completedFuture(decide(one -> RangePages.page(one, request)));
     decide(
         objects -> {
           fill(objects);

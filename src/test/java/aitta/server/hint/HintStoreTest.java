@@ -210,6 +210,15 @@ class HintStoreTest {
   }
 
   @Test
+  void allTimesToLiveThatAFallbackNodeSetsShareOneEntryOfTheContext() {
+    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+    long until = hints.clock.millis() + 3_600_000;
+    get(hints.assign(Writes.until(Writes.put(KEY.inMap("apples"), "2"), until), A).stored());
+    NewVersion touched = hints.assign(Writes.touch(KEY, until + 1), A);
+    assertThat(touched.outcome().siblings().context().size()).isOne();
+  }
+
+  @Test
   void aFallbackNodeHasAFreshWriterIdForOwnersWithoutHints() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     NewVersion first = hints.assign(Writes.add(KEY, "first"), A);

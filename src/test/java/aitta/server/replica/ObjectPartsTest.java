@@ -279,6 +279,14 @@ class ObjectPartsTest {
   }
 
   @Test
+  void allTimesToLiveThatAReplicaSetsShareOneEntryOfTheContext() {
+    long until = replica.clock.millis() + 3_600_000;
+    write(Writes.until(Writes.put(field("apples"), "2"), until));
+
+    assertThat(write(Writes.touch(OBJECT, until + 1)).context().size()).isOne();
+  }
+
+  @Test
   void aValueReplacesAllFields() {
     write(Writes.put(field("apples"), "2"));
     write(Writes.put(OBJECT, "sold"));

@@ -132,4 +132,9 @@ public final class Writes {
         new Request.Content(write.content().value(), "text/plain", "", untilMillis);
     return write(write.key(), content, write.supersedes());
   }
+
+  /** Creates a write that only says when the fields of an object end. */
+  public static Request.Write touch(Key object, long untilMillis) {
+    return write(object, Request.Content.present(untilMillis), Request.Supersedes.Nothing.INSTANCE);
+  }
 }
