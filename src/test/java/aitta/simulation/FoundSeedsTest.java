@@ -14,6 +14,7 @@ class FoundSeedsTest extends SimulationTestBase {
   @CsvSource({
     "9088000028, the context of an object named the markers of its fields and grew too long",
     "9090000342, the context of an object grew too long as its owners were often restarted",
+    "9090001537, the context of an object with fields had 44 entries",
     "9089001914, a delete was expected to replace a field that one owner had lost and the other was out of reach",
     "3500000098, a refused condition on a field that was never written left a hint that was only counted",
     "8000000155, a job was refused for a full disk when it was asked for again and its first question came late",
