@@ -140,15 +140,14 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   private RangeReplica(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      List<TableId> tables,
-      boolean fresh,
+      ReplicaTables tables,
       ReplicaSetup shared,
       RowLog log) {
     super(context);
     context.setLoggerName(RangeReplica.class);
-    this.tables = new ReplicaTables(tables, fresh, shared);
+    this.tables = tables;
     this.refusals = new Refusals(shared);
-    this.range = this.tables.inUse().range();
+    this.range = tables.inUse().range();
     this.shared = shared;
     this.timers = timers;
     this.log = log;
@@ -160,10 +159,12 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
    * @param fresh whether the range never had data, if the last table has no event yet
    */
   public static Behavior<Command> create(List<TableId> tables, boolean fresh, ReplicaSetup shared) {
+    // Outlasts restarts of the actor: a table that was replaced must not come back into use.
+    ReplicaTables kept = new ReplicaTables(tables, fresh, shared);
     return RowLog.of(
         Command.class,
         shared.store(),
-        (context, timers, log) -> new RangeReplica(context, timers, tables, fresh, shared, log));
+        (context, timers, log) -> new RangeReplica(context, timers, kept, shared, log));
   }
 
   @Override

@@ -2,6 +2,7 @@ package aitta.server.replica;
 
 import static aitta.server.replica.ReplicaUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.version.Digest;
@@ -231,5 +232,23 @@ class RangeReplicaTest {
   private static void requireRefused(PeerMessage.Reply reply, Reason reason) {
     assertThat(reply).isInstanceOf(PeerMessage.Refused.class);
     assertThat(((PeerMessage.Refused) reply).reason()).isEqualTo(reason);
+  }
+
+  @Test
+  void replicaThatStartsAgainGoesOnWithTheTableThatHasReplacedItsFirst() {
+    int range = ReplicaUnderTest.TABLE.range();
+    get(replica.store(KEY, Writes.set(PEER, 1, "outdated")));
+    replica.actor.tell(new RangeReplica.Rebuild(replica.replica().status().incarnation(), 5));
+    await()
+        .ignoreExceptions()
+        .until(() -> replica.replica().recovery() == RecoveryState.CATCHING_UP);
+    Siblings later = Writes.set(PEER + 1, 1, "acknowledged");
+    await().until(() -> get(replica.store(KEY, later)) instanceof PeerMessage.Stored);
+
+    system.stop(replica.actor);
+    replica.statistics.restarting(range);
+    replica.startAgain(system);
+    replica.awaitReady();
+    assertThat(replica.fetch(KEY)).isEqualTo(later);
   }
 }

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 
 /** Replica actor with the requests of a coordinator. */
 final class ReplicaUnderTest {
@@ -46,6 +47,7 @@ final class ReplicaUnderTest {
   final ByteBudget budget;
   final CountedRows rows;
   final ActorRef<RangeReplica.Command> actor;
+  private final Behavior<RangeReplica.Command> behavior;
   private Inbox<RangeReplica.Command> inbox;
   private final AtomicLong ids = new AtomicLong();
 
@@ -96,8 +98,14 @@ final class ReplicaUnderTest {
                 compared::add),
             new ReplicaSetup.Published(statistics, peerPositions, cache, new ChangeSignals()),
             new LogStarts(new SecureRandom().nextLong()));
-    actor = system.spawn(RangeReplica.create(List.of(TABLE), fresh, shared));
+    behavior = RangeReplica.create(List.of(TABLE), fresh, shared);
+    actor = system.spawn(behavior);
     inbox = new Inbox<>(actor, RangeReplica.Arrived::new);
+  }
+
+  /** Starts the same behavior once more, as a supervisor does. For requests alone. */
+  void startAgain(TestSystem system) {
+    inbox = new Inbox<>(system.spawn(behavior), RangeReplica.Arrived::new);
   }
 
   /** Starts a replica that may still be reading its data. */
