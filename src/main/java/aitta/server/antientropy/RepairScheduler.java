@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -132,7 +133,16 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
         .onMessage(ExchangeEnded.class, message -> onEnded(message.ended()))
         .onMessageEquals(CheckStewards.INSTANCE, this::onCheckStewards)
         .onMessage(CompareReturned.class, this::onCompareReturned)
+        .onSignal(PreRestart.class, signal -> onRestart())
         .build();
+  }
+
+  /** Its exchanges end with it. Those who wait for one would never ask again. */
+  private Behavior<Command> onRestart() {
+    ExchangeStep.End failed = new ExchangeStep.Failed("a defect, which the log tells");
+    List.copyOf(callers.keySet())
+        .forEach(task -> answerCallers(task, new Ended(task, failed, 0, 0)));
+    return this;
   }
 
   private long nanos() {

@@ -15,6 +15,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -179,15 +182,36 @@ class RepairSchedulerTest {
         .count();
   }
 
+  /** They ask for the next exchange only once the last one has ended. */
+  @Test
+  void thoseWhoWaitForAnExchangeHearThatARestartHasEndedIt() {
+    ActorRef<RepairScheduler.Command> scheduler =
+        cluster.spawn(
+            Behaviors.supervise(scheduler("n1", 0)).onFailure(SupervisorStrategy.restart()));
+    TestProbe<RangeExchanger.Ended> caller = cluster.kit().createTestProbe();
+    scheduler.tell(
+        new RepairScheduler.CatchUp(new RangeExchanger.Task(RANGE, N2, true), caller.ref()));
+    scheduler.tell(
+        new RepairScheduler.Report(
+            ranges -> {
+              throw new IllegalStateException("a defect");
+            }));
+    assertThat(caller.receiveMessage(Duration.ofSeconds(30)).end())
+        .isInstanceOf(ExchangeStep.Failed.class);
+  }
+
   private ActorRef<RepairScheduler.Command> start(String node) {
-    return cluster.spawn(
-        RepairScheduler.create(
-            cluster.node(node).shared(),
-            new RepairScheduler.Setup(
-                new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> 1),
-                new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> 1),
-                cluster.node(node).replicas(),
-                new ComparedEpochs(),
-                INTERVAL)));
+    return cluster.spawn(scheduler(node, 1));
+  }
+
+  private Behavior<RepairScheduler.Command> scheduler(String node, int atOnce) {
+    return RepairScheduler.create(
+        cluster.node(node).shared(),
+        new RepairScheduler.Setup(
+            new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> atOnce),
+            new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> atOnce),
+            cluster.node(node).replicas(),
+            new ComparedEpochs(),
+            INTERVAL));
   }
 }

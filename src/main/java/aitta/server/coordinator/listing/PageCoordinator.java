@@ -33,6 +33,10 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
 
   private record Replied(PeerMessage.Reply reply) implements Command {}
 
+  private enum Begin implements Command {
+    INSTANCE
+  }
+
   private enum Restart implements Command {
     INSTANCE
   }
@@ -61,6 +65,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   private final long deadlineNanos;
   private final Map<Long, Integer> open = new HashMap<>(); // portions by question
   private ListingRound round;
+  private boolean isAnswered;
 
   private PageCoordinator(
       ActorContext<Command> context,
@@ -81,6 +86,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     this.done = done;
     this.timers = timers;
     this.deadlineNanos = shared.clock().nanos() + request.timeout().toNanos();
+    context.getSelf().tell(Begin.INSTANCE); // an actor that fails while it is made gets no signal
     timers.startSingleTimer(Late.INSTANCE, request.timeout());
     timers.startTimerWithFixedDelay(Slow.INSTANCE, patience(request.timeout()));
   }
@@ -107,14 +113,14 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
             Behaviors.withTimers(
                 timers ->
                     new PageCoordinator(
-                            context, timers, shared, request, ledOnly, rounds, submit, done)
-                        .follow()));
+                        context, timers, shared, request, ledOnly, rounds, submit, done)));
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Replied.class, this::onReplied)
+        .onMessage(Begin.class, message -> follow())
         .onMessage(Restart.class, message -> onRestart())
         .onMessage(Slow.class, message -> onSlow())
         .onMessage(Late.class, message -> end(round.late()))
@@ -194,6 +200,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
 
   private Behavior<Command> end(ListOutcome outcome) {
     timers.cancelAll();
+    isAnswered = true;
     if (outcome instanceof ListOutcome.Page page && !round.disputed().isEmpty()) {
       new DisputedKeys(request, submit, this::left, shared.clock().millis())
           .settle(page, round.disputed())
@@ -204,9 +211,12 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     return Behaviors.stopped();
   }
 
-  /** Stops listening for replies. */
+  /** Stops listening for replies, and answers also where a defect has ended it. */
   private Behavior<Command> onStop() {
     forget();
+    if (!isAnswered) {
+      done.accept(new ListOutcome.Incomplete("the listing has failed; this node's log says why"));
+    }
     return this;
   }
 

@@ -107,4 +107,14 @@ class StrongListingsTest {
     assertThat(list(Spread.TOGETHER, Show.KEYS)).isInstanceOf(ListOutcome.Incomplete.class);
     assertThat(asked).hasSizeLessThan(2);
   }
+
+  /** Else a change of the bucket's consistency would keep it closed. */
+  @Test
+  void listingThatADefectEndsIsAnswered() {
+    missing =
+        question -> {
+          throw new IllegalStateException("a defect");
+        };
+    assertThat(list(Spread.TOGETHER, Show.KEYS)).isInstanceOf(ListOutcome.Incomplete.class);
+  }
 }
