@@ -45,10 +45,21 @@ class RestartIT {
       node.client().put(path, "new", "Aitta-Context", written.context()).expect(204);
       assertThat(node.client().get(path).expect(200).text()).isEqualTo("new");
 
+      expectStrongKeysListedAfterAKill(node);
       expectWritesAgainAfterAFailedDisk(node, data);
       assertThat(node.client().get(path).expect(200).text()).isEqualTo("new");
       assertThat(node.term()).isZero();
     }
+  }
+
+  /** Their logs are in the journal alone: no table of them was ever flushed. */
+  private static void expectStrongKeysListedAfterAKill(TestNode node) {
+    node.client().putJson(Paths.bucket("seats"), "{\"consistency\":\"strong\"}").expect(200);
+    node.client().put(Paths.key("seats", "first-row") + "?timeout=30s", "mine").expect(204);
+    node.kill();
+    node.startAndAwaitReady();
+    assertThat(node.client().get(Paths.bucket("seats") + "/keys?timeout=30s").expect(200).text())
+        .contains("first-row");
   }
 
   /** A disk that fails a write, and is well again. */

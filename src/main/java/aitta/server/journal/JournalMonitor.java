@@ -78,6 +78,11 @@ public final class JournalMonitor implements Extension {
     return found;
   }
 
+  /** Whether an id had events when the journal was opened; true as long as it is not. */
+  public boolean mayHaveFound(String persistenceId) {
+    return journal().isEmpty() || found.containsKey(persistenceId);
+  }
+
   /** Whether the newest events were lost when the journal was opened. */
   public boolean isEndLost() {
     return isEndLost;

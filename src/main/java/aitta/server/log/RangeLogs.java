@@ -43,10 +43,15 @@ public record RangeLogs(
    * epoch. Starts the log if need be, so that it soon has.
    */
   public boolean isSettled(Owners owners, int range) {
+    begin(range);
+    return states.isSettled(range, owners.replicaSet(range).epoch());
+  }
+
+  /** Starts the log of a range, unless it runs. */
+  public void begin(int range) {
     if (!running.containsKey(range)) {
       supervisor.tell(new LogSupervisor.Begin(range, null));
     }
-    return states.isSettled(range, owners.replicaSet(range).epoch());
   }
 
   /** Tells a log of its range's new owners. */

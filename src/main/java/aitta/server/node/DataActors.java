@@ -16,6 +16,7 @@ import aitta.server.coordinator.Explanation;
 import aitta.server.coordinator.LedWrites;
 import aitta.server.handoff.orphan.Reimporter;
 import aitta.server.http.backend.NodeReply;
+import aitta.server.journal.JournalMonitor;
 import aitta.server.log.LogStatistics;
 import aitta.server.log.LogTables;
 import aitta.server.log.LostLogs;
@@ -45,6 +46,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -140,6 +142,7 @@ final class DataActors {
             logs,
             range ->
                 local.router().statistics().tableOf(range, self) != null
+                    && !hasEventsOfLog(range)
                     && logTables.isUnused(range, routes.of(range).epoch(), lostLogs),
             coordination.leaders(),
             request -> coordination.submit(request, Caller.THIS_NODE),
@@ -322,6 +325,16 @@ final class DataActors {
   }
 
   /** Logs that may have forgotten something. */
+  /** After a crash a young log is in the journal alone; its table comes with the replay. */
+  private boolean hasEventsOfLog(int range) {
+    return JournalMonitor.get(system).mayHaveFound(logTables.of(range).persistenceId());
+  }
+
+  /** Starts the logs that have events in the journal, which is open now: their objects expire. */
+  void replayLogs() {
+    IntStream.range(0, shared.owners().ranges()).filter(this::hasEventsOfLog).forEach(logs::begin);
+  }
+
   LostLogs lostLogs() {
     return lostLogs;
   }

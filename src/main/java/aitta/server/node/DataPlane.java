@@ -87,6 +87,7 @@ public final class DataPlane implements Part {
     started.report(
         context.view().get()); // so that peers know of this start before the first request
     CompletionStage<Done> ready = storage.whenReady(system, context, local.router()::areRead);
+    ready.thenRun(started::replayLogs);
     ready.thenRunAsync(
         () ->
             EarlierDatabases.report(
