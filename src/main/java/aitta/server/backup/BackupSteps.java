@@ -86,6 +86,11 @@ public final class BackupSteps {
     return Answer.DONE;
   }
 
+  /** Answer of a node that has not read all of its data yet. */
+  public static String starting() {
+    return Json.text(failed("it is still starting; try again in a moment"));
+  }
+
   static Answer failed(String why) {
     return new Answer(null, String.valueOf(why), null);
   }

@@ -78,9 +78,9 @@ public final class JournalMonitor implements Extension {
     return found;
   }
 
-  /** Whether an id had events when the journal was opened; true as long as it is not. */
-  public boolean mayHaveFound(String persistenceId) {
-    return journal().isEmpty() || found.containsKey(persistenceId);
+  /** Whether the journal is open, so that {@link #found} and {@link #isEndLost} are known. */
+  public boolean isOpen() {
+    return journal().isPresent();
   }
 
   /** Whether the newest events were lost when the journal was opened. */

@@ -173,6 +173,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       log.fail();
     }
     refuse();
+    shared.states().note(table.range(), 0, false, true);
     return this;
   }
 

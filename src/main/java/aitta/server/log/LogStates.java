@@ -45,6 +45,11 @@ public final class LogStates {
     }
   }
 
+  /** Whether a log has been through its events since the node started, or has failed at that. */
+  public boolean hasReplayed(int range) {
+    return settled.containsKey(range);
+  }
+
   boolean isSettled(int range, int epoch) {
     return settled.getOrDefault(range, 0) >= epoch;
   }

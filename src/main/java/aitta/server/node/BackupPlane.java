@@ -46,6 +46,7 @@ final class BackupPlane implements Administration {
   private final ContinuousBackup continuous;
   private final BackupCoordinator lead;
   private final RestoreIntake intake;
+  private volatile boolean isStarted;
 
   BackupPlane(
       ActorSystem<?> system,
@@ -92,10 +93,20 @@ final class BackupPlane implements Administration {
       control.on(
           topic,
           document ->
-              threads.answer(() -> BackupSteps.answer(backup, this::report, topic, document)));
+              isStarted || topic.equals(BackupSteps.REPORT)
+                  ? threads.answer(() -> BackupSteps.answer(backup, this::report, topic, document))
+                  : CompletableFuture.completedStage(BackupSteps.starting()));
     }
-    continuous.start();
     control.on(RestoreIntake.SECRETS, document -> takeSecrets(system, context.keeper(), document));
+  }
+
+  /**
+   * Begins to save. Not before the journal is replayed: after a crash the tables are older than
+   * what was acknowledged, and perhaps than the last save.
+   */
+  void start() {
+    isStarted = true;
+    continuous.start();
   }
 
   /**

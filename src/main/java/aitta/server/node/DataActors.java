@@ -37,6 +37,7 @@ import aitta.server.redis.channel.Channels;
 import aitta.server.settings.BucketRegistry;
 import aitta.server.settings.RuntimeSetting;
 import aitta.server.storage.StateSettings;
+import aitta.server.storage.TableId;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +74,7 @@ final class DataActors {
   private final LogStatistics logStatistics = new LogStatistics();
   private final Channels channels;
   private final LostLogs lostLogs;
+  private volatile boolean isReady;
   private final RangeLogs logs;
   private final LogTables logTables;
   private final LogHandoff logHandoff;
@@ -137,12 +139,11 @@ final class DataActors {
             routes::all,
             () -> reports.lacking(views.get()),
             storage.store(),
-            range -> local.router().statistics().tableOf(range, self),
+            this::listedTable,
             logTables,
             logs,
             range ->
-                local.router().statistics().tableOf(range, self) != null
-                    && !hasEventsOfLog(range)
+                listedTable(range) != null
                     && logTables.isUnused(range, routes.of(range).epoch(), lostLogs),
             coordination.leaders(),
             request -> coordination.submit(request, Caller.THIS_NODE),
@@ -325,14 +326,36 @@ final class DataActors {
   }
 
   /** Logs that may have forgotten something. */
-  /** After a crash a young log is in the journal alone; its table comes with the replay. */
-  private boolean hasEventsOfLog(int range) {
-    return JournalMonitor.get(system).mayHaveFound(logTables.of(range).persistenceId());
+  /**
+   * Whether the tables have all that the journal had at the start. Begins the logs that it needs:
+   * after a crash a young one has no table, and is in the journal alone.
+   */
+  boolean isReplayed() {
+    JournalMonitor journal = JournalMonitor.get(system);
+    if (!journal.isOpen() || !local.router().areRead()) {
+      return false;
+    }
+    if (journal.isEndLost()) {
+      return true; // no log may begin before the directory is distrusted
+    }
+    int[] replaying =
+        IntStream.range(0, shared.owners().ranges())
+            .filter(range -> journal.found().containsKey(logTables.of(range).persistenceId()))
+            .filter(range -> !logs.states().hasReplayed(range))
+            .toArray();
+    IntStream.of(replaying).forEach(logs::begin);
+    return replaying.length == 0;
   }
 
-  /** Starts the logs that have events in the journal, which is open now: their objects expire. */
-  void replayLogs() {
-    IntStream.range(0, shared.owners().ranges()).filter(this::hasEventsOfLog).forEach(logs::begin);
+  /** Lets those who read tables past their owners begin, once {@link #isReplayed}. */
+  void replayed() {
+    isReady = true;
+    backups.start();
+  }
+
+  /** Table from which a range is listed; null if other owners are to be asked. */
+  private TableId listedTable(int range) {
+    return isReady ? local.router().statistics().tableOf(range, shared.self()) : null;
   }
 
   LostLogs lostLogs() {

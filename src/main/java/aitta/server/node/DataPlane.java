@@ -86,8 +86,14 @@ public final class DataPlane implements Part {
             every(system, NodeReports.INTERVAL, () -> started.report(context.view().get())));
     started.report(
         context.view().get()); // so that peers know of this start before the first request
-    CompletionStage<Done> ready = storage.whenReady(system, context, local.router()::areRead);
-    ready.thenRun(started::replayLogs);
+    CompletionStage<Done> ready =
+        storage
+            .whenReady(system, context, started::isReplayed)
+            .thenApply(
+                done -> {
+                  started.replayed();
+                  return done;
+                });
     ready.thenRunAsync(
         () ->
             EarlierDatabases.report(

@@ -203,9 +203,9 @@ final class NodeStorage {
   // Checks before the node serves requests
 
   /**
-   * Waits until the replicas are recovered, and checks the journal.
+   * Waits until replicas and logs are recovered, and checks the journal.
    *
-   * @param areRecovered whether all replicas have recovered from the journal
+   * @param areRecovered whether all have recovered from the journal
    * @return completes when the node can serve requests; fails if the journal cannot be used
    */
   CompletionStage<Done> whenReady(
