@@ -252,9 +252,16 @@ public sealed interface Request {
    * @param expiresAtMillis wall clock, ms since 1970; 0 for never
    * @param contentEncoding empty for none
    * @param use how the value is taken
+   * @param ttlMillis time to live from which the end was made; 0 for none. The leader of a strong
+   *     bucket counts it from the time of its log instead
    */
   record Content(
-      byte[] value, String contentType, String contentEncoding, long expiresAtMillis, Use use) {
+      byte[] value,
+      String contentType,
+      String contentEncoding,
+      long expiresAtMillis,
+      Use use,
+      long ttlMillis) {
     /** How a value is taken. The order is part of the message format: add new ones at the end. */
     public enum Use {
       /** As it is. */
@@ -264,7 +271,7 @@ public sealed interface Request {
     }
 
     public Content(byte[] value, String contentType, String contentEncoding, long expiresAtMillis) {
-      this(value, contentType, contentEncoding, expiresAtMillis, Use.GIVEN);
+      this(value, contentType, contentEncoding, expiresAtMillis, Use.GIVEN, 0);
     }
 
     /**
@@ -273,7 +280,25 @@ public sealed interface Request {
      * @param expiresAtMillis as above
      */
     public static Content present(long expiresAtMillis) {
-      return new Content(new byte[0], Version.DEFAULT_TYPE, "", expiresAtMillis, Use.PRESENT);
+      return new Content(new byte[0], Version.DEFAULT_TYPE, "", expiresAtMillis, Use.PRESENT, 0);
+    }
+
+    /**
+     * Copies the content with a time to live.
+     *
+     * @param ttl null for none
+     * @param nowMillis from when it counts, ms since 1970
+     */
+    public Content lasting(Duration ttl, long nowMillis) {
+      return ttl == null
+          ? this
+          : new Content(
+              value, contentType, contentEncoding, nowMillis + ttl.toMillis(), use, ttl.toMillis());
+    }
+
+    /** Counts its time to live, if it has one, from another time. */
+    public Content from(long nowMillis) {
+      return ttlMillis == 0 ? this : lasting(Duration.ofMillis(ttlMillis), nowMillis);
     }
 
     /** Whether it stands for the value that is there. */

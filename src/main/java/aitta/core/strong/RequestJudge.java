@@ -172,7 +172,9 @@ public record RequestJudge(ObjectStore objects, int n) {
         || !isSeen(write, present)) {
       return new Outcome.PreconditionFailed(present);
     }
-    Request.Content content = write.content();
+    // By the clock of a node that is behind, a lock would have ended before it is taken.
+    Request.Content content =
+        write.content() == null ? null : write.content().from(objects.millis());
     if (write.adds()) {
       content = sum(key, content, object, view);
       if (content == null) {

@@ -29,7 +29,7 @@ public final class DecidedRows implements Rows {
     return result;
   }
 
-  void run(Consumer<ObjectStore> work) {
+  public void run(Consumer<ObjectStore> work) {
     decide(
         store -> {
           work.accept(store);

@@ -16,6 +16,7 @@ import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.ClientContext;
+import aitta.core.version.ClientView;
 import aitta.core.version.Precondition;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -334,6 +335,21 @@ class RequestJudgeTest {
               case LOWEST -> List.of("c", "b", "b\0", "ba", "e", "a", "d");
               case HIGHEST -> List.of("d", "a", "e", "ba", "b\0", "b", "c");
             });
+  }
+
+  @Test
+  void lockLastsByTheTimeOfTheLogWhateverTheClockOfTheNodeThatWasAsked() {
+    Content behind = content("mine", 0).lasting(Duration.ofSeconds(30), decided.millis - 600_000);
+    assertDone(run(request(KEY, behind, Supersedes.Nothing.INSTANCE, null)));
+    assertRefused(run(request(KEY, behind, Supersedes.Nothing.INSTANCE, null)), "mine");
+    assertThat(read(KEY).siblings().versions().get(0).expiresAtMillis())
+        .isEqualTo(decided.millis + 30_000);
+
+    long ahead = decided.millis + 600_000;
+    assertThat(ClientView.of(read(KEY).siblings(), false, ahead))
+        .isInstanceOf(ClientView.One.class);
+    decided.passTo(decided.millis + 30_000);
+    assertThat(read(KEY).siblings().isEmpty()).isTrue();
   }
 
   private Outcome run(Request request) {

@@ -431,6 +431,7 @@ class BatchTest {
         .containsExactly(ConsistencyLevel.ALL, ConsistencyLevel.ONE);
     assertThat(write.strict() && read.strict() && write.latest()).isTrue();
     assertThat(write.content().expiresAtMillis()).isPositive();
+    assertThat(write.content().ttlMillis()).isPositive();
     String body = "{\"operations\":[" + put("k", "v") + "," + get("k") + "]}";
     assertThat(post("?r=2&w=one&strict=false", body).status()).isEqualTo(200);
     write = (Request.Write) edge.backend.requests.poll();

@@ -85,11 +85,13 @@ record BatchRequests(
     if (operation.kind() == BatchItem.Kind.DELETE) {
       return null;
     }
-    long expires = ObjectRoutes.endOf(ttl(operation, key), clock);
-    return operation.kind() == BatchItem.Kind.ADD
-        ? FieldValues.addition(
-            "number", operation.get("number").getBytes(StandardCharsets.UTF_8), expires)
-        : content(operation, key, expires);
+    Duration ttl = ttl(operation, key);
+    Request.Content content =
+        operation.kind() == BatchItem.Kind.ADD
+            ? FieldValues.addition(
+                "number", operation.get("number").getBytes(StandardCharsets.UTF_8))
+            : value(operation, key);
+    return content.lasting(ttl, clock.getAsLong());
   }
 
   private WriteConditions conditions(BatchItem operation, Key key) throws Refusal {
@@ -110,7 +112,7 @@ record BatchRequests(
     return bare ? '"' + sent + '"' : sent;
   }
 
-  private Request.Content content(BatchItem operation, Key key, long expires) throws Refusal {
+  private Request.Content value(BatchItem operation, Key key) throws Refusal {
     byte[] value;
     try {
       value = Base64.getDecoder().decode(operation.get("value"));
@@ -131,7 +133,7 @@ record BatchRequests(
         ContentTypeText.checkedEncoding(
             "contentEncoding", checkedLength("contentEncoding", operation.get("contentEncoding")));
     return new Request.Content(
-        stored, key.kind() == PartKind.RANKING ? Numbers.TYPE : type, encoding, expires);
+        stored, key.kind() == PartKind.RANKING ? Numbers.TYPE : type, encoding, 0);
   }
 
   /** Refuses text that would be too long for the header in which it is sent back. */

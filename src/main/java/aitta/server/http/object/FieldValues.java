@@ -36,11 +36,10 @@ final class FieldValues {
    * Makes the content of an addition.
    *
    * @param what names the number in a refusal
-   * @param expiresAtMillis of an object that begins with it
    */
-  static Request.Content addition(String what, byte[] number, long expiresAtMillis) throws Refusal {
+  static Request.Content addition(String what, byte[] number) throws Refusal {
     checkNumber(what, number);
-    return new Request.Content(number, Numbers.TYPE, "", expiresAtMillis);
+    return new Request.Content(number, Numbers.TYPE, "", 0);
   }
 
   static void checkNumber(String what, byte[] value) throws Refusal {

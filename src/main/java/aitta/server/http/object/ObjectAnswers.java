@@ -10,7 +10,6 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
 import aitta.core.version.ContextTokens;
-import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.http.message.AnswerBuilder;
@@ -92,7 +91,7 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
     String quorum = quorum(done.answered(), done.n());
     if (wantsBody) {
       long now = clock.getAsLong();
-      ClientView view = ClientView.of(done.siblings(), latest, timeOf(done));
+      ClientView view = ClientView.of(done.siblings(), latest, clock.getAsLong());
       if (view != ClientView.Nothing.INSTANCE) { // else it has already expired or been superseded
         return shown(view, done.siblings().seen(), quorum, () -> SiblingsForm.orJson(accept), now);
       }
@@ -100,11 +99,6 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
     List<HttpHeader> headers = AnswerBuilder.headers(token(done.seen()), quorum);
     headers.add(AnswerBuilder.etag(done.dot().etag()));
     return AnswerBuilder.empty(204, headers);
-  }
-
-  /** When a write is looked at. In a strong bucket a repeated one shows what the first did. */
-  private long timeOf(Outcome.WriteDone done) {
-    return done.dot().writer() == Dot.DECIDED ? 0 : clock.getAsLong();
   }
 
   /**
@@ -140,7 +134,7 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
     }
     if (outcome instanceof Outcome.WriteDone done) {
       BatchAnswer.Result sum =
-          kind == BatchItem.Kind.ADD ? read(done.siblings(), timeOf(done)) : null;
+          kind == BatchItem.Kind.ADD ? read(done.siblings(), clock.getAsLong()) : null;
       if (sum != null && sum.status() == 200) { // else it has already expired or been superseded
         return sum;
       }

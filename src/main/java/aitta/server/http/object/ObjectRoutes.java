@@ -82,14 +82,13 @@ public record ObjectRoutes(
     Duration ttl =
         query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
     Duration timeout = query.timeout(settings.defaultTimeout());
-    long expires = endOf(ttl, clock);
     Request.Write write =
         RequestOptions.of(query, settings.replicas())
             .write(
                 key,
                 bucket,
                 WriteConditions.ADDITION,
-                FieldValues.addition("parameter 'number'", number, expires),
+                FieldValues.addition("parameter 'number'", number).lasting(ttl, clock.getAsLong()),
                 timeout)
             .withId(id);
     ObjectAnswers answers = new ObjectAnswers(key, bucket.latest(), backend.tokens(), clock);
@@ -97,15 +96,6 @@ public record ObjectRoutes(
         timeout,
         () -> backend.submit(write, call.beginTrace()),
         outcome -> answers.toWrite(outcome, true, call.accept()));
-  }
-
-  /**
-   * Returns when written content ends, ms since 1970; 0 for never.
-   *
-   * @param ttl null for none
-   */
-  static long endOf(Duration ttl, LongSupplier clock) {
-    return ttl == null ? 0 : clock.getAsLong() + ttl.toMillis();
   }
 
   private CompletionStage<HttpResponse> read(ApiCall call, Key key) throws Refusal {
@@ -173,8 +163,8 @@ public record ObjectRoutes(
         settings.maxValueBytes(),
         value -> {
           FieldValues.check(key, value);
-          long expires = endOf(ttl, clock);
-          Request.Content content = new Request.Content(value, type, encoding, expires);
+          Request.Content content =
+              new Request.Content(value, type, encoding, 0).lasting(ttl, clock.getAsLong());
           Request.Write write = options.write(key, bucket, conditions, content, timeout).withId(id);
           return backendCall.run(
               timeout,

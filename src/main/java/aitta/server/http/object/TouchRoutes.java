@@ -109,7 +109,7 @@ public record TouchRoutes(
       Request.Write write =
           new Request.Write(
               key,
-              Request.Content.present(clock.getAsLong() + ttl.toMillis()),
+              Request.Content.present(0).lasting(ttl, clock.getAsLong()),
               new Request.Supersedes.Exactly(ObjectLife.timesToLive(object)),
               null,
               ConsistencyLevel.QUORUM,
@@ -124,7 +124,7 @@ public record TouchRoutes(
       Request.Write write =
           new Request.Write(
               key,
-              Request.Content.present(clock.getAsLong() + ttl.toMillis()),
+              Request.Content.present(0).lasting(ttl, clock.getAsLong()),
               Request.Supersedes.AllKnown.INSTANCE,
               Precondition.SomethingLive.INSTANCE,
               ConsistencyLevel.QUORUM,

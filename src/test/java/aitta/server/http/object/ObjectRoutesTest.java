@@ -271,6 +271,7 @@ class ObjectRoutesTest {
               assertThat(write.w()).isEqualTo(new ConsistencyLevel(2));
               assertThat(write.strict()).isFalse();
               assertThat(write.content().expiresAtMillis()).isGreaterThan(now + 80_000_000);
+              assertThat(write.content().ttlMillis()).isGreaterThan(80_000_000);
             });
   }
 
