@@ -30,6 +30,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -116,6 +117,32 @@ class FeedTest {
       request.headers(headers);
     }
     return HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  @Test
+  void newsThatComeAsTheClientGoesLeaveNoMemoryTaken() throws Exception {
+    CompletableFuture<Void> asked = new CompletableFuture<>();
+    CompletableFuture<Feed.News> last = new CompletableFuture<>();
+    Feed feed =
+        new Feed() {
+          @Override
+          public CompletionStage<News> next() {
+            return asked.complete(null) ? last : new CompletableFuture<>();
+          }
+
+          @Override
+          public void close() {
+            last.complete(news(false, null, value("k", 90_000)));
+          }
+        };
+    edge.backend.feeds = request -> new FeedOutcome.Opened(feed);
+    try (RawConnection client = edge.connect()) {
+      client.send(RunningEdge.request("GET " + PATH + "?values=true", ""));
+      assertThat(client.read().status()).isEqualTo(200);
+      await().until(asked::isDone);
+    }
+    await().until(last::isDone);
+    await().during(Duration.ofMillis(500)).until(() -> edge.edge.bodyBytes() == 0);
   }
 
   @Test

@@ -99,7 +99,6 @@ public record FeedRoutes(
     Runnable over =
         () -> {
           open.end(cut);
-          room.giveBack();
           feed.close();
         };
     call.atEnd(over); // also if the connection ends before the first line
@@ -114,7 +113,11 @@ public record FeedRoutes(
         .backpressureTimeout(settings.streamStall())
         .watchTermination(
             (nothing, sent) -> {
-              sent.whenComplete((done, failure) -> call.over(over));
+              sent.whenComplete(
+                  (done, failure) -> {
+                    call.over(over);
+                    room.giveBack(); // not with the connection: news may be encoded after its end
+                  });
               return nothing;
             });
   }
