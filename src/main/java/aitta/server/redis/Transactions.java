@@ -175,8 +175,9 @@ final class Transactions {
   private static CompletionStage<Reply> run(Invocation call, Waiting waiting) {
     String bucket = waiting.bucket == null ? call.session().bucket() : waiting.bucket;
     List<List<byte[]>> onData = waiting.commands.stream().filter(Transactions::isOnData).toList();
-    CompletionStage<byte[]> done = run(call, bucket, onData, waiting.watched);
-    return done.thenCompose(
+    return CompletableFuture.completedStage(onData) // so that what throws gives memory back, too
+        .thenCompose(commands -> run(call, bucket, commands, waiting.watched))
+        .thenCompose(
             reply -> {
               boolean isDone = reply[0] == '*' && reply[1] != '-';
               if (!isDone) {

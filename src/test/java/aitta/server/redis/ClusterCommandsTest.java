@@ -8,6 +8,7 @@ import aitta.server.http.backend.Protection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -120,6 +121,17 @@ class ClusterCommandsTest {
       client.ask("SET", "{c}:rye", "1"); // slot 7365, of n2
       assertThat(client.ask("SCAN", "0", "MATCH", "{c}:*")).isEqualTo("[\"0\", [\"{c}:rye\"]]");
       assertThat(client.ask("KEYS", "{c}:*")).isEqualTo("[\"{c}:rye\"]");
+    }
+  }
+
+  @Test
+  void transactionOnSeveralSlotsGivesItsMemoryBack() {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("MULTI");
+      client.ask("SET", "a", "x".repeat(500_000));
+      client.ask("SET", "foo", "x");
+      assertThat(client.ask("EXEC")).startsWith("-CROSSSLOT ");
+      Awaitility.await().until(() -> REDIS.traffic.heldBytes() < 500_000);
     }
   }
 }
