@@ -2,9 +2,11 @@ package aitta.server.http.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.ProblemType;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
@@ -51,9 +53,16 @@ class BackendCallTest {
   }
 
   @Test
-  void backendThatNeverAnswersIsADefectSomeTimeAfterItsPromise() {
+  void backendThatNeverAnswersIsGivenUpSomeTimeAfterItsPromise() {
     assertThat(run(Duration.ofMillis(1), CompletableFuture::new))
-        .failsWithin(Duration.ofMinutes(1));
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableOfType(ExecutionException.class)
+        .havingCause()
+        .withMessageContaining("may still take effect")
+        .isInstanceOfSatisfying(
+            Refusal.class,
+            refusal ->
+                assertThat(refusal.problem().type()).isEqualTo(ProblemType.QUORUM_NOT_MET.uri()));
     assertThat(inFlight.requests()).isZero();
   }
 }
