@@ -51,7 +51,7 @@ public final class HttpEdge {
    */
   private static final int ROOM_TO_REFUSE = 1024;
 
-  /** Time past a request's own timeout after which a missing answer is a defect. */
+  /** Time past a request's own timeout after which an answer is not waited for any more. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   /** Interval for looking whether tokens were withdrawn. */
@@ -128,7 +128,7 @@ public final class HttpEdge {
                 Runnable layer =
                     () -> system.dispatcher().execute(() -> serve.accept(client, bytes));
                 if (protection.tls() == null) {
-                  client.queueIn(line, layer, handler::refusalIfLate);
+                  client.queueIn(line, layer, handler);
                 } else { // requests cannot be told apart here
                   layer.run();
                 }

@@ -7,6 +7,7 @@ import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.http.backend.RequestKind;
 import aitta.server.http.backend.Telemetry;
 import aitta.server.http.connection.ClientConnection;
+import aitta.server.http.connection.RequestTurns;
 import aitta.server.http.connection.WaitingLine;
 import aitta.server.http.message.AccessGuard;
 import aitta.server.http.message.ApiCall;
@@ -36,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Entry point of every request: always answers, whatever goes wrong on the way. */
-final class RequestHandler {
+final class RequestHandler implements RequestTurns.Heads {
   private static final HttpHeader CLOSE = Connection.create("close");
   private static final String API = "/v1/";
 
@@ -85,7 +86,12 @@ final class RequestHandler {
     CompletionStage<HttpResponse> answer =
         turn != null || call.target().path().startsWith(API) ? inTurn(call, turn) : route(call);
     if (!request.entity().isStrict()) {
-      answer = answer.thenCompose(made -> bodies.settle(call, made));
+      answer =
+          answer.thenCompose(
+              made -> {
+                call.rests(); // the rest of its body may never come
+                return bodies.settle(call, made);
+              });
     }
     CompletableFuture<HttpResponse> made = answer.toCompletableFuture();
     open.put(made, call);
@@ -108,9 +114,8 @@ final class RequestHandler {
     if (turn.isDone()) {
       return run(call, turn);
     }
-    return turn.orTimeout(call.patience(defaultTimeout).toMillis(), TimeUnit.MILLISECONDS)
-        .handle((mayRun, late) -> late == null)
-        .thenCompose(hasCome -> hasCome ? run(call, turn) : tooMany());
+    turn.refuseAfter(call.patience(defaultTimeout));
+    return turn.thenCompose(mayRun -> run(call, turn));
   }
 
   private CompletionStage<HttpResponse> run(ApiCall call, WaitingLine.Turn turn) {
@@ -132,14 +137,16 @@ final class RequestHandler {
     return InFlightRequests.overloaded("this node is asked for more than it can do");
   }
 
-  /** See {@link ClientConnection.Newcomers#refusal}. */
-  ByteString refusalIfLate(String head, Duration waited) {
-    UnparsedRequest request = new UnparsedRequest(head);
-    if (waited.compareTo(SHORT) < 0 || waited.compareTo(request.patience(defaultTimeout)) <= 0) {
-      return null;
-    }
+  @Override
+  public Duration patience(String head) {
+    Duration patience = new UnparsedRequest(head).patience(defaultTimeout);
+    return patience.compareTo(SHORT) < 0 ? SHORT : patience;
+  }
+
+  @Override
+  public ByteString refusal(String head, Duration waited) {
     telemetry.answered(RequestKind.OTHER, overloaded().problem().status(), waited.toNanos());
-    return request.answer(overloaded());
+    return new UnparsedRequest(head).answer(overloaded());
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {

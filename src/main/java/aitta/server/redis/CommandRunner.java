@@ -152,11 +152,15 @@ record CommandRunner(
 
   private CompletionStage<Reply> inTurn(Invocation call, Supplier<CompletionStage<Reply>> handler) {
     WaitingLine.Turn turn = line.enter();
+    long patienceNanos = timeout.toNanos() / 4 * 3;
+    if (!turn.isDone()) {
+      turn.refuseAfter(Duration.ofNanos(patienceNanos));
+    }
     return turn.thenCompose(
         mayRun -> {
           call.takeTurn(turn);
           CompletionStage<Reply> reply =
-              mayRun && turn.ageNanos() < timeout.toNanos() / 4 * 3
+              mayRun && turn.ageNanos() < patienceNanos
                   ? handler.get()
                   : new Reply.Error(
                           "TRYAGAIN this node is asked for more than it can do; nothing was done",

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class RunningEdge implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   /** Counts nothing and reports nothing. */
-  private static final Telemetry NO_TELEMETRY =
+  static final Telemetry NO_TELEMETRY =
       new Telemetry() {
         @Override
         public void answered(RequestKind kind, int status, long nanos) {}

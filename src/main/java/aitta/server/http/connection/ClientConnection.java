@@ -3,10 +3,8 @@ package aitta.server.http.connection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -18,16 +16,6 @@ import org.apache.pekko.util.ByteString;
  * limit, and kept for the HTTP layer. Safe for use by many threads.
  */
 public final class ClientConnection {
-  /** Judges the first request of a connection, before the HTTP layer is made for it. */
-  public interface Newcomers {
-    /**
-     * Returns the bytes of a last answer if the request has waited too long; else null.
-     *
-     * @param head request line and headers, in ISO 8859-1
-     */
-    ByteString refusal(String head, Duration waited);
-  }
-
   /** Bytes kept for the HTTP layer; may be exceeded by one read. */
   private static final int MAX_UNREAD = 64 << 10;
 
@@ -44,12 +32,13 @@ public final class ClientConnection {
   private final InetSocketAddress address;
   private final InetSocketAddress localAddress;
   private final SelectionKey key;
+  private final RequestTurns turns = new RequestTurns(this);
   private ByteString unread =
       ByteString.emptyByteString(); // like all fields below, guarded by this
   private Runnable wake = NOTHING;
   private IntConsumer watcher = NOBODY;
   private final Set<Runnable> endings = new HashSet<>();
-  private boolean endsWithClient;
+  private Runnable clientEnded = NOTHING;
   private boolean starved; // whether the HTTP layer waits for bytes
   private boolean discards;
   private boolean ended;
@@ -59,9 +48,6 @@ public final class ClientConnection {
   private boolean isLasting;
   private boolean isUsed;
   private boolean awaitsHead; // the rest of one; a client that has sent nothing is idle
-  private WaitingLine line; // null where requests are handed on as they come
-  private Newcomers newcomers; // null once the HTTP layer is there
-  private WaitingLine.Turn turn; // of the request that comes next; null for none
   private long headNanos; // when its first byte was taken
   private volatile long usedNanos = System.nanoTime();
   private volatile long sentNanos = usedNanos; // when the socket last took bytes
@@ -106,20 +92,16 @@ public final class ClientConnection {
   }
 
   /**
-   * Has requests wait in a line before the HTTP layer gets them: there each would cost time,
-   * however many are refused afterwards. What does not come as a whole, or is no request for data,
-   * does not wait here.
+   * Has requests wait in a line; see {@link RequestTurns}.
    *
    * @param layer makes the HTTP layer, once there is something for it; must not block
    */
-  public synchronized void queueIn(WaitingLine waiting, Runnable layer, Newcomers judge) {
-    line = waiting;
-    newcomers = judge;
+  public synchronized void queueIn(WaitingLine waiting, Runnable layer, RequestTurns.Heads judge) {
+    turns.queueIn(waiting, judge);
     starved = true;
     wake =
         () -> {
           wake = NOTHING;
-          newcomers = null;
           if (channel.isOpen()) {
             layer.run();
           }
@@ -133,11 +115,9 @@ public final class ClientConnection {
    */
   public synchronized WaitingLine.Turn begun() {
     isAnswering = true;
-    endsWithClient = false;
+    clientEnded = isLasting ? clientEnded : NOTHING;
     awaitsHead = false;
-    WaitingLine.Turn mine = turn;
-    turn = null;
-    return mine;
+    return turns.claim();
   }
 
   /** Has the connection last while it is idle, and expects no heads of requests. */
@@ -159,9 +139,17 @@ public final class ClientConnection {
    * answers that last: where there is little to send, it takes long until sending fails.
    */
   public synchronized void endWithClient() {
-    endsWithClient = true;
+    whenClientEnds(this::close);
+  }
+
+  /**
+   * Sets what is done once the client has ended its side, even if bytes before that are not taken.
+   * Holds until the next request, or for good on a connection that lasts. Must not block.
+   */
+  public synchronized void whenClientEnds(Runnable action) {
+    clientEnded = action;
     if (ended) {
-      close();
+      action.run();
     }
   }
 
@@ -201,13 +189,17 @@ public final class ClientConnection {
       unread = unread.concat(ByteString.fromByteBuffer(buffer.flip()));
     }
     ended = count < 0;
-    if (ended && endsWithClient) {
-      close();
-    }
     if (count != 0) {
       usedNanos = System.nanoTime();
       endedAtOnce = ended && usedNanos - heardNanos < AT_ONCE.toNanos();
       heardNanos = usedNanos;
+    }
+    if (ended && !endedAtOnce && turns.isWaiting()) {
+      close(); // else it would stay in the line
+    } else if (ended) {
+      clientEnded.run();
+    }
+    if (count != 0) {
       feed();
     }
     return count;
@@ -218,49 +210,22 @@ public final class ClientConnection {
       return;
     }
     starved = false;
-    if (line == null
-        || ended
-        || isAnswering
-        || awaitsHead
-        || FirstBytes.headLengthOfData(unread) == 0) {
-      wake.run();
-      return;
-    }
-    turn = line.enter();
-    if (turn.isDone()) {
-      wake.run();
+    if (ended || isAnswering || awaitsHead) {
+      wake();
     } else {
-      turn.thenRun(this::wakeInTurn);
+      turns.admit(unread, !isUsed);
     }
   }
 
-  private synchronized void wakeInTurn() {
-    if (turn == null) {
-      return; // it was refused or closed just now
-    }
-    if (!hasNotGivenUp()) {
-      close();
-    } else if (!refusesNewcomer()) {
-      wake.run();
-    }
+  synchronized void wake() {
+    wake.run();
   }
 
   /**
-   * Answers a first request that has waited too long, and leaves it to the client to close: bytes
-   * that met a closed socket would make its machine drop the answer.
+   * Answers in place of the HTTP layer, and leaves it to the client to close: bytes that met a
+   * closed socket would make its machine drop the answer.
    */
-  private boolean refusesNewcomer() {
-    if (newcomers == null || turn == null) {
-      return false;
-    }
-    ByteString head = unread.take(FirstBytes.headLengthOfData(unread));
-    ByteString answer =
-        newcomers.refusal(
-            head.decodeString(StandardCharsets.ISO_8859_1), Duration.ofNanos(turn.ageNanos()));
-    if (answer == null) {
-      return false;
-    }
-    leaveLine();
+  synchronized void answerLast(ByteString answer) {
     wake = NOTHING;
     discard();
     awaitsHead = false;
@@ -271,14 +236,6 @@ public final class ClientConnection {
     } catch (IOException clientIsGone) {
       close();
     }
-    return true;
-  }
-
-  private void leaveLine() {
-    if (turn != null && !turn.completeExceptionally(new ClosedChannelException())) {
-      turn.leave();
-    }
-    turn = null;
   }
 
   // For the thread that waits for all sockets
@@ -306,9 +263,7 @@ public final class ClientConnection {
    * The HTTP layer answers that with 400.
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
-    if (refusesNewcomer()) { // also while no turn comes at all
-      return;
-    }
+    turns.sweep();
     boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
     if (isStuck && !isLasting && nowNanos - sentNanos >= idleTimeout.toNanos()) {
       close(); // whatever it sends meanwhile: its answer holds memory that others need
@@ -319,7 +274,11 @@ public final class ClientConnection {
         awaitsHead
             && starved // else the delay is this node's
             && nowNanos - headNanos >= headTimeout.toNanos();
-    if (isAnswering || turn != null || isLasting || !isIdle && !isLate || !ended && read() > 0) {
+    if (isAnswering
+        || turns.isPending()
+        || isLasting
+        || !isIdle && !isLate
+        || !ended && read() > 0) {
       return;
     }
     if (isIdle) {
@@ -332,7 +291,7 @@ public final class ClientConnection {
 
   /** Time since a byte last went either way; 0 while a request is answered. */
   synchronized long idleNanos(long nowNanos) {
-    return isAnswering || turn != null ? 0 : nowNanos - usedNanos;
+    return isAnswering || turns.isPending() ? 0 : nowNanos - usedNanos;
   }
 
   // For the HTTP layer
@@ -409,7 +368,7 @@ public final class ClientConnection {
 
   /** Ends the connection. */
   synchronized void close() {
-    leaveLine(); // the HTTP layer may have found no request in what came
+    turns.leave(); // the HTTP layer may have found no request in what came
     endings.forEach(Runnable::run);
     endings.clear();
     try {

@@ -1,11 +1,14 @@
 package aitta.server.http.connection;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Lets as many requests run at a time as the processor keeps up with; the others wait in the order
@@ -17,21 +20,22 @@ import java.util.function.LongSupplier;
  * 2012, on why delay, and not length, tells a bad queue from a good one.
  *
  * <p>Where the first in the line is late, newcomers are refused at once, but a few at a time: those
- * that come back without a pause would else use the processor for refusals alone.
+ * that come back without a pause would else use the processor for refusals alone. Those in the line
+ * are refused when their patience is over, whether it moves or not; they cannot come back faster
+ * than that.
  */
 public final class WaitingLine {
   /**
    * Place in the line. Completes when its time has come: with true if the request may run, with
-   * false if it is to be refused. {@link #leave} must follow then; who gives up before completes it
-   * exceptionally.
+   * false if it is to be refused. {@link #leave} must follow then, or before.
    */
   public final class Turn extends CompletableFuture<Boolean> {
     private final long sinceNanos;
-    private final boolean isRefused;
+    private long patienceNanos = Long.MAX_VALUE; // like the next, guarded by the line
+    private Counted counted = Counted.NOWHERE;
 
-    private Turn(long sinceNanos, boolean isRefused) {
+    private Turn(long sinceNanos) {
       this.sinceNanos = sinceNanos;
-      this.isRefused = isRefused;
     }
 
     /** Time since it came. */
@@ -39,17 +43,34 @@ public final class WaitingLine {
       return nanos.getAsLong() - sinceNanos;
     }
 
-    /** Makes room for the next one: the request is answered, or needs the processor no more. */
-    public void leave() {
+    /** Sets how long it waits at most, from when it came. For a turn that has not come. */
+    public void refuseAfter(Duration patience) {
       synchronized (WaitingLine.this) {
-        if (isRefused) {
-          refusing--;
-          return;
-        }
-        running--;
+        patienceNanos = TimeUnit.NANOSECONDS.convert(patience);
+      }
+    }
+
+    /**
+     * Makes room for the next one: the request is answered or given up, or needs the processor no
+     * more. Idempotent.
+     */
+    public void leave() {
+      if (!isDone()) {
+        complete(false);
+      }
+      synchronized (WaitingLine.this) {
+        running -= counted == Counted.RUNNING ? 1 : 0;
+        refusing -= counted == Counted.REFUSING ? 1 : 0;
+        counted = Counted.NOWHERE;
       }
       letIn();
     }
+  }
+
+  private enum Counted {
+    NOWHERE,
+    RUNNING,
+    REFUSING
   }
 
   /** Requests that may always run; enough to use all processors. */
@@ -63,7 +84,10 @@ public final class WaitingLine {
 
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+  private static final long SWEEP_MILLIS = 50;
+
   private final Executor executor;
+  private final Executor later;
   private final LongSupplier nanos;
   private final long longestNanos;
   private final Deque<Turn> waiting = new ArrayDeque<>();
@@ -71,6 +95,7 @@ public final class WaitingLine {
   private int running;
   private int refusing;
   private int entered;
+  private boolean isSweepDue;
 
   /**
    * @param executor runs what the requests consist of
@@ -78,7 +103,19 @@ public final class WaitingLine {
    * @param longestNanos time after which the first in the line is late
    */
   public WaitingLine(Executor executor, LongSupplier nanos, long longestNanos) {
+    this(
+        executor,
+        CompletableFuture.delayedExecutor(SWEEP_MILLIS, TimeUnit.MILLISECONDS, Runnable::run),
+        nanos,
+        longestNanos);
+  }
+
+  /**
+   * @param later runs a task after a moment, however far the processor is behind
+   */
+  WaitingLine(Executor executor, Executor later, LongSupplier nanos, long longestNanos) {
     this.executor = executor;
+    this.later = later;
     this.nanos = nanos;
     this.longestNanos = longestNanos;
   }
@@ -86,10 +123,10 @@ public final class WaitingLine {
   /** Takes a request in: where nobody has to wait, its turn has come already. */
   public Turn enter() {
     long now = nanos.getAsLong();
-    Turn turn;
+    Turn turn = new Turn(now);
     synchronized (this) {
       if (running < limit) {
-        turn = new Turn(now, false);
+        turn.counted = Counted.RUNNING;
         running++;
         entered++;
         turn.complete(true);
@@ -97,17 +134,43 @@ public final class WaitingLine {
           return turn;
         }
       } else if (refusing < REFUSED && isLate(now)) {
-        turn = new Turn(now, true);
+        turn.counted = Counted.REFUSING;
         refusing++;
         turn.complete(false);
-        return turn;
       } else {
-        turn = new Turn(now, false);
         waiting.add(turn);
+        if (!isSweepDue) {
+          isSweepDue = true;
+          later.execute(this::sweep);
+        }
       }
     }
-    executor.execute(() -> adapt(nanos.getAsLong() - now));
+    measure(now);
     return turn;
+  }
+
+  /**
+   * Refuses those whose patience is over, and measures for the others: the processor may have
+   * caught up though nobody comes or leaves. Repeats while somebody waits.
+   */
+  private void sweep() {
+    long now = nanos.getAsLong();
+    List<Turn> late;
+    synchronized (this) {
+      Predicate<Turn> isLate = turn -> now - turn.sinceNanos > turn.patienceNanos;
+      late = waiting.stream().filter(isLate).toList();
+      waiting.removeIf(isLate.or(Turn::isDone));
+      isSweepDue = !waiting.isEmpty();
+      if (isSweepDue) {
+        later.execute(this::sweep);
+      }
+    }
+    measure(now);
+    late.forEach(turn -> turn.complete(false));
+  }
+
+  private void measure(long nowNanos) {
+    executor.execute(() -> adapt(nanos.getAsLong() - nowNanos));
   }
 
   private boolean isLate(long now) {
@@ -130,12 +193,7 @@ public final class WaitingLine {
   private void letIn() {
     for (Turn next = next(); next != null; next = next()) {
       Turn turn = next;
-      executor.execute(
-          () -> {
-            if (!turn.complete(true)) {
-              turn.leave(); // given up in the meantime
-            }
-          });
+      executor.execute(() -> turn.complete(true));
     }
   }
 
@@ -143,8 +201,10 @@ public final class WaitingLine {
     if (running >= limit || firstWaiting() == null) {
       return null;
     }
+    Turn next = waiting.poll();
+    next.counted = Counted.RUNNING;
     running++;
-    return waiting.poll();
+    return next;
   }
 
   private Turn firstWaiting() {

@@ -23,7 +23,23 @@ import org.junit.jupiter.api.Test;
 
 class ClientConnectionTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Echo PATIENT = new Echo(Duration.ofHours(1));
+  private static final Echo HASTY = new Echo(Duration.ZERO);
 
+  /** Refuses a request with its own head. */
+  private record Echo(Duration patience) implements RequestTurns.Heads {
+    @Override
+    public Duration patience(String head) {
+      return patience;
+    }
+
+    @Override
+    public ByteString refusal(String head, Duration waited) {
+      return ByteString.fromString(head);
+    }
+  }
+
+  private final List<Runnable> sweeps = new ArrayList<>();
   private SocketChannel client;
   private Selector selector;
   private long nowNanos;
@@ -89,10 +105,10 @@ class ClientConnectionTest {
   @Test
   void aRequestForDataWaitsForItsTurnAndOthersDoNot() throws IOException {
     List<Runnable> tasks = new ArrayList<>();
-    WaitingLine line = new WaitingLine(tasks::add, System::nanoTime, SECOND.toNanos());
+    WaitingLine line = new WaitingLine(tasks::add, sweeps::add, System::nanoTime, SECOND.toNanos());
     List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
-    connection.queueIn(line, () -> {}, (head, waited) -> null);
+    connection.queueIn(line, () -> {}, PATIENT);
     connection.open(woken::incrementAndGet);
     connection.take();
     send("GET /metrics HTTP/1.1\r\n\r\n");
@@ -116,9 +132,10 @@ class ClientConnectionTest {
 
   @Test
   void aHeadThatComesInPiecesTakesNoPlaceInTheLine() throws IOException {
-    WaitingLine line = new WaitingLine(Runnable::run, System::nanoTime, SECOND.toNanos());
+    WaitingLine line =
+        new WaitingLine(Runnable::run, sweeps::add, System::nanoTime, SECOND.toNanos());
     AtomicInteger woken = new AtomicInteger();
-    connection.queueIn(line, () -> {}, (head, waited) -> null);
+    connection.queueIn(line, () -> {}, PATIENT);
     connection.open(woken::incrementAndGet);
     connection.take();
     send("GET /v1/buckets HTTP/1.1\r\nHost: a\r\n");
@@ -148,9 +165,9 @@ class ClientConnectionTest {
   @Test
   void theHttpLayerIsMadeInTheTurnOfTheFirstRequest() throws IOException {
     AtomicInteger made = new AtomicInteger();
-    WaitingLine line = new WaitingLine(Runnable::run, this::slowNanos, Long.MAX_VALUE);
+    WaitingLine line = new WaitingLine(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
-    connection.queueIn(line, made::incrementAndGet, (head, waited) -> null);
+    connection.queueIn(line, made::incrementAndGet, PATIENT);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
     assertThat(made).hasValue(0);
@@ -164,9 +181,9 @@ class ClientConnectionTest {
   void aFirstRequestThatIsLateIsAnsweredWithoutTheHttpLayer() throws IOException {
     AtomicInteger made = new AtomicInteger();
     AtomicInteger ended = new AtomicInteger();
-    WaitingLine line = new WaitingLine(Runnable::run, this::slowNanos, Long.MAX_VALUE);
+    WaitingLine line = new WaitingLine(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
-    connection.queueIn(line, made::incrementAndGet, (head, waited) -> ByteString.fromString(head));
+    connection.queueIn(line, made::incrementAndGet, HASTY);
     connection.atEnd(ended::incrementAndGet);
     String head = "PUT /v1/a HTTP/1.1\r\nContent-Length: 8\r\n\r\n";
     send(head + "half");
@@ -187,16 +204,66 @@ class ClientConnectionTest {
 
   @Test
   void aFirstRequestIsRefusedAlsoIfItsTurnNeverComes() throws IOException {
-    WaitingLine line = new WaitingLine(Runnable::run, this::slowNanos, Long.MAX_VALUE);
+    WaitingLine line = new WaitingLine(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
-    connection.queueIn(line, () -> {}, (head, waited) -> ByteString.fromString("late"));
+    connection.queueIn(line, () -> {}, HASTY);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
-    connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
+    sweeps.remove(0).run();
     client.socket().setSoTimeout(30_000);
-    assertThat(client.socket().getInputStream().readAllBytes()).asString().isEqualTo("late");
+    assertThat(client.socket().getInputStream().readAllBytes())
+        .asString()
+        .startsWith("GET /v1/buckets");
     running.get(0).leave();
     assertThat(line.enter().isDone()).as("it has left the line").isTrue();
+  }
+
+  @Test
+  void aLaterRequestIsHandedOnAsRefusedIfItsTurnNeverComes() throws IOException {
+    WaitingLine line = new WaitingLine(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+    Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    AtomicInteger woken = new AtomicInteger();
+    connection.queueIn(line, () -> {}, HASTY);
+    connection.open(woken::incrementAndGet);
+    send("GET /metrics HTTP/1.1\r\n\r\n");
+    connection.ready();
+    connection.take();
+    connection.begun();
+    connection.answered();
+    connection.take();
+    send("GET /v1/buckets HTTP/1.1\r\n\r\n");
+    connection.ready();
+    assertThat(woken).hasValue(1);
+    sweeps.remove(0).run();
+    assertThat(woken).hasValue(2);
+    assertThat(connection.begun().join()).isFalse();
+  }
+
+  @Test
+  void aClientThatGivesUpLeavesTheLine() throws IOException {
+    WaitingLine line = new WaitingLine(task -> {}, sweeps::add, this::slowNanos, 0);
+    Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    connection.queueIn(line, () -> {}, PATIENT);
+    send("GET /v1/buckets HTTP/1.1\r\n\r\n");
+    connection.ready();
+    Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
+    client.close();
+    Awaitility.await().until(() -> !connection.isWaiting());
+    assertThat(line.enter().isDone()).as("is refused, as if somebody were late").isFalse();
+  }
+
+  @Test
+  void aTurnThatNoRequestClaimsIsLeft() throws IOException {
+    WaitingLine line = new WaitingLine(task -> {}, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+    Stream.generate(line::enter).limit(WaitingLine.LEAST - 1).toList();
+    connection.queueIn(line, () -> {}, PATIENT);
+    send("GET /v1/x HTTP/9.9\r\n\r\n");
+    connection.ready();
+    connection.take();
+    connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
+    assertThat(connection.idleNanos(System.nanoTime())).as("it may still be claimed").isZero();
+    connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
+    assertThat(line.enter().isDone()).isTrue();
   }
 
   /** Clock of a processor that is always behind. */

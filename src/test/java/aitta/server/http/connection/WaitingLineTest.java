@@ -2,6 +2,7 @@ package aitta.server.http.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,8 +16,9 @@ class WaitingLineTest {
   private static final long LONGEST = TimeUnit.SECONDS.toNanos(1);
 
   private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final Queue<Runnable> sweeps = new ArrayDeque<>();
   private long now;
-  private final WaitingLine line = new WaitingLine(tasks::add, () -> now, LONGEST);
+  private final WaitingLine line = new WaitingLine(tasks::add, sweeps::add, () -> now, LONGEST);
 
   private void work(long delayMillis) {
     now += TimeUnit.MILLISECONDS.toNanos(delayMillis);
@@ -49,7 +51,7 @@ class WaitingLineTest {
     running.poll().leave();
     work(0);
     assertThat(runs(turns.get(0))).isTrue();
-    turns.get(1).completeExceptionally(new RuntimeException("given up"));
+    turns.get(1).leave();
     running.poll().leave();
     work(0);
     assertThat(runs(turns.get(2))).isTrue();
@@ -112,8 +114,49 @@ class WaitingLineTest {
     WaitingLine.Turn turn = line.enter();
     work(50);
     running.poll().leave(); // its turn comes with the next task
-    turn.completeExceptionally(new RuntimeException("given up"));
+    turn.leave();
     work(0);
     assertThat(runs(line.enter())).isTrue();
+  }
+
+  @Test
+  void lineMovesOnceTheProcessorKeepsUpThoughNobodyComesOrLeaves() {
+    fill();
+    WaitingLine.Turn turn = line.enter();
+    work(50);
+    assertThat(turn).isNotDone();
+    sweeps.remove().run();
+    work(0);
+    assertThat(runs(turn)).isTrue();
+    sweeps.remove().run();
+    assertThat(sweeps).as("as nobody waits").isEmpty();
+  }
+
+  @Test
+  void whoseTurnDoesNotComeIsRefusedWhenItsPatienceIsOver() {
+    fill();
+    WaitingLine.Turn patient = line.enter();
+    patient.refuseAfter(Duration.ofSeconds(45));
+    WaitingLine.Turn hasty = line.enter();
+    hasty.refuseAfter(Duration.ofMillis(100));
+    work(100);
+    sweeps.remove().run();
+    assertThat(hasty).isNotDone();
+    work(50);
+    sweeps.remove().run();
+    assertThat(hasty).isCompletedWithValue(false);
+    hasty.leave();
+    work(50);
+    assertThat(patient).as("as no place has become free").isNotDone();
+  }
+
+  @Test
+  void thoseWhoAreRefusedFindOutThatTheProcessorKeepsUpAgain() {
+    fill();
+    WaitingLine.Turn first = line.enter();
+    work(1001);
+    assertThat(line.enter().join()).isFalse();
+    work(0);
+    assertThat(runs(first)).isTrue();
   }
 }
