@@ -129,12 +129,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
             @Override
             public void onUpstreamFinish() {
-              if (client.hasNotGivenUp()) {
-                session.rest().end(Waiting.Reason.TIME); // it reads on
-              } else {
-                session.rest().giveUp();
-              }
-              goOn(); // with what has come before
+              onClientEnded();
             }
           });
       setHandler(
@@ -174,7 +169,14 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 isWoken.set(false);
                 goOn();
               });
+      AsyncCallback<Done> ended = createAsyncCallback(done -> onClientEnded());
+      client.whenClientEnds(() -> ended.invoke(Done.getInstance())); // also while nothing is pulled
       pull(in);
+    }
+
+    private void onClientEnded() {
+      session.rest().clientEnded(!client.hasNotGivenUp());
+      goOn(); // with what has come before
     }
 
     @Override
@@ -389,7 +391,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     public void postStop() {
       traffic.closed(session);
       session.subscriptions().clear();
-      session.rest().giveUp();
+      session.rest().clientEnded(true);
       forget();
       share.end();
     }

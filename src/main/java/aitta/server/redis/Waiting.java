@@ -20,6 +20,8 @@ final class Waiting {
   private long number;
   private Backend backend; // null while it does not wait
   private Reason reason = Reason.TIME;
+  private boolean hasClientEnded; // its side of the connection
+  private boolean isClientGone;
 
   /** Makes what leaders have to know of the client for its next command. */
   synchronized Waiter next(long maxMillis) {
@@ -30,6 +32,9 @@ final class Waiting {
   synchronized void begin(Backend submittedTo) {
     backend = submittedTo;
     reason = Reason.TIME;
+    if (hasClientEnded) {
+      backend.release(id, isClientGone);
+    }
   }
 
   /** Notes that there is an answer. */
@@ -56,10 +61,16 @@ final class Waiting {
     return true;
   }
 
-  /** Notes that the client has gone. */
-  synchronized void giveUp() {
+  /**
+   * Notes that the client sends no more: neither this command waits, nor one that begins later.
+   *
+   * @param isGone whether it wants no answer either, so that nothing may be taken for it
+   */
+  synchronized void clientEnded(boolean isGone) {
+    hasClientEnded = true;
+    isClientGone |= isGone;
     if (backend != null) {
-      backend.release(id, true);
+      backend.release(id, isClientGone);
     }
   }
 }

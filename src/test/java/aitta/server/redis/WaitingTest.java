@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.server.http.backend.Protection;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -101,6 +103,34 @@ class WaitingTest {
       assertThat(other.ask("RPUSH", "jobs", "a")).isEqualTo("1");
       assertThat(other.ask("LLEN", "jobs")).isEqualTo("1");
     }
+  }
+
+  @Test
+  void aClientThatHasGoneTakesNothingThoughMoreOfItsCommandsHaveCome() {
+    try (RespClient other = REDIS.connect()) {
+      try (RespClient client = REDIS.connect()) {
+        client.send("BLPOP jobs 0\r\nPING\r\nBLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
+        await().until(() -> REDIS.traffic.waiting() == 1);
+      }
+      assertThat(other.ask("PING")).isEqualTo("+PONG");
+      await().until(() -> REDIS.traffic.sessions().size() == 1);
+      assertThat(other.ask("RPUSH", "jobs", "a")).isEqualTo("1");
+      assertThat(other.ask("LLEN", "jobs")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void aClientThatEndsItsSideWaitsNoLongerAndReadsAllReplies() {
+    await() // until it is fast enough not to count as one that has given up
+        .until(
+            () -> {
+              try (RespClient client = REDIS.connect()) {
+                String commands = "BLPOP a 0\r\nBLPOP b 0\r\nPING\r\n";
+                client.send(commands.getBytes(StandardCharsets.US_ASCII)).finish();
+                return List.of(client.read(), client.read(), client.read(), client.read())
+                    .equals(List.of("no array", "no array", "+PONG", "end"));
+              }
+            });
   }
 
   @Test
