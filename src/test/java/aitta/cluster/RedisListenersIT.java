@@ -174,8 +174,9 @@ class RedisListenersIT {
         3,
         worker -> {
           for (int left = 200; left > 0; left -= isKilled.get() ? 1 : 0) {
-            publish(nodes.get(worker), worker + "-" + published[worker]++);
-            if (worker == 2 && published[2] == 100) {
+            String heard = publish(nodes.get(worker), worker + "-" + published[worker]++);
+            // PUBLISH waits for other nodes for half a second; what has not left by then dies here.
+            if (worker == 2 && published[2] >= 100 && heard.equals("3")) {
               nodes.get(2).kill();
               isKilled.set(true);
               return worker;
