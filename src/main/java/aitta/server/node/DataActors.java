@@ -371,7 +371,7 @@ final class DataActors {
   }
 
   Leadership leadership() {
-    return new Leadership(system, shared.owners(), coordination.leaders(), logs, logStatistics);
+    return new Leadership(system, shared.owners(), logs, logStatistics);
   }
 
   Channels channels() {

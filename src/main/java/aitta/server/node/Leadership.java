@@ -2,7 +2,6 @@ package aitta.server.node;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
-import aitta.server.coordinator.Leaders;
 import aitta.server.log.LogStatistics;
 import aitta.server.log.RangeLogs;
 import java.time.Duration;
@@ -15,27 +14,23 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * Who leads the logs of the ranges, and how this node stops to.
- *
- * @param known what this node has heard of leaders
- */
-record Leadership(
-    ActorSystem<?> system, Owners owners, Leaders known, RangeLogs logs, LogStatistics statistics) {
+/** Who leads the logs of the ranges, and how this node stops to. */
+record Leadership(ActorSystem<?> system, Owners owners, RangeLogs logs, LogStatistics statistics) {
   private static final Duration HAND_OVER = Duration.ofSeconds(2);
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** The leader of each range, as far as this node knows it; else the first owner in reach. */
+  /**
+   * The first owner in reach of each range: it leads, or will once it has caught up. The leader
+   * that this node has last heard of may have handed over since, and clients keep what they are
+   * told.
+   */
   List<NodeId> ofAllRanges() {
     return IntStream.range(0, owners.ranges()).mapToObj(this::of).toList();
   }
 
   private NodeId of(int range) {
-    NodeId leader = known.of(range);
     List<NodeId> all = owners.of(range);
-    return leader != null && owners.isReachable(leader)
-        ? leader
-        : all.stream().filter(owners::isReachable).findFirst().orElse(all.get(0));
+    return all.stream().filter(owners::isReachable).findFirst().orElse(all.get(0));
   }
 
   /**
