@@ -87,6 +87,14 @@ record HintLookup(RowStore store, TableId table, HintState state) {
     return counts;
   }
 
+  /** Whether a hint on disk has a live version of a bucket. Others are not acknowledged yet. */
+  boolean hasLive(String bucket, HintRows rows, long nowMillis) {
+    HintRows.Visitor untilLive = (id, hint, bytes) -> !hint.siblings().hasLive(nowMillis);
+    return state.targets().stream()
+        .flatMap(target -> HintId.ofBucket(target, bucket).stream())
+        .anyMatch(from -> rows.walk(from, RowNames.endOf(from), untilLive) != null);
+  }
+
   /** Finds which of the keys have a hint, for any target. */
   RangeMessage.HeldHints about(RangeMessage.HintsAbout question) {
     Collection<NodeId> targets = state.targets();

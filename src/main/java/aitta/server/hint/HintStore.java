@@ -65,6 +65,13 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
       RangeMessage.HintsAbout question, long deadlineNanos, Consumer<PeerMessage.Reply> reply)
       implements Command {}
 
+  /**
+   * Asks whether hints have live versions of a bucket.
+   *
+   * @param mayHave called once, from this actor's thread; also true while that is not known
+   */
+  public record FindLive(String bucket, Consumer<Boolean> mayHave) implements Command {}
+
   private record DeliveryReplied(NodeId target, PeerMessage.Reply reply) implements Command {}
 
   private record ExpiryReplied(NodeId from, PeerMessage.Reply reply) implements Command {}
@@ -147,6 +154,7 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
         .onMessage(Answer.class, this::onAnswer)
         .onMessage(AssignVersion.class, this::onAssignVersion)
         .onMessage(About.class, this::onAbout)
+        .onMessage(FindLive.class, this::onFindLive)
         .onMessage(DeliveryReplied.class, this::onDeliveryReplied)
         .onMessage(ExpiryReplied.class, this::onExpiryReplied)
         .onMessageEquals(Deliver.INTERVAL, this::onDeliver)
@@ -184,6 +192,11 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
             hints == null
                 ? isStarting(message.question().id())
                 : hints.about(message.question(), message.deadlineNanos()));
+    return this;
+  }
+
+  private Behavior<Command> onFindLive(FindLive message) {
+    message.mayHave().accept(hints == null || hints.mayHaveLive(message.bucket()));
     return this;
   }
 

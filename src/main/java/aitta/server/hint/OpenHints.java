@@ -102,6 +102,16 @@ final class OpenHints {
     }
   }
 
+  /** Whether hints have live versions of a bucket, or some cannot be read now. */
+  boolean mayHaveLive(String bucket) {
+    try {
+      return tables.isSalvaging() || lookup.hasLive(bucket, rows, setup.clock().millis());
+    } catch (StorageException e) {
+      logger.error("hints of bucket {}: {}", bucket, e.getMessage());
+      return true;
+    }
+  }
+
   private void storeHint(PeerMessage.StoreHint question, Consumer<PeerMessage.Reply> reply) {
     Reason refusal = admission.refusalOfWrite();
     if (refusal != null) {

@@ -7,6 +7,7 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.server.concurrent.Stages;
+import aitta.server.hint.HintStore;
 import aitta.server.http.backend.NodeReply;
 import aitta.server.settings.BucketNotEmptyException;
 import aitta.server.settings.BucketProperties;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -33,6 +35,10 @@ import java.util.stream.Collectors;
  * <p>Were A to write the old way after B has begun with the new one, nobody would ever see what A
  * has acknowledged. So a node that does not hear how it ended keeps the bucket closed, until
  * somebody repeats the change.
+ *
+ * <p>An acknowledged write may be at one owner alone, or in hints. So all nodes are asked for
+ * hints, and then all owners for keys: a hint that is delivered meanwhile is found at its owner.
+ * Hints are asked for once all have closed, as A may get one from B until B has.
  */
 final class ConsistencyChange {
   /** What a bucket has. */
@@ -46,10 +52,12 @@ final class ConsistencyChange {
   private static final int MAX_PAGES = 100;
 
   private static final String CLOSE = "close-bucket";
+  private static final String HINTS = "hints-of-bucket";
   private static final String OPEN = "open-bucket";
   private static final int MILLIS = 3_000;
   private static final Duration TIMEOUT = Duration.ofMillis(MILLIS);
   private static final String DONE = "\"done\"";
+  private static final String HINTED = "\"hinted\"";
 
   private final BucketRegistry buckets;
   private final ControlPlane control;
@@ -58,11 +66,13 @@ final class ConsistencyChange {
 
   /**
    * @param settled completes once all requests are answered that are under way here
+   * @param hints the hint store of this node
    */
   ConsistencyChange(
       BucketRegistry buckets,
       ControlPlane control,
       Supplier<CompletionStage<Void>> settled,
+      Consumer<HintStore.FindLive> hints,
       Function<ListRequest, CompletionStage<ListOutcome>> list) {
     this.buckets = buckets;
     this.control = control;
@@ -72,6 +82,13 @@ final class ConsistencyChange {
         bucket -> {
           closed.add(bucket);
           return settled.get().thenApply(all -> DONE);
+        });
+    control.on(
+        HINTS,
+        bucket -> {
+          CompletableFuture<Boolean> mayHave = new CompletableFuture<>();
+          hints.accept(new HintStore.FindLive(bucket, mayHave::complete));
+          return mayHave.thenApply(may -> may ? HINTED : DONE);
         });
     control.on(OPEN, this::open);
   }
@@ -137,29 +154,31 @@ final class ConsistencyChange {
         .thenCompose(
             silent ->
                 silent.isEmpty()
-                    ? whileClosed(bucket, change)
+                    ? tellAll(HINTS, bucket)
+                        .thenCompose(hinted -> whileClosed(bucket, change, hinted))
                     : tellAll(OPEN, bucket).thenCompose(all -> notReady("answers of " + silent)));
   }
 
+  /**
+   * @param hinted nodes that have not ruled out hints with live versions of the bucket
+   */
   private CompletionStage<NodeReply<BucketProperties>> whileClosed(
-      String bucket, BucketUpdate change) {
+      String bucket, BucketUpdate change, List<NodeId> hinted) {
     return keys(from -> page(bucket, from), bucket + '\0', MAX_PAGES)
         .thenCompose(
             keys -> {
-              if (keys == Keys.UNKNOWN) {
-                return tellAll(OPEN, bucket)
-                    .thenApply(
-                        all ->
-                            new NodeReply.NotReady<>(
-                                "the bucket could not be listed to its end, so it may have keys;"
-                                    + " nothing has changed, try again later"));
-              }
               if (keys == Keys.SOME) {
                 return tellAll(OPEN, bucket)
                     .thenApply(
                         all -> {
                           throw new BucketNotEmptyException(bucket);
                         });
+              }
+              if (keys == Keys.UNKNOWN) {
+                return tryLater(bucket, "the bucket could not be listed to its end");
+              }
+              if (!hinted.isEmpty()) {
+                return tryLater(bucket, "the nodes " + hinted + " may hold hints of the bucket");
               }
               return buckets
                   .change(bucket, change)
@@ -168,6 +187,14 @@ final class ConsistencyChange {
                           tellAll(OPEN, document(bucket, change))
                               .thenApply(silent -> opened(properties, silent)));
             });
+  }
+
+  private CompletionStage<NodeReply<BucketProperties>> tryLater(String bucket, String why) {
+    return tellAll(OPEN, bucket)
+        .thenApply(
+            all ->
+                new NodeReply.NotReady<>(
+                    why + ", so it may have keys; nothing has changed, try again later"));
   }
 
   private static NodeReply<BucketProperties> opened(
@@ -201,6 +228,7 @@ final class ConsistencyChange {
             });
   }
 
+  /** Incomplete where owners differ on a key: it cannot be read while the bucket is closed. */
   private CompletionStage<ListOutcome> page(String bucket, String from) {
     return list.apply(
         new ListRequest(
@@ -211,7 +239,7 @@ final class ConsistencyChange {
             1,
             buckets.propertiesOf(bucket).latest(),
             TIMEOUT,
-            ConsistencyLevel.QUORUM));
+            ConsistencyLevel.ALL));
   }
 
   private static CompletionStage<NodeReply<BucketProperties>> notReady(String missing) {
@@ -224,7 +252,7 @@ final class ConsistencyChange {
                 + "; nothing was changed"));
   }
 
-  /** Tells all nodes, and returns those that did not answer. */
+  /** Tells all nodes, and returns those that did not answer {@link #DONE}. */
   private CompletionStage<List<NodeId>> tellAll(String topic, String document) {
     Map<NodeId, CompletableFuture<String>> asked = new TreeMap<>();
     for (NodeId node : control.members()) {
@@ -232,6 +260,7 @@ final class ConsistencyChange {
     }
     return Stages.given(asked)
         .thenApply(
-            answers -> asked.keySet().stream().filter(node -> !answers.containsKey(node)).toList());
+            answers ->
+                asked.keySet().stream().filter(node -> !DONE.equals(answers.get(node))).toList());
   }
 }

@@ -160,7 +160,8 @@ final class DataActors {
     healing = new Healing(guardian, node, shared, storage, throttling, local, logs);
     control = new ControlPlane(shared);
     consistency =
-        new ConsistencyChange(buckets, control, coordination.pool()::settled, listings::list);
+        new ConsistencyChange(
+            buckets, control, coordination.pool()::settled, local.hints()::tell, listings::list);
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     strongExplanation = new StrongExplanation(control, logTables, blocking);
     control.on(

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.model.PartKind;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,20 @@ class HintStoreTest {
     awaitHeld();
     assertThat(hints.held(other, KEY, waiting)).containsExactly(1, 2);
     journal.release();
+  }
+
+  @Test
+  void liveVersionsAreFoundByTheirBucketUntilTheyAreDelivered() {
+    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+    Siblings value = Writes.set(PEER, 1, "value");
+    get(hints.store(KEY, value, B));
+    get(hints.store(Key.of("maps", "map").part(PartKind.MAP, new byte[] {'x'}), value, A));
+    get(hints.assign(Writes.delete(Key.of("deleted", "key")), A).stored());
+    assertThat(Stream.of("bucket", "buck", "buckets", "maps", "map", "deleted"))
+        .filteredOn(hints::mayHaveLive)
+        .containsExactly("bucket", "maps");
+    targets.reach(B);
+    await().atMost(HintsUnderTest.PATIENCE).until(() -> !hints.mayHaveLive("bucket"));
   }
 
   @Test

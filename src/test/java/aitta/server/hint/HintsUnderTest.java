@@ -161,6 +161,12 @@ final class HintsUnderTest {
     return ((RangeMessage.HeldHints) get(reply)).held();
   }
 
+  boolean mayHaveLive(String bucket) {
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    actor.tell(new HintStore.FindLive(bucket, answer::complete));
+    return get(answer);
+  }
+
   CompletableFuture<PeerMessage.Reply> ask(PeerMessage.OfHints question, long deadlineNanos) {
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
     actor.tell(new HintStore.Answer(question, deadlineNanos, reply::complete));
