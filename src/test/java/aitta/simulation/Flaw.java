@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.log.Members;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
@@ -109,6 +110,16 @@ class Flaw {
   /** Changes which logs know that they may have forgotten something. */
   LostLogs lostLogs(LostLogs lost) {
     return lost;
+  }
+
+  /** Changes who votes in a log. */
+  Members members(Members members) {
+    return members;
+  }
+
+  /** Whether an owner votes for the next epoch only once its log has an entry of this one. */
+  boolean waitsForLogs() {
+    return true;
   }
 
   /** Whether a log is noted as lost on the disk before its damaged table is dropped. */

@@ -19,6 +19,7 @@ final class Flaws {
     FieldFlaws.addTo(all);
     LifeFlaws.addTo(all);
     StrongFlaws.addTo(all);
+    LostEntryFlaws.addTo(all);
     JobFlaws.addTo(all);
     FeedFlaws.addTo(all);
     return all;
@@ -44,6 +45,10 @@ final class Flaws {
       return name.contains("conditional field")
           ? Plan.FIRST_SEED_WITH_LEASES
           : Plan.FIRST_SEED_WITH_LIVES;
+    }
+    LostEntryFlaws.addTo(some);
+    if (some.containsKey(name)) {
+      return Plan.FIRST_SEED_WITH_LOST_ENTRIES;
     }
     JobFlaws.addTo(some);
     if (some.containsKey(name)) {

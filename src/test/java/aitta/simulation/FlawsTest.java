@@ -1,10 +1,12 @@
 package aitta.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,12 +28,33 @@ class FlawsTest extends SimulationTestBase {
     assertThat(firstSeedThatFinds(name)).as("seed that shows: " + name).isPresent();
   }
 
+  static List<String> ofLostEntries() {
+    Map<String, Flaw> some = new TreeMap<>();
+    LostEntryFlaws.addTo(some);
+    return List.copyOf(some.keySet());
+  }
+
+  /** A forged message may also make a log fail, or stand still: that would prove nothing. */
+  @ParameterizedTest
+  @MethodSource("ofLostEntries")
+  void isFoundInWhatClientsAreTold(String name) {
+    Plan plan = Plan.of(KNOWN.get(name));
+    assertThat(Simulation.run(world, plan, Flaws.all().get(name)).wrong())
+        .first(STRING)
+        .containsAnyOf("two orders of writes", "others knew");
+  }
+
   /** Seeds known to find a mistake, tried first: a search takes up to minutes. */
   private static final Map<String, Long> KNOWN =
       Map.ofEntries(
           Map.entry(
               "a log whose damaged table comes back with a crash takes it for its newest",
               8000000008L),
+          Map.entry("an owner acknowledges an entry after a gap", 5500000000L),
+          Map.entry("the owners before are not asked", 5500000006L),
+          Map.entry("an entry of an earlier term is counted", 5500000069L),
+          Map.entry("two epochs begin without a leader between them", 5500000007L),
+          Map.entry("a sealed owner acknowledges an entry", 5500000288L),
           Map.entry("a follower applies entries before they are decided", 5000000331L),
           Map.entry("a follower takes half of a transaction", 5000000000L),
           Map.entry("additions in one entry all build on what was decided before it", 5000000003L),

@@ -1,6 +1,8 @@
 package aitta.simulation;
 
+import aitta.core.log.Message;
 import aitta.core.model.NodeId;
+import aitta.server.log.LogMessages;
 import aitta.server.node.LocalAnswers;
 import aitta.server.peer.LocalHandlers;
 import aitta.server.peer.PeerMessage;
@@ -37,13 +39,20 @@ final class NodeAnswers implements LocalHandlers {
     }
   }
 
+  private boolean isLost(PeerMessage.Question question) {
+    return cluster.timeline().now() < node.losesEntriesUntil
+        && question instanceof PeerMessage.OfLog ofLog
+        && LogMessages.of(ofLog).body() instanceof Message.Append append
+        && !append.entries().isEmpty();
+  }
+
   @Override
   public void answer(
       NodeId from,
       PeerMessage.Question asked,
       long deadlineNanos,
       Consumer<PeerMessage.Reply> replied) {
-    if (dead.getAsBoolean()) {
+    if (dead.getAsBoolean() || isLost(asked)) {
       return;
     }
     cluster.asked(node.id, from, asked);

@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.log.Members;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -249,7 +250,7 @@ final class NodeParts {
             node.clock,
             peers,
             new SplittableRandom(31 * cluster.seed() + node.id.hashCode() + disk.disk().start),
-            range -> LogSetup.membersOf(owners, range),
+            range -> cluster.flaw().members(LogSetup.membersOf(owners, range)),
             cluster
                 .strongJudge()
                 .watch(cluster.flaw().judge(node, cluster.strongJudge()), storage::isFull),
@@ -412,18 +413,31 @@ final class NodeParts {
   }
 
   private boolean mayVote(int range) {
-    return !haveLogs() || logs != null && logs.isSettled(owners, range);
+    return !haveLogs()
+        || logs != null && logs.isSettled(owners, range)
+        || !cluster.flaw().waitsForLogs();
   }
 
   private void onDecided(ReplicaSet replicaSet) {
     if (!disk.isClosed()) {
       cluster.learned(node, replicaSet);
       replicaSupervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
-      logs.learn(owners, replicaSet.range());
+      tellLog(replicaSet.range());
       node.register().decided(replicaSet);
       if (cluster.flaw().dropsOldReplicas() && !replicaSet.isOwner(node.id)) {
         drop(replicaSet.range());
       }
+    }
+  }
+
+  private void tellLog(int range) {
+    Members members = LogSetup.membersOf(owners, range);
+    Members told = cluster.flaw().members(members);
+    Inbox<LogReplica.Command> log = logs.running().get(range);
+    if (log == null || told.equals(members)) {
+      logs.learn(owners, range);
+    } else {
+      log.tell(new LogReplica.Learn(told));
     }
   }
 

@@ -69,6 +69,8 @@ record Plan(
     DAMAGE_LOG(0),
     /** The logs of a node, or of all, find the disk full. */
     FILL_DISK(0),
+    /** Messages that bring entries of logs to a node are lost; all others arrive. */
+    LOSE_ENTRIES(0),
     /** An absent node joins. */
     JOIN(0),
     /** A member hands off its data and leaves. */
@@ -166,6 +168,9 @@ record Plan(
   /** First seed whose runs have strong buckets. */
   static final long FIRST_SEED_WITH_STRONG = 5_000_000_000L;
 
+  /** First seed whose runs have owners that miss entries while leaders or owners change. */
+  static final long FIRST_SEED_WITH_LOST_ENTRIES = 5_500_000_000L;
+
   /** First seed whose runs lose and restore disks with strong buckets. */
   static final long FIRST_SEED_WITH_LOST_LOGS = 6_000_000_000L;
 
@@ -189,6 +194,7 @@ record Plan(
           FIRST_SEED_WITH_LIVES,
           FIRST_SEED_WITH_RACES,
           FIRST_SEED_WITH_STRONG,
+          FIRST_SEED_WITH_LOST_ENTRIES,
           FIRST_SEED_WITH_LOST_LOGS,
           FIRST_SEED_WITH_JOBS,
           FIRST_SEED_WITH_LOG_FAULTS,
@@ -232,6 +238,9 @@ record Plan(
    */
   static Plan of(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
+    if (LostEntryScenes.areOf(seed)) {
+      return LostEntryScenes.plan(seed, random);
+    }
     if (StrongScenes.areOf(seed)) {
       return StrongScenes.plan(seed, random);
     }

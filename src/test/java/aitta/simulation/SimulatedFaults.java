@@ -88,6 +88,7 @@ final class SimulatedFaults {
               action.lastsMillis() == 0,
               random);
       case FILL_DISK -> logs.fill(node, lasts(action, random), random);
+      case LOSE_ENTRIES -> loseEntries(node, lasts(action, random));
       case REPAIR -> {
         if (node.isUp()) {
           node.process().repairAll();
@@ -131,6 +132,11 @@ final class SimulatedFaults {
       node.start();
       cluster.detect();
     }
+  }
+
+  private void loseEntries(SimulatedNode node, long lasts) {
+    cluster.tell(() -> "entries for " + node.id + " are lost for " + lasts / MILLI + " ms");
+    node.losesEntriesUntil = cluster.timeline().now() + lasts;
   }
 
   private void freeze(SimulatedNode node, long lasts) {
@@ -281,6 +287,7 @@ final class SimulatedFaults {
     logs.heal();
     for (SimulatedNode node : cluster.nodes()) {
       node.disksAreFine();
+      node.losesEntriesUntil = 0;
       thaw(node);
       start(node);
     }

@@ -31,6 +31,7 @@ final class SimulatedNode {
   final NodeId id;
   final NodeClock clock;
   final Map<Key, Siblings> olderSiblings = new HashMap<>(); // used by flaws
+  long losesEntriesUntil; // on the timeline
   private final Machine machine;
   private final SimulatedCluster cluster;
   private final SplittableRandom random;

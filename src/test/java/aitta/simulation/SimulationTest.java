@@ -49,6 +49,11 @@ class SimulationTest {
   }
 
   @Test
+  void decidedEntriesOutlastLeadersAndOwnersThoughSomeMissThem() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_LOST_ENTRIES, SCHEDULES / 30);
+  }
+
+  @Test
   void jobsAreGivenOnceToWhoeverWaits() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_JOBS, SCHEDULES / 30);
   }

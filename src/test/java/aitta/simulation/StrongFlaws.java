@@ -24,28 +24,28 @@ import java.util.function.Consumer;
  * Deliberate mistakes of range logs, and of those who ask them.
  *
  * <p>Below are executions that break a naive log, each with the mistake that stands for it. S: it
- * is planted here, and the simulation finds it. L: it is planted in {@code aitta.core.log.Flaws},
- * and the search through the pure log finds it.
+ * is planted here or in {@link LostEntryFlaws}, and the simulation finds it. L: it is planted in
+ * {@code aitta.core.log.Flaws}, and the search through the pure log finds it.
  *
  * <pre>
  * Execution                        Found  Mistake
  * a number that was told is lost       S  a write is answered before a majority has its entry
  *   with its leader                    L  the leader's own disk is enough
  * one of two rows spreads alone        S  a follower takes half of a transaction
- * an owner has entry 8 without 7       L  an owner acknowledges an entry after a gap
+ * an owner has entry 8 without 7      SL  an owner acknowledges an entry after a gap
  * a lock is refused, nobody has it     S  a refusal is answered before that on which it rests ...
  * a frozen leader wakes and answers    S  a leader answers reads without asking others ...
  *                                      L  a leader answers reads from memory
- * an entry goes with a replaced owner  L  the owners before are not asked
+ * an entry goes with a replaced owner SL  the owners before are not asked
  * a lost disk votes twice in a term    S  an owner of a strong bucket ... counts as a new one
  *                                      L  an owner with a lost disk counts as a new one
  * a slow clock brings a lock back      S  the clock of the leader decides what has ended
- * a majority's entry is overwritten    L  an entry of an earlier term is counted
+ * a majority's entry is overwritten   SL  an entry of an earlier term is counted
  * two additions get the same number    S  additions in one entry all build on what was decided ...
- * owners change twice, nobody leads    L  two epochs begin without a leader between them
+ * owners change twice, nobody leads   SL  two epochs begin without a leader between them
  * a lost disk elects a shorter log     S  an owner of a strong bucket ... hears terms alone
  *                                      L  an owner with a lost disk hears terms alone
- * an old owner takes an entry late     L  a sealed owner acknowledges an entry
+ * an old owner takes an entry late    SL  a sealed owner acknowledges an entry
  * a write is done twice                S  a write is sent to another leader after its answer ...
  *                                      L  a proposal that may be decided is sent again
  * </pre>
@@ -218,7 +218,7 @@ final class StrongFlaws {
     };
   }
 
-  private static long last(Message.Append append) {
+  static long last(Message.Append append) {
     List<Entry> entries = append.entries();
     return entries.isEmpty()
         ? append.before().index()
