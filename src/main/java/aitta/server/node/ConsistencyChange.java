@@ -21,6 +21,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -50,6 +52,9 @@ final class ConsistencyChange {
 
   /** Pages that are listed while the bucket is closed: a million tombstones. */
   private static final int MAX_PAGES = 100;
+
+  private static final Executor AFTER_PAUSE =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
   private static final String CLOSE = "close-bucket";
   private static final String HINTS = "hints-of-bucket";
@@ -164,7 +169,7 @@ final class ConsistencyChange {
    */
   private CompletionStage<NodeReply<BucketProperties>> whileClosed(
       String bucket, BucketUpdate change, List<NodeId> hinted) {
-    return keys(from -> page(bucket, from), bucket + '\0', MAX_PAGES)
+    return keys(from -> pageWithRetry(bucket, from), bucket + '\0', MAX_PAGES)
         .thenCompose(
             keys -> {
               if (keys == Keys.SOME) {
@@ -226,6 +231,17 @@ final class ConsistencyChange {
               }
               return CompletableFuture.completedStage(keys);
             });
+  }
+
+  /** Asks once more after a pause: the last owner may be storing a write that a quorum has. */
+  private CompletionStage<ListOutcome> pageWithRetry(String bucket, String from) {
+    return page(bucket, from)
+        .thenCompose(
+            first ->
+                first instanceof ListOutcome.Page
+                    ? CompletableFuture.completedStage(first)
+                    : CompletableFuture.runAsync(() -> {}, AFTER_PAUSE)
+                        .thenCompose(paused -> page(bucket, from)));
   }
 
   /** Incomplete where owners differ on a key: it cannot be read while the bucket is closed. */
