@@ -125,11 +125,16 @@ class ClientViewTest {
   }
 
   private static Version deleted(long writer, long timestamp) {
-    return Version.tombstone(new Dot(writer, 1), timestamp, false);
+    return Version.tombstone(dotOf(writer), timestamp, false);
   }
 
   private static Version expiring(long writer, long timestamp, long atMillis) {
     return new Version(
-        new Dot(writer, 1), timestamp, false, false, atMillis, "text/plain", "", new byte[1]);
+        dotOf(writer), timestamp, false, false, atMillis, "text/plain", "", new byte[1]);
+  }
+
+  /** Dot of a replica: the lowest writer ids are those of conditional and decided writes. */
+  private static Dot dotOf(long writer) {
+    return new Dot(Dot.FIRST_RANDOM + writer, 1);
   }
 }
