@@ -8,6 +8,7 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.RequestJudge;
 import aitta.core.strong.SavedObjects;
+import aitta.core.version.ContextTransplant;
 import aitta.core.version.Siblings;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,15 @@ class StrongIntakeTest {
     written.add((Request.Write) request);
     return CompletableFuture.completedFuture(
         rows.decide(objects -> new RequestJudge(objects, 3).run(request)));
+  }
+
+  @Test
+  void objectThatGoesIntoAnEventualBucketInsteadEndsThereByTheClock() {
+    rows.run(objects -> objects.setValue(KEY, new byte[] {1}, "text/plain", "", END));
+    Siblings stored =
+        ContextTransplant.from(new byte[16]).forEventualBucket(SavedObjects.find(rows, KEY));
+    assertThat(stored.hasLive(END - 1)).isTrue();
+    assertThat(stored.hasLive(END)).isFalse();
   }
 
   /** Written, it would delete what the cluster has under its key. */
