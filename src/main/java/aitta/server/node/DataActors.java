@@ -23,6 +23,7 @@ import aitta.server.log.LostLogs;
 import aitta.server.log.RangeLogs;
 import aitta.server.membership.ClusterView;
 import aitta.server.membership.Peer;
+import aitta.server.membership.directory.DataDirectory;
 import aitta.server.peer.ArteryTransport;
 import aitta.server.peer.ChannelMessage;
 import aitta.server.peer.ControlMessage;
@@ -73,6 +74,7 @@ final class DataActors {
   private final LocalData local;
   private final LogStatistics logStatistics = new LogStatistics();
   private final Channels channels;
+  private final DataDirectory directory;
   private final LostLogs lostLogs;
   private volatile boolean isReady;
   private final RangeLogs logs;
@@ -99,6 +101,7 @@ final class DataActors {
       IntFunction<MetricsReport> metrics) {
     settings = node.settings();
     buckets = node.buckets();
+    directory = node.directory();
     system = guardian.getSystem();
     Supplier<ClusterView> views = node.view();
     NodeId self = views.get().self();
@@ -326,7 +329,6 @@ final class DataActors {
     return local;
   }
 
-  /** Logs that may have forgotten something. */
   /**
    * Whether the tables have all that the journal had at the start. Begins the logs that it needs:
    * after a crash a young one has no table, and is in the journal alone.
@@ -336,7 +338,7 @@ final class DataActors {
     if (!journal.isOpen() || !local.router().areRead()) {
       return false;
     }
-    if (journal.isEndLost()) {
+    if (journal.isEndLost() && !directory.isIncomplete()) {
       return true; // no log may begin before the directory is distrusted
     }
     int[] replaying =
@@ -359,6 +361,7 @@ final class DataActors {
     return isReady ? local.router().statistics().tableOf(range, shared.self()) : null;
   }
 
+  /** Logs that may have forgotten something. */
   LostLogs lostLogs() {
     return lostLogs;
   }
