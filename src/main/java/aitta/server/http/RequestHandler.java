@@ -47,6 +47,11 @@ final class RequestHandler implements RequestTurns.Heads {
   /** Bytes that a head may have beside the longest URI and the longest context. */
   private static final int OTHER_HEADERS = 48 << 10;
 
+  private static final Refusal OVERLOADED =
+      InFlightRequests.overloaded("this node is asked for more than it can do");
+
+  private final HttpResponse tooMany = Problems.answer(OVERLOADED);
+  private final UnparsedRequest.Prepared turnedAway = UnparsedRequest.Prepared.of(OVERLOADED);
   private final Router router;
   private final AccessGuard guard;
   private final BodyReader bodies;
@@ -123,18 +128,10 @@ final class RequestHandler implements RequestTurns.Heads {
     Duration waited = age.compareTo(SHORT) < 0 ? Duration.ZERO : age;
     if (!turn.join() || waited.compareTo(call.patience(defaultTimeout)) > 0) {
       turn.leave();
-      return tooMany();
+      return CompletableFuture.completedFuture(tooMany);
     }
     call.runs(waited, turn::leave);
     return route(call);
-  }
-
-  private static CompletionStage<HttpResponse> tooMany() {
-    return CompletableFuture.completedFuture(Problems.answer(overloaded()));
-  }
-
-  private static Refusal overloaded() {
-    return InFlightRequests.overloaded("this node is asked for more than it can do");
   }
 
   @Override
@@ -145,8 +142,8 @@ final class RequestHandler implements RequestTurns.Heads {
 
   @Override
   public ByteString refusal(String head, Duration waited) {
-    telemetry.answered(RequestKind.OTHER, overloaded().problem().status(), waited.toNanos());
-    return new UnparsedRequest(head).answer(overloaded());
+    telemetry.answered(RequestKind.OTHER, turnedAway.status(), waited.toNanos());
+    return new UnparsedRequest(head).answer(turnedAway);
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {

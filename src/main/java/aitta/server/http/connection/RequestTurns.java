@@ -50,7 +50,9 @@ public final class RequestTurns {
     }
     WaitingLine.Turn mine = turn;
     String head = bytes.take(length).decodeString(StandardCharsets.ISO_8859_1);
-    Duration patience = heads.patience(head);
+    // Connections that come in a crowd have waited to be accepted, nobody knows how long.
+    Duration whole = heads.patience(head);
+    Duration patience = isFirst && line.isCrowded() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
     mine.refuseAfter(patience);
     mine.thenRun(() -> onTurn(mine, isFirst ? head : null, patience));
   }

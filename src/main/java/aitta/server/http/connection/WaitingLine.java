@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -23,6 +24,10 @@ import java.util.function.Predicate;
  * that come back without a pause would else use the processor for refusals alone. Those in the line
  * are refused when their patience is over, whether it moves or not; they cannot come back faster
  * than that.
+ *
+ * <p>In a crowd, the first has little of its timeout left when its turn comes, fails after all, and
+ * so does each one after it. Then the newest runs instead: Maurer, <em>Fail at Scale</em>, 2015,
+ * "adaptive LIFO".
  */
 public final class WaitingLine {
   /**
@@ -50,6 +55,11 @@ public final class WaitingLine {
       }
     }
 
+    /** Whether less than a third of its patience is left. */
+    private boolean hasLittleTime() {
+      return ageNanos() > patienceNanos / 3 * 2;
+    }
+
     /**
      * Makes room for the next one: the request is answered or given up, or needs the processor no
      * more. Idempotent.
@@ -73,16 +83,22 @@ public final class WaitingLine {
     REFUSING
   }
 
-  /** Requests that may always run; enough to use all processors. */
-  static final int LEAST = 64;
+  /** Requests that may always run. All that may at first, while code is not compiled yet. */
+  static final int LEAST = 8;
 
-  /** Requests that are refused at a time. */
+  /** Requests that may run unless tasks wait long; enough to share messages and fsyncs. */
+  static final int USUAL = 64;
+
+  /** Requests that are refused at a time, at most; a quarter of those that may run. */
   static final int REFUSED = 16;
 
   /** One in so many requests measures, if it need not wait; all others do. */
   private static final int MEASURED = 16;
 
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** A write is some twenty tasks in a row: if each waits so long, it takes a second. */
+  private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long SWEEP_MILLIS = 50;
 
@@ -91,6 +107,7 @@ public final class WaitingLine {
   private final LongSupplier nanos;
   private final long longestNanos;
   private final Deque<Turn> waiting = new ArrayDeque<>();
+  private final AtomicBoolean isMeasuring = new AtomicBoolean();
   private int limit = LEAST;
   private int running;
   private int refusing;
@@ -133,7 +150,7 @@ public final class WaitingLine {
         if (running <= LEAST || entered % MEASURED != 0) {
           return turn;
         }
-      } else if (refusing < REFUSED && isLate(now)) {
+      } else if (refusing < Math.min(REFUSED, limit / 4) && isLate(now)) {
         turn.counted = Counted.REFUSING;
         refusing++;
         turn.complete(false);
@@ -169,8 +186,25 @@ public final class WaitingLine {
     late.forEach(turn -> turn.complete(false));
   }
 
+  /** Whether more wait than usually run. */
+  synchronized boolean isCrowded() {
+    return waiting.size() > USUAL;
+  }
+
+  /** One at a time: many at once would all find that there is room for one more. */
   private void measure(long nowNanos) {
-    executor.execute(() -> adapt(nanos.getAsLong() - nowNanos));
+    if (isMeasuring.compareAndSet(false, true)) {
+      executor.execute(() -> onMeasured(nanos.getAsLong() - nowNanos));
+    }
+  }
+
+  private void onMeasured(long delayNanos) {
+    isMeasuring.set(false);
+    boolean hasGrown = adapt(delayNanos);
+    letIn();
+    if (hasGrown) {
+      measure(nanos.getAsLong());
+    }
   }
 
   private boolean isLate(long now) {
@@ -178,16 +212,18 @@ public final class WaitingLine {
     return first != null && now - first.sinceNanos > longestNanos;
   }
 
-  private void adapt(long delayNanos) {
-    synchronized (this) {
-      if (delayNanos >= SHORT_NANOS) {
-        int inUse = Math.min(limit, running);
-        limit = Math.max(LEAST, inUse - inUse / MEASURED);
-      } else if (firstWaiting() != null) {
-        limit = Math.max(limit, running + 1);
-      }
+  /** Returns whether one more of those who wait may run. */
+  private synchronized boolean adapt(long delayNanos) {
+    int inUse = Math.min(limit, running);
+    if (delayNanos >= LONG_NANOS) {
+      limit = Math.max(LEAST, inUse - inUse / 4);
+    } else if (delayNanos >= SHORT_NANOS && limit >= USUAL) {
+      limit = Math.max(USUAL, inUse - inUse / MEASURED);
+    } else if (firstWaiting() != null) {
+      limit = Math.max(limit, running + 1);
+      return true;
     }
-    letIn();
+    return false;
   }
 
   private void letIn() {
@@ -201,10 +237,17 @@ public final class WaitingLine {
     if (running >= limit || firstWaiting() == null) {
       return null;
     }
-    Turn next = waiting.poll();
+    Turn next = isCrowded() && waiting.peek().hasLittleTime() ? takeNewest() : waiting.poll();
     next.counted = Counted.RUNNING;
     running++;
     return next;
+  }
+
+  private Turn takeNewest() {
+    while (waiting.size() > 1 && waiting.peekLast().isDone()) {
+      waiting.pollLast();
+    }
+    return waiting.pollLast();
   }
 
   private Turn firstWaiting() {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpProtocols;
@@ -269,7 +270,8 @@ public final class ApiCall {
   }
 
   static Duration patience(String query, Duration defaultTimeout) {
-    return Query.timeoutIn(query, defaultTimeout).multipliedBy(3).dividedBy(4);
+    long nanos = TimeUnit.NANOSECONDS.convert(Query.timeoutIn(query, defaultTimeout));
+    return Duration.ofNanos(nanos / 4 * 3); // Duration itself would count in BigDecimal
   }
 
   /** Id of an addition that may be repeated; null where it was not sent. */

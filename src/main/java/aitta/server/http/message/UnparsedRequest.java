@@ -6,7 +6,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.DateTime;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
@@ -31,22 +30,40 @@ public record UnparsedRequest(String head) {
     return ApiCall.patience(query.lookingAt() ? query.group(1) : null, defaultTimeout);
   }
 
-  /** Bytes of an answer that ends the connection. */
-  public ByteString answer(Refusal refusal) {
-    RequestId id = RequestId.of(value(ID), value(TRACEPARENT));
-    HttpResponse answer = Problems.answer(refusal).addHeader(id.header());
-    answer = id.traceHeader() == null ? answer : answer.addHeader(id.traceHeader());
-    ByteString body = ((HttpEntity.Strict) answer.entity()).getData();
-    StringBuilder text = new StringBuilder("HTTP/1.1 " + answer.status());
-    for (HttpHeader header : answer.getHeaders()) {
-      text.append("\r\n").append(header.name()).append(": ").append(header.value());
+  /**
+   * What all answers with one refusal have in common. Made ahead, as it is first needed when there
+   * is no time to load classes.
+   *
+   * @param head status line and headers, each with its line end
+   */
+  public record Prepared(int status, String head, ByteString body) {
+    public static Prepared of(Refusal refusal) {
+      HttpResponse answer = Problems.answer(refusal);
+      ByteString body = ((HttpEntity.Strict) answer.entity()).getData();
+      StringBuilder head = new StringBuilder("HTTP/1.1 " + answer.status() + "\r\n");
+      answer.getHeaders().forEach(header -> append(head, header.name(), header.value()));
+      append(head, "Content-Type", answer.entity().getContentType().toString());
+      append(head, "Content-Length", Integer.toString(body.size()));
+      append(head, "Connection", "close");
+      return new Prepared(answer.status().intValue(), head.toString(), body);
     }
-    text.append("\r\nDate: ").append(DateTime.now().toRfc1123DateTimeString());
-    text.append("\r\nContent-Type: ").append(answer.entity().getContentType());
-    text.append("\r\nContent-Length: ").append(body.size());
-    text.append("\r\nConnection: close\r\n\r\n");
-    ByteString bytes = ByteString.fromString(text.toString(), StandardCharsets.ISO_8859_1);
-    return head.startsWith("HEAD ") ? bytes : bytes.concat(body);
+  }
+
+  /** Bytes of an answer that ends the connection. */
+  public ByteString answer(Prepared refusal) {
+    RequestId id = RequestId.of(value(ID), value(TRACEPARENT));
+    StringBuilder text = new StringBuilder(refusal.head());
+    append(text, "X-Request-Id", id.id());
+    if (id.traceparent() != null) {
+      append(text, "traceparent", id.traceparent());
+    }
+    append(text, "Date", DateTime.now().toRfc1123DateTimeString());
+    ByteString bytes = ByteString.fromString(text + "\r\n", StandardCharsets.ISO_8859_1);
+    return head.startsWith("HEAD ") ? bytes : bytes.concat(refusal.body());
+  }
+
+  private static void append(StringBuilder text, String name, String value) {
+    text.append(name).append(": ").append(value).append("\r\n");
   }
 
   private String value(Pattern header) {

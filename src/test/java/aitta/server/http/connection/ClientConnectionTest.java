@@ -219,6 +219,22 @@ class ClientConnectionTest {
   }
 
   @Test
+  void aFirstRequestInACrowdWaitsHalfAsLong() throws IOException {
+    WaitingLine line = new WaitingLine(task -> {}, sweeps::add, () -> nowNanos, Long.MAX_VALUE);
+    Stream.generate(line::enter).limit(WaitingLine.LEAST + WaitingLine.USUAL).toList();
+    connection.queueIn(line, () -> {}, PATIENT);
+    send("GET /v1/buckets HTTP/1.1\r\n\r\n");
+    connection.ready();
+    nowNanos += Duration.ofMinutes(29).toNanos();
+    sweeps.remove(0).run();
+    assertThat(connection.idleNanos(System.nanoTime())).as("as it waits").isZero();
+    nowNanos += Duration.ofMinutes(2).toNanos();
+    sweeps.remove(0).run();
+    client.socket().setSoTimeout(30_000);
+    assertThat(client.socket().getInputStream().readAllBytes()).asString().startsWith("GET /v1/");
+  }
+
+  @Test
   void aLaterRequestIsHandedOnAsRefusedIfItsTurnNeverComes() throws IOException {
     WaitingLine line = new WaitingLine(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();

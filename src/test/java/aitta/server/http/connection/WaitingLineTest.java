@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests with a processor that runs a task when the test says so. */
@@ -90,12 +91,73 @@ class WaitingLineTest {
   }
 
   @Test
+  void tasksThatWaitALittleLeaveRoomForTheUsualNumberAndLongWaitsForFew() {
+    Deque<WaitingLine.Turn> running = manyThatNeedNotWait();
+    for (int i = 0; i < 2000; i++) {
+      running.add(line.enter());
+    }
+    assertThat(runAfterMany(running, 10)).isEqualTo(WaitingLine.USUAL);
+    assertThat(runAfterMany(running, 100)).isEqualTo(WaitingLine.LEAST);
+  }
+
+  /** Number of requests that run after many have ended, while each measurement takes so long. */
+  private long runAfterMany(Deque<WaitingLine.Turn> turns, long delayMillis) {
+    for (int i = 0; i < 1200; i++) {
+      turns.poll().leave();
+      sweeps.remove().run();
+      work(delayMillis);
+    }
+    return turns.stream().filter(WaitingLineTest::runs).count();
+  }
+
+  @Test
+  void crowdThatComesAtOnceIsLetInOneAfterTheOther() {
+    fill();
+    List<WaitingLine.Turn> crowd = Stream.generate(line::enter).limit(100).toList();
+    crowd.forEach(turn -> turn.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
+    work(0);
+    assertThat(crowd).filteredOn(WaitingLineTest::runs).hasSize(1);
+  }
+
+  @Test
+  void newestOfACrowdRunsWhereTheFirstHasLittleTimeLeft() {
+    Deque<WaitingLine.Turn> running = fill();
+    List<WaitingLine.Turn> crowd = waitFor(WaitingLine.USUAL + 3, Duration.ofMillis(900));
+    running.poll().leave();
+    work(500);
+    assertThat(runs(crowd.get(0))).as("while there is time").isTrue();
+    work(101);
+    crowd.get(crowd.size() - 1).leave();
+    running.poll().leave();
+    work(50);
+    assertThat(crowd)
+        .filteredOn(WaitingLineTest::runs)
+        .containsExactly(crowd.get(0), crowd.get(crowd.size() - 2));
+  }
+
+  @Test
+  void shortLineKeepsItsOrderHoweverLateItIs() {
+    Deque<WaitingLine.Turn> running = fill();
+    List<WaitingLine.Turn> few = waitFor(WaitingLine.USUAL, Duration.ofMillis(900));
+    work(800);
+    running.poll().leave();
+    work(50);
+    assertThat(few).filteredOn(WaitingLineTest::runs).containsExactly(few.get(0));
+  }
+
+  private List<WaitingLine.Turn> waitFor(int count, Duration patience) {
+    List<WaitingLine.Turn> turns = Stream.generate(line::enter).limit(count).toList();
+    turns.forEach(turn -> turn.refuseAfter(patience));
+    return turns;
+  }
+
+  @Test
   void whoWouldBeTooLateIsRefusedAtOnceButFewAtATime() {
     Deque<WaitingLine.Turn> running = fill();
     line.enter();
     work(1001);
     List<WaitingLine.Turn> refused = new ArrayList<>();
-    for (int i = 0; i < WaitingLine.REFUSED; i++) {
+    for (int i = 0; i < WaitingLine.LEAST / 4; i++) {
       refused.add(line.enter());
     }
     assertThat(refused).allMatch(turn -> turn.isDone() && !turn.join());

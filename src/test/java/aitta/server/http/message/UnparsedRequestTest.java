@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 
 class UnparsedRequestTest {
   private static final Duration USUAL = Duration.ofSeconds(2);
-  private static final Refusal OVERLOADED = InFlightRequests.overloaded("too many");
+  private static final UnparsedRequest.Prepared OVERLOADED =
+      UnparsedRequest.Prepared.of(InFlightRequests.overloaded("too many"));
 
   @Test
   void waitsAsLongAsItsOwnTimeoutAllows() {
