@@ -13,7 +13,10 @@ import aitta.server.settings.BucketNotEmptyException;
 import aitta.server.settings.BucketProperties;
 import aitta.server.settings.BucketRegistry;
 import aitta.server.settings.BucketUpdate;
+import aitta.server.settings.SettingsTable;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,17 +29,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
- * Makes a bucket strong, or eventual again. While some nodes would write one way and some the
- * other, none serves the bucket: all close it, and each opens it with the new properties on its own
- * disk. (That others have sent them does not suffice: a node may take them in a moment later.) What
- * was under way when the bucket was closed is answered before it is looked whether it is empty.
+ * Makes a bucket strong, or eventual again. Were A to write the old way after B has begun with the
+ * new one, nobody would ever see what A has acknowledged. So none serves the bucket meanwhile: the
+ * node that drives the change sets a mark beside the bucket's properties, and a node that has a
+ * mark keeps the bucket closed. Like the properties, the mark outlives a restart, and who misses
+ * its removal hears of it by gossip.
  *
- * <p>Were A to write the old way after B has begun with the new one, nobody would ever see what A
- * has acknowledged. So a node that does not hear how it ended keeps the bucket closed, until
- * somebody repeats the change.
+ * <p>The bucket is looked at once all nodes have the mark on disk, and have answered what was under
+ * way. The mark goes once all have the same consistency on disk, or if the driver has changed
+ * nothing. A mark that is left over goes by the first of these rules, see {@link #look}.
  *
  * <p>An acknowledged write may be at one owner alone, or in hints. So all nodes are asked for
  * hints, and then all owners for keys: a hint that is delivered meanwhile is found at its owner.
@@ -50,44 +53,53 @@ final class ConsistencyChange {
     UNKNOWN
   }
 
+  /** How long a step waits for the other nodes. */
+  static final Duration PATIENCE = Duration.ofSeconds(3);
+
   /** Pages that are listed while the bucket is closed: a million tombstones. */
   private static final int MAX_PAGES = 100;
 
   private static final Executor AFTER_PAUSE =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
-  private static final String CLOSE = "close-bucket";
+  private static final String CLOSE = "mark-of-bucket";
+  private static final String SHARE = "entries-of-bucket";
   private static final String HINTS = "hints-of-bucket";
-  private static final String OPEN = "open-bucket";
-  private static final int MILLIS = 3_000;
-  private static final Duration TIMEOUT = Duration.ofMillis(MILLIS);
   private static final String DONE = "\"done\"";
   private static final String HINTED = "\"hinted\"";
+  private static final String ANOTHER = "the end of another change of the bucket";
 
+  private final NodeId self;
   private final BucketRegistry buckets;
   private final ControlPlane control;
   private final Function<ListRequest, CompletionStage<ListOutcome>> list;
-  private final Set<String> closed = ConcurrentHashMap.newKeySet();
+  private final Duration patience;
+
+  /** Buckets whose marks this node is working on. */
+  private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
   /**
    * @param settled completes once all requests are answered that are under way here
    * @param hints the hint store of this node
+   * @param patience {@link #PATIENCE}, but for tests
    */
   ConsistencyChange(
+      NodeId self,
       BucketRegistry buckets,
       ControlPlane control,
       Supplier<CompletionStage<Void>> settled,
       Consumer<HintStore.FindLive> hints,
-      Function<ListRequest, CompletionStage<ListOutcome>> list) {
+      Function<ListRequest, CompletionStage<ListOutcome>> list,
+      Duration patience) {
+    this.self = self;
     this.buckets = buckets;
     this.control = control;
     this.list = list;
+    this.patience = patience;
+    control.on(SHARE, this::take);
     control.on(
         CLOSE,
-        bucket -> {
-          closed.add(bucket);
-          return settled.get().thenApply(all -> DONE);
-        });
+        document -> take(document).thenCompose(spread -> settled.get().thenApply(all -> spread)));
     control.on(
         HINTS,
         bucket -> {
@@ -95,41 +107,6 @@ final class ConsistencyChange {
           hints.accept(new HintStore.FindLive(bucket, mayHave::complete));
           return mayHave.thenApply(may -> may ? HINTED : DONE);
         });
-    control.on(OPEN, this::open);
-  }
-
-  /**
-   * Opens a bucket here.
-   *
-   * @param document the bucket, and what has changed, as {@link #document} has it
-   */
-  private CompletionStage<String> open(String document) {
-    String[] lines = document.split("\n");
-    Map<String, String> changes = new TreeMap<>();
-    for (int i = 1; i < lines.length; i++) {
-      String[] change = lines[i].split("=", 2);
-      changes.put(change[0], change[1]);
-    }
-    CompletionStage<?> changed =
-        changes.isEmpty()
-            ? CompletableFuture.completedStage(null)
-            : buckets.change(lines[0], new BucketUpdate(changes));
-    return changed.thenApply(
-        properties -> {
-          closed.remove(lines[0]);
-          return DONE;
-        });
-  }
-
-  private static String document(String bucket, BucketUpdate change) {
-    return change.changes().entrySet().stream()
-        .map(one -> "\n" + one.getKey() + "=" + one.getValue())
-        .collect(Collectors.joining("", bucket, ""));
-  }
-
-  /** Whether this node may not serve a bucket now. */
-  boolean isClosed(String bucket) {
-    return !closed.isEmpty() && closed.contains(bucket);
   }
 
   /** Whether a change needs all nodes. */
@@ -141,7 +118,9 @@ final class ConsistencyChange {
         .forEach((property, value) -> after.put(property.label(), property.text(value)));
     after.putAll(change.changes());
     BucketProperties next = BucketProperties.of(bucket, BucketProperties.of(after));
-    return isClosed(bucket) || next.strong() != before.strong() || next.spread() != before.spread();
+    return buckets.isClosed(bucket)
+        || next.strong() != before.strong()
+        || next.spread() != before.spread();
   }
 
   /**
@@ -155,13 +134,25 @@ final class ConsistencyChange {
     if (!away.isEmpty()) {
       return notReady("of the nodes " + away + ", which cannot be reached");
     }
-    return tellAll(CLOSE, bucket)
+    if (!busy.add(bucket)) {
+      return notReady(ANOTHER);
+    }
+    CompletionStage<NodeReply<BucketProperties>> reply =
+        buckets.isClosed(bucket) ? notReady(ANOTHER) : closeFor(bucket, change);
+    return reply.whenComplete((given, failure) -> busy.remove(bucket));
+  }
+
+  private CompletionStage<NodeReply<BucketProperties>> closeFor(
+      String bucket, BucketUpdate change) {
+    return buckets
+        .change(bucket, BucketUpdate.closedBy(self, true))
+        .thenCompose(marked -> share(CLOSE, bucket))
         .thenCompose(
             silent ->
                 silent.isEmpty()
-                    ? tellAll(HINTS, bucket)
+                    ? tellAll(HINTS, bucket, DONE)
                         .thenCompose(hinted -> whileClosed(bucket, change, hinted))
-                    : tellAll(OPEN, bucket).thenCompose(all -> notReady("answers of " + silent)));
+                    : open(bucket, self).thenCompose(all -> notReady("answers of " + silent)));
   }
 
   /**
@@ -173,7 +164,7 @@ final class ConsistencyChange {
         .thenCompose(
             keys -> {
               if (keys == Keys.SOME) {
-                return tellAll(OPEN, bucket)
+                return open(bucket, self)
                     .thenApply(
                         all -> {
                           throw new BucketNotEmptyException(bucket);
@@ -189,13 +180,12 @@ final class ConsistencyChange {
                   .change(bucket, change)
                   .thenCompose(
                       properties ->
-                          tellAll(OPEN, document(bucket, change))
-                              .thenApply(silent -> opened(properties, silent)));
+                          finish(bucket, self).thenApply(silent -> opened(properties, silent)));
             });
   }
 
   private CompletionStage<NodeReply<BucketProperties>> tryLater(String bucket, String why) {
-    return tellAll(OPEN, bucket)
+    return open(bucket, self)
         .thenApply(
             all ->
                 new NodeReply.NotReady<>(
@@ -209,7 +199,82 @@ final class ConsistencyChange {
         : new NodeReply.NotReady<>(
             "the nodes "
                 + silent
-                + " did not confirm the change, and may answer nobody about the bucket; repeat it");
+                + " have not confirmed the change; it takes effect, and the bucket opens, once they have");
+  }
+
+  /**
+   * Ends changes that nobody drives any more: this node's own, and those of nodes that were
+   * removed. To be called again and again.
+   */
+  CompletionStage<?> look() {
+    List<CompletableFuture<List<NodeId>>> ending = new ArrayList<>();
+    buckets
+        .snapshot()
+        .closed()
+        .forEach(
+            (bucket, drivers) -> {
+              for (NodeId driver : drivers) {
+                if (mayEndFor(driver) && busy.add(bucket)) {
+                  ending.add(
+                      finish(bucket, driver)
+                          .whenComplete((silent, failure) -> busy.remove(bucket))
+                          .toCompletableFuture());
+                }
+              }
+            });
+    return Stages.all(ending);
+  }
+
+  /** A node that is not in this node's ring but can be reached may have just joined. */
+  private boolean mayEndFor(NodeId driver) {
+    return driver.equals(self)
+        || !control.members().contains(driver) && !control.isReachable(driver);
+  }
+
+  /** Opens a bucket if all nodes have its consistency on disk, and returns those that may not. */
+  private CompletionStage<List<NodeId>> finish(String bucket, NodeId driver) {
+    return share(SHARE, bucket)
+        .thenCompose(
+            silent ->
+                silent.isEmpty()
+                    ? open(bucket, driver).thenApply(all -> silent)
+                    : CompletableFuture.completedStage(silent));
+  }
+
+  /** Removes a mark. Gossip would spread that, but a client goes on at once, at any node. */
+  private CompletionStage<?> open(String bucket, NodeId driver) {
+    return buckets
+        .change(bucket, BucketUpdate.closedBy(driver, false))
+        .thenCompose(unmarked -> share(SHARE, bucket));
+  }
+
+  /**
+   * Sends this node's entries of a bucket to all nodes.
+   *
+   * @return those that did not confirm to have them on disk, or know of another consistency
+   */
+  private CompletionStage<List<NodeId>> share(String topic, String bucket) {
+    return buckets
+        .merge(bucket, SettingsTable.EMPTY)
+        .thenCompose(
+            own ->
+                tellAll(
+                    topic,
+                    bucket + '\n' + Base64.getEncoder().encodeToString(own.toBytes()),
+                    spreadIn(own, bucket)));
+  }
+
+  /** Answers what {@link #share} has sent. */
+  private CompletionStage<String> take(String document) {
+    String[] lines = document.split("\n");
+    return buckets
+        .merge(lines[0], SettingsTable.of(Base64.getDecoder().decode(lines[1])))
+        .thenApply(own -> spreadIn(own, lines[0]));
+  }
+
+  /** The spread tells both whether a bucket is strong and whether it lies together. */
+  private static String spreadIn(SettingsTable table, String bucket) {
+    return "\"" + BucketProperties.of(table.values(bucket)).spread() + "\"";
   }
 
   /** Looks for a key. A page may be empty and not the last: it ends after so many tombstones. */
@@ -254,7 +319,7 @@ final class ConsistencyChange {
             1,
             1,
             buckets.propertiesOf(bucket).latest(),
-            TIMEOUT,
+            patience,
             ConsistencyLevel.ALL));
   }
 
@@ -268,15 +333,18 @@ final class ConsistencyChange {
                 + "; nothing was changed"));
   }
 
-  /** Tells all nodes, and returns those that did not answer {@link #DONE}. */
-  private CompletionStage<List<NodeId>> tellAll(String topic, String document) {
+  /** Tells all nodes, and returns those that did not answer as expected. */
+  private CompletionStage<List<NodeId>> tellAll(String topic, String document, String expected) {
+    int millis = (int) patience.toMillis();
     Map<NodeId, CompletableFuture<String>> asked = new TreeMap<>();
     for (NodeId node : control.members()) {
-      asked.put(node, control.ask(node, topic, document, MILLIS).toCompletableFuture());
+      asked.put(node, control.ask(node, topic, document, millis).toCompletableFuture());
     }
     return Stages.given(asked)
         .thenApply(
             answers ->
-                asked.keySet().stream().filter(node -> !DONE.equals(answers.get(node))).toList());
+                asked.keySet().stream()
+                    .filter(node -> !expected.equals(answers.get(node)))
+                    .toList());
   }
 }

@@ -164,7 +164,13 @@ final class DataActors {
     control = new ControlPlane(shared);
     consistency =
         new ConsistencyChange(
-            buckets, control, coordination.pool()::settled, local.hints()::tell, listings::list);
+            self,
+            buckets,
+            control,
+            coordination.pool()::settled,
+            local.hints()::tell,
+            listings::list,
+            ConsistencyChange.PATIENCE);
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     strongExplanation = new StrongExplanation(control, logTables, blocking);
     control.on(
@@ -209,7 +215,7 @@ final class DataActors {
 
       @Override
       public boolean isClosed(String bucket) {
-        return consistency != null && consistency.isClosed(bucket);
+        return buckets.isClosed(bucket);
       }
     };
   }

@@ -79,6 +79,7 @@ public final class DataPlane implements Part {
         List.of(
             every(system, LOOK_INTERVAL, () -> look(context, journal)),
             every(system, LOOK_INTERVAL, decommission::look),
+            every(system, LOOK_INTERVAL, started.consistency()::look),
             every(system, CHECKPOINT_INTERVAL, checkpointer::look),
             every(system, POSITIONS_INTERVAL, local.positionsFile()::keep),
             every(system, POSITIONS_INTERVAL, started.lostLogs()::keep),

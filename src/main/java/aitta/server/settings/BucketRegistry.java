@@ -19,6 +19,11 @@ public record BucketRegistry(
         bucket, snapshot.properties().getOrDefault(bucket, BucketProperties.DEFAULT));
   }
 
+  /** Whether this node may not serve a bucket now, since its consistency is being changed. */
+  public boolean isClosed(String bucket) {
+    return snapshot.closed().containsKey(bucket);
+  }
+
   /**
    * Changes some properties and leaves the others to concurrent changes. When the stage completes,
    * the change is on this node's disk and usually on every reachable node; the rest learn of it
@@ -34,5 +39,18 @@ public record BucketRegistry(
             PATIENCE,
             system.scheduler())
         .thenApply(texts -> BucketProperties.of(bucket, BucketProperties.of(texts)));
+  }
+
+  /**
+   * Takes in another node's entries of a bucket.
+   *
+   * @return this node's entries of it, once they are on disk and in force
+   */
+  public CompletionStage<SettingsTable> merge(String bucket, SettingsTable received) {
+    return AskPattern.<SettingsKeeper.Command, SettingsTable>askWithStatus(
+        keeper,
+        replyTo -> new SettingsKeeper.Merge(bucket, received, replyTo),
+        PATIENCE,
+        system.scheduler());
   }
 }

@@ -2,6 +2,7 @@ package aitta.server.settings;
 
 import aitta.api.BucketProperty;
 import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +24,11 @@ public record BucketUpdate(Map<String, String> changes) {
   /** Sets one property; null stands for none. */
   public static BucketUpdate of(BucketProperty property, Object value) {
     return new BucketUpdate(Map.of()).with(property, value);
+  }
+
+  /** Sets or removes the mark by which a node keeps the bucket closed on all nodes. */
+  public static BucketUpdate closedBy(NodeId node, boolean isClosed) {
+    return new BucketUpdate(Map.of(BucketSnapshot.CLOSED_BY + node, isClosed ? "true" : ""));
   }
 
   /** Sets all properties. */

@@ -62,6 +62,15 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     }
   }
 
+  /**
+   * Takes in what another node has, without waiting for gossip.
+   *
+   * @param replyTo receives a table with the scope alone, once that is on disk
+   */
+  public record Merge(
+      String scope, SettingsTable received, ActorRef<StatusReply<SettingsTable>> replyTo)
+      implements Command {}
+
   private record Learned(Replicator.GetResponse<SettingsTable> response, Change change)
       implements Command {}
 
@@ -170,6 +179,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Change.class, this::onChange)
+        .onMessage(Merge.class, this::onMerge)
         .onMessage(Learned.class, this::onLearned)
         .onMessage(Pushed.class, this::onPushed)
         .onMessage(Changed.class, this::onChanged)
@@ -191,6 +201,19 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
                 Replicator.readLocal(),
                 replyTo),
         response -> new Learned(response, message));
+    return this;
+  }
+
+  private Behavior<Command> onMerge(Merge message) {
+    learn(message.received());
+    try {
+      if (unsaved) {
+        save();
+      }
+      message.replyTo().tell(StatusReply.success(table.only(message.scope())));
+    } catch (IOException e) {
+      message.replyTo().tell(StatusReply.error(e));
+    }
     return this;
   }
 

@@ -122,9 +122,9 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     return new SettingsTable(some);
   }
 
-  /** Table with a single scope of this one, which must exist. */
+  /** Table with a single scope of this one. */
   SettingsTable only(String scope) {
-    return new SettingsTable(new TreeMap<>(Map.of(scope, scopes.get(scope))));
+    return new SettingsTable(new TreeMap<>(Map.of(scope, entries(scope))));
   }
 
   /**
@@ -172,7 +172,7 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     return joined;
   }
 
-  byte[] toBytes() {
+  public byte[] toBytes() {
     return CBOR.encode(new Content(scopes), Content.class);
   }
 

@@ -10,6 +10,7 @@
  *       learn of it within seconds, or when they return.
  *   <li>Of two changes of one value the later one wins on every node, in whatever order they
  *       arrive.
+ *   <li>The values of a bucket travel together: who has one of them has all that its writer had.
  *   <li>A runtime setting overrides each node's own configuration until it is removed.
  *   <li>Properties of buckets say how requests are treated, and never influence how versions are
  *       merged.

@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ListEntry;
@@ -12,8 +13,10 @@ import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.clock.NodeClock;
 import aitta.server.http.backend.NodeReply;
+import aitta.server.membership.directory.DataDirectory;
 import aitta.server.node.ConsistencyChange.Keys;
 import aitta.server.peer.ControlMessage;
+import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
 import aitta.server.peer.SharedContext;
 import aitta.server.settings.BucketNotEmptyException;
@@ -22,94 +25,297 @@ import aitta.server.settings.BucketRegistry;
 import aitta.server.settings.BucketSnapshot;
 import aitta.server.settings.BucketUpdate;
 import aitta.server.settings.SettingsKeeper;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
 
 class ConsistencyChangeTest {
   private static final ListOutcome ONLY_TOMBSTONES = new ListOutcome.Page(List.of(), "next");
   private static final ListEntry KEY = new ListEntry("b\0k", List.of(), List.of(), null, 0);
-  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final BucketUpdate STRONG = new BucketUpdate(Map.of("consistency", "strong"));
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final String ALONE =
+      """
+      pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+      pekko.loglevel = WARNING
+      """;
+
+  /** Its nodes share one replicator, so each soon hears of the others' settings. */
+  private static final ActorTestKit GOSSIPING = kit();
+
+  /** For a node that no gossip reaches. */
+  private static final ActorTestKit CUT_OFF = kit();
+
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
-  private static final Ring RING =
-      Ring.create("ring", Stream.of(A, B, C).map(id -> new RingMember(id, "z", 1)).toList(), 16, 3);
 
-  /** Node whose messages arrive at once. */
+  /** Node whose messages arrive at once, if at all. */
   private final class Member {
-    final BucketSnapshot snapshot = new BucketSnapshot();
+    final ActorTestKit kit;
+    final DataDirectory directory;
+    final BucketRegistry buckets;
     final Peers peers;
     final ControlPlane control;
     final ConsistencyChange change;
-    CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+    final CompletableFuture<Void> closing = new CompletableFuture<>();
+    volatile CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
     volatile String hinted; // bucket; null for none
+    volatile boolean isDeaf;
 
-    Member(NodeId id) {
+    Member(NodeId id, ActorTestKit kit) throws IOException {
+      this.kit = kit;
+      directory = DataDirectory.open(home.resolve(id.toString()), id, "test");
       NodeClock clock = new NodeClock(() -> 1, () -> 1, Duration.ofDays(1));
       peers =
           new Peers(
               id,
               clock,
-              (from, ask, deadline, reply) ->
-                  nodes.get(id).control.answer((ControlMessage.Ask) ask, reply),
+              (from, ask, deadline, reply) -> answer((ControlMessage.Ask) ask, reply),
               (to, envelope) -> {
                 nodes.get(to).peers.received(envelope);
                 return true;
               });
-      Owners owners = new Owners(id, () -> RING, node -> true);
+      Owners owners = new Owners(id, () -> ring, nodes::containsKey);
       control = new ControlPlane(new SharedContext(clock, null, peers, owners));
+      BucketSnapshot snapshot = new BucketSnapshot();
+      buckets =
+          new BucketRegistry(
+              kit.system(),
+              kit.spawn(
+                  SettingsKeeper.create(
+                      directory, snapshot::publish, Clock.systemUTC(), Duration.ofMinutes(1))),
+              snapshot);
+      buckets.change("none", BucketUpdate.RESET).toCompletableFuture().join(); // it has loaded
       change =
           new ConsistencyChange(
-              new BucketRegistry(
-                  KIT.system(), KIT.spawn(Behaviors.receiveMessage(this::keep)), snapshot),
+              id,
+              buckets,
               control,
-              () -> settled,
+              () -> {
+                closing.complete(null);
+                return settled;
+              },
               find -> find.mayHave().accept(find.bucket().equals(hinted)),
-              ConsistencyChangeTest.this::list);
+              ConsistencyChangeTest.this::list,
+              PATIENCE);
     }
 
-    private Behavior<SettingsKeeper.Command> keep(SettingsKeeper.Command command) {
-      SettingsKeeper.Change asked = (SettingsKeeper.Change) command;
-      snapshot.publish(asked.scope(), asked.changes());
-      asked.replyTo().tell(StatusReply.success(asked.changes()));
-      return Behaviors.same();
+    private void answer(ControlMessage.Ask ask, Consumer<PeerMessage.Reply> reply) {
+      if (isDeaf) { // as silence, without the wait
+        reply.accept(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.LATE, "deaf"));
+      } else {
+        control.answer(ask, reply);
+      }
+    }
+
+    boolean isClosed() {
+      return buckets.isClosed(bucket);
+    }
+
+    boolean isStrong() {
+      return buckets.propertiesOf(bucket).strong();
+    }
+
+    void look() {
+      change.look().toCompletableFuture().join();
+    }
+
+    void stop() throws IOException {
+      kit.stop(buckets.keeper(), PATIENCE);
+      directory.close();
     }
   }
 
-  private final Map<NodeId, Member> nodes =
-      Map.of(A, new Member(A), B, new Member(B), C, new Member(C));
-  private boolean lastOwnerHasKey;
+  @TempDir Path home;
+  private final Map<NodeId, Member> nodes = new ConcurrentHashMap<>();
+  private final CompletableFuture<Void> listing = new CompletableFuture<>();
+  private volatile CompletableFuture<Void> listed = CompletableFuture.completedFuture(null);
+  private volatile Ring ring = ringOf(A, B, C);
+  private volatile boolean lastOwnerHasKey;
+  private String bucket;
+
+  private static ActorTestKit kit() {
+    return ActorTestKit.create(
+        ConfigFactory.parseString(ALONE)
+            .withFallback(ConfigFactory.parseResources("pekko.conf"))
+            .withFallback(ConfigFactory.load()));
+  }
+
+  private static Ring ringOf(NodeId... members) {
+    return Ring.create(
+        "ring", Stream.of(members).map(id -> new RingMember(id, "z", 1)).toList(), 16, 3);
+  }
+
+  @BeforeEach
+  void start(TestInfo test) throws IOException {
+    bucket = test.getTestMethod().orElseThrow().getName(); // gossip outlives a test
+    for (NodeId id : List.of(A, B, C)) {
+      nodes.put(id, new Member(id, GOSSIPING));
+    }
+  }
+
+  @AfterEach
+  void stopNodes() throws IOException {
+    for (Member node : nodes.values()) {
+      node.stop();
+    }
+  }
 
   @AfterAll
   static void stop() {
-    KIT.shutdownTestKit();
+    GOSSIPING.shutdownTestKit();
+    CUT_OFF.shutdownTestKit();
+  }
+
+  /** Starts a node again with what is on its disk now: a killed one saves nothing at its end. */
+  private Member restart(NodeId id, ActorTestKit kit) throws IOException {
+    Member old = nodes.get(id);
+    Optional<byte[]> kept = old.directory.settings();
+    old.stop();
+    if (kept.isPresent()) {
+      try (DataDirectory directory = DataDirectory.open(old.directory.path(), id, "test")) {
+        directory.keepSettings(kept.get());
+      }
+    }
+    nodes.put(id, new Member(id, kit));
+    return nodes.get(id);
   }
 
   private CompletionStage<ListOutcome> list(ListRequest request) {
+    listing.complete(null);
     boolean isFound = lastOwnerHasKey && request.r().of(nodes.size()) == nodes.size();
-    return CompletableFuture.completedStage(
-        new ListOutcome.Page(isFound ? List.of(KEY) : List.of(), null));
+    return listed.thenApply(go -> new ListOutcome.Page(isFound ? List.of(KEY) : List.of(), null));
   }
 
   private CompletableFuture<NodeReply<BucketProperties>> makeStrong() {
-    BucketUpdate strong = new BucketUpdate(Map.of("consistency", "strong"));
-    return nodes.get(A).change.run("b", strong).toCompletableFuture();
+    return nodes.get(A).change.run(bucket, STRONG).toCompletableFuture();
+  }
+
+  /** Lets a change run until all have closed; it goes on once {@link #listed} completes. */
+  private CompletableFuture<NodeReply<BucketProperties>> makeStrongHalfWay() {
+    listed = new CompletableFuture<>();
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrong();
+    CompletableFuture.anyOf(listing, reply).join();
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    return reply;
   }
 
   private void assertOpenAndUnchanged() {
-    assertThat(nodes.values())
-        .allMatch(node -> !node.change.isClosed("b") && node.snapshot.properties().isEmpty());
+    assertThat(nodes.values()).allMatch(node -> !node.isClosed() && !node.isStrong());
+  }
+
+  private void assertOpenAndStrong() {
+    assertThat(nodes.values()).allMatch(node -> !node.isClosed() && node.isStrong());
+  }
+
+  @Test
+  void nodeThatIsKilledDuringTheChangeStartsClosed() throws IOException {
+    restart(C, CUT_OFF);
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    assertThat(restart(C, CUT_OFF).isClosed()).isTrue();
+    listed.complete(null);
+    assertThat(reply.join()).isInstanceOf(NodeReply.Given.class);
+    assertOpenAndStrong();
+  }
+
+  @Test
+  void nodeThatMissesTheEndOpensByGossip() {
+    lastOwnerHasKey = true;
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    nodes.get(C).isDeaf = true;
+    listed.complete(null);
+    assertThatThrownBy(reply::join).hasCauseInstanceOf(BucketNotEmptyException.class);
+    await().untilAsserted(this::assertOpenAndUnchanged);
+  }
+
+  @Test
+  void nobodyOpensBeforeAllHaveTheNewProperty() throws IOException {
+    Member last = restart(C, CUT_OFF);
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    last.isDeaf = true;
+    listed.complete(null);
+    assertThat(reply.join()).isInstanceOf(NodeReply.NotReady.class);
+    nodes.get(A).look();
+    assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    last.isDeaf = false;
+    nodes.get(A).look();
+    assertOpenAndStrong();
+  }
+
+  @Test
+  void driverThatDiedHalfWayOpensTheBucketWhenItIsBack() throws IOException {
+    makeStrongHalfWay();
+    restart(A, GOSSIPING).look();
+    assertOpenAndUnchanged();
+  }
+
+  @Test
+  void othersOpenTheBucketOnceItsDriverIsRemoved() throws IOException {
+    makeStrongHalfWay();
+    nodes.remove(A).stop();
+    nodes.get(B).look();
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    ring = ringOf(B, C);
+    nodes.get(B).look();
+    assertOpenAndUnchanged();
+  }
+
+  @Test
+  void changeThatOneNodeAloneHasHeardOfIsNotTakenForGivenUp() throws IOException {
+    Member unaware = restart(C, CUT_OFF);
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    unaware.isDeaf = true;
+    listed.complete(null);
+    reply.join();
+    nodes.remove(A).stop();
+    ring = ringOf(B, C);
+    unaware.isDeaf = false;
+    unaware.look();
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    nodes.get(B).look();
+    assertOpenAndStrong();
+  }
+
+  @Test
+  void changeUnderWayIsLeftAlone() {
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    ring = ringOf(B, C); // as if they had not heard yet that A has joined
+    for (Member node : nodes.values()) {
+      node.look();
+      assertThat(node.change.run(bucket, STRONG).toCompletableFuture())
+          .isCompletedWithValueMatching(NodeReply.NotReady.class::isInstance);
+    }
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    ring = ringOf(A, B, C);
+    listed.complete(null);
+    assertThat(reply.join()).isInstanceOf(NodeReply.Given.class);
+  }
+
+  @Test
+  void nodeThatDoesNotCloseKeepsNobodyClosed() {
+    nodes.get(C).isDeaf = true;
+    assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
+    await().untilAsserted(this::assertOpenAndUnchanged);
   }
 
   @Test
@@ -121,7 +327,7 @@ class ConsistencyChangeTest {
 
   @Test
   void hintsOfTheBucketPutTheChangeOff() {
-    nodes.get(C).hinted = "b";
+    nodes.get(C).hinted = bucket;
     assertThat(makeStrong().join())
         .isInstanceOfSatisfying(
             NodeReply.NotReady.class,
@@ -134,8 +340,9 @@ class ConsistencyChangeTest {
     CompletableFuture<Void> write = new CompletableFuture<>();
     nodes.get(C).settled = write;
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrong();
-    assertThat(nodes.get(B).change.isClosed("b")).isTrue();
-    nodes.get(B).hinted = "b";
+    CompletableFuture.anyOf(nodes.get(B).closing, reply).join();
+    assertThat(nodes.get(B).isClosed()).isTrue();
+    nodes.get(B).hinted = bucket;
     write.complete(null);
     assertThat(reply.join()).isInstanceOf(NodeReply.NotReady.class);
     assertOpenAndUnchanged();
@@ -145,7 +352,7 @@ class ConsistencyChangeTest {
   void hintsOfOtherBucketsDoNotMatter() {
     nodes.get(C).hinted = "other";
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.Given.class);
-    assertThat(nodes.values()).allMatch(node -> node.snapshot.properties().get("b").strong());
+    assertOpenAndStrong();
   }
 
   private static Keys keysOf(Function<String, ListOutcome> pages) {
