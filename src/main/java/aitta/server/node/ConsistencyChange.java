@@ -138,8 +138,19 @@ final class ConsistencyChange {
       return notReady(ANOTHER);
     }
     CompletionStage<NodeReply<BucketProperties>> reply =
-        buckets.isClosed(bucket) ? notReady(ANOTHER) : closeFor(bucket, change);
+        buckets.isClosed(bucket) ? notReady(ANOTHER) : unlessInUse(bucket, change);
     return reply.whenComplete((given, failure) -> busy.remove(bucket));
+  }
+
+  /** A bucket that has keys is not closed: were this node to die then, its users would wait. */
+  private CompletionStage<NodeReply<BucketProperties>> unlessInUse(
+      String bucket, BucketUpdate change) {
+    return keys(from -> page(bucket, from), bucket + '\0', MAX_PAGES)
+        .thenCompose(
+            keys ->
+                keys == Keys.SOME
+                    ? CompletableFuture.failedStage(new BucketNotEmptyException(bucket))
+                    : closeFor(bucket, change));
   }
 
   private CompletionStage<NodeReply<BucketProperties>> closeFor(

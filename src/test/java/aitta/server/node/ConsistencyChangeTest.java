@@ -150,7 +150,8 @@ class ConsistencyChangeTest {
   private final CompletableFuture<Void> listing = new CompletableFuture<>();
   private volatile CompletableFuture<Void> listed = CompletableFuture.completedFuture(null);
   private volatile Ring ring = ringOf(A, B, C);
-  private volatile boolean lastOwnerHasKey;
+  private volatile boolean isInUse;
+  private volatile boolean lastOwnerHasKey; // since the bucket was closed
   private String bucket;
 
   private static ActorTestKit kit() {
@@ -201,6 +202,10 @@ class ConsistencyChangeTest {
   }
 
   private CompletionStage<ListOutcome> list(ListRequest request) {
+    if (!nodes.get(A).isClosed()) {
+      return CompletableFuture.completedStage(
+          new ListOutcome.Page(isInUse ? List.of(KEY) : List.of(), null));
+    }
     listing.complete(null);
     boolean isFound = lastOwnerHasKey && request.r().of(nodes.size()) == nodes.size();
     return listed.thenApply(go -> new ListOutcome.Page(isFound ? List.of(KEY) : List.of(), null));
@@ -316,6 +321,13 @@ class ConsistencyChangeTest {
     nodes.get(C).isDeaf = true;
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
     await().untilAsserted(this::assertOpenAndUnchanged);
+  }
+
+  @Test
+  void bucketThatIsInUseIsNeverClosed() {
+    isInUse = true;
+    assertThatThrownBy(makeStrong()::join).hasCauseInstanceOf(BucketNotEmptyException.class);
+    assertThat(nodes.values()).noneMatch(node -> node.closing.isDone());
   }
 
   @Test
