@@ -42,7 +42,7 @@ public class RingBenchmark {
   /** Finds the owners of a new key each time, since a key caches its hash. */
   @Benchmark
   public ReplicaSet ownersOfKey() {
-    return ring.replicaSetOf(new Key("bucket", name));
+    return ring.replicaSetOf(ring.rangeOf(new Key("bucket", name)));
   }
 
   /** Finds the fallback nodes of a range. Done once per range and view of the cluster. */

@@ -131,10 +131,6 @@ final class ServerCpu {
     }
   }
 
-  List<Long> pids() {
-    return pids;
-  }
-
   /** Usage of each server so far; ended processes are left out. */
   Map<Long, Used> read() {
     Map<Long, Used> used = new TreeMap<>();

@@ -151,10 +151,6 @@ public final class Ring {
     return replicaSets().get(range);
   }
 
-  public ReplicaSet replicaSetOf(Key key) {
-    return replicaSets().get(rangeOf(key));
-  }
-
   public int rangeOf(Key key) {
     return key.range(ranges);
   }

@@ -138,11 +138,7 @@ public sealed interface PeerMessage {
    * @param whole whether to send the siblings, too, to judge a condition on the object with its
    *     fields: a {@link DataReply}
    */
-  record FetchContext(long id, Key key, int epoch, boolean whole) implements OfReplica {
-    public FetchContext(long id, Key key, int epoch) {
-      this(id, key, epoch, false);
-    }
-  }
+  record FetchContext(long id, Key key, int epoch, boolean whole) implements OfReplica {}
 
   /**
    * Asks an owner for fields of an object.

@@ -146,7 +146,7 @@ class LoadPartsTest {
         ServerCpu.of(
             proc,
             List.of(URI.create("http://127.0.0.1:8080"), URI.create("http://127.0.0.1:8081")));
-    assertThat(servers.pids()).containsExactly(10L);
+    assertThat(servers.read()).containsOnlyKeys(10L);
     assertThat(servers.read().get(10L)).isEqualTo(new ServerCpu.Used(1.5, 0.5, 4096));
   }
 

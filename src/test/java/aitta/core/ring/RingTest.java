@@ -50,7 +50,6 @@ class RingTest {
     Ring ring = ring(5);
     Key key = Key.of("b", "k"); // token 6e32…: 0x6e = 110, and with 128 ranges half of that
     assertThat(ring.rangeOf(key)).isEqualTo(55);
-    assertThat(ring.replicaSetOf(key)).isEqualTo(ring.replicaSetOf(55));
     assertThatThrownBy(() -> ring.replicaSetOf(128)).hasMessageContaining("not one of 0 to 127");
   }
 

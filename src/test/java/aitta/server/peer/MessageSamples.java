@@ -64,7 +64,7 @@ final class MessageSamples {
   private static Map<String, PeerMessage> messages() {
     Map<String, PeerMessage> all = new LinkedHashMap<>();
     all.put("fetch", new PeerMessage.Fetch(1, KEY, true, 3));
-    all.put("fetch-context", new PeerMessage.FetchContext(1, KEY, 3));
+    all.put("fetch-context", new PeerMessage.FetchContext(1, KEY, 3, false));
     Key field = KEY.part(PartKind.MAP, new byte[] {0, -1});
     PartRange range = new PartRange(PartOrder.HIGHEST, new byte[] {7}, new byte[0], 10);
     all.put("fetch-parts", new PeerMessage.FetchParts(34, KEY, range, List.of(field), 3));
