@@ -3,6 +3,7 @@ package aitta.server.coordinator;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ContextRound;
+import aitta.core.quorum.PlainWrite;
 import aitta.core.ring.Route;
 import aitta.core.version.Context;
 import aitta.server.peer.PeerMessage;
@@ -35,21 +36,21 @@ final class ContextReader {
   private boolean isOver;
 
   /**
-   * @param fetchesSiblings whether to bring its siblings to this node, too
-   * @param isStrict whether to wait for owners that are starting or catching up, and ask them
-   *     again: one of them may be the only reachable owner with the newest version
+   * @param write with a strict quorum it waits for owners that are starting or catching up, and
+   *     asks them again: one of them may be the only reachable owner with the newest version
+   * @param fetchesSiblings whether to bring the siblings of {@code key} to this node, too
    * @param latestNanos when the version must be assigned
    * @param slow told once answers are overdue
    */
   ContextReader(
       CoordinatorContext shared,
-      Route route,
+      PlainWrite write,
       Key key,
       boolean fetchesSiblings,
       RunningRequest running,
-      boolean isStrict,
       long latestNanos,
       Runnable slow) {
+    Route route = write.route();
     this.shared = shared;
     this.key = key;
     this.fetchesSiblings = fetchesSiblings;
@@ -57,7 +58,7 @@ final class ContextReader {
     this.epoch = route.epoch();
     this.running = running;
     this.id = running.open(shared);
-    this.isStrict = isStrict;
+    this.isStrict = write.isStrictQuorum();
     this.latestNanos = latestNanos;
     this.slow = slow;
     this.owner = route.isOwner(shared.self());

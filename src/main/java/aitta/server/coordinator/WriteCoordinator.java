@@ -136,16 +136,7 @@ class WriteCoordinator implements Coordinator {
 
   private Coordinator read(Key key, boolean isWhole) {
     closeReader();
-    reader =
-        new ContextReader(
-            shared,
-            write.route(),
-            key,
-            isWhole,
-            running,
-            write.isStrictQuorum(),
-            assignUntil,
-            this::isSlow);
+    reader = new ContextReader(shared, write, key, isWhole, running, assignUntil, this::isSlow);
     return onceContextIsRead();
   }
 

@@ -1,6 +1,5 @@
 package aitta.server.replica;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
@@ -9,7 +8,6 @@ import aitta.server.peer.RangeMessage;
 import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.storage.RowChange;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Rounds of tombstone garbage collection that a replica has applied, and its vote for the next one.
@@ -32,7 +30,6 @@ final class AppliedCollections {
   private final ReplicaSetup shared;
   private final ReplicaState state;
   private final RangeAnswers answers;
-  private final Function<Key, Siblings> newest;
   private final ChangeIndex changes;
   private long number;
   private byte[] last; // encoded, as decoded keys take five times as much
@@ -41,14 +38,12 @@ final class AppliedCollections {
   /**
    * @param number number of the last applied collection
    * @param row row of that collection; null for none
-   * @param newest newest siblings of a key, written or not
    */
   AppliedCollections(
       int range,
       ReplicaSetup shared,
       ReplicaState state,
       RangeAnswers answers,
-      Function<Key, Siblings> newest,
       ChangeIndex changes,
       long number,
       byte[] row) {
@@ -56,7 +51,6 @@ final class AppliedCollections {
     this.shared = shared;
     this.state = state;
     this.answers = answers;
-    this.newest = newest;
     this.changes = changes;
     this.number = number;
     this.last = row;
@@ -114,7 +108,7 @@ final class AppliedCollections {
       return Outcome.MISSED_EARLIER;
     }
     for (DeadKey dead : gone) {
-      Siblings held = newest.apply(dead.key());
+      Siblings held = answers.newest().apply(dead.key());
       if (held.isEmpty()) {
         changes.missedDeletes();
       } else {

@@ -88,7 +88,6 @@ final class OpenReplica {
             shared,
             state,
             answers,
-            siblings::newest,
             changes,
             isNew ? origin.collections() : saved.collections(),
             shared.store().get(table, RowNames.COLLECTION));
