@@ -22,7 +22,7 @@ public final class ContextTokens {
 
   private static final int FORMAT = 1;
 
-  /** Of contexts with more single dots than a key has by itself: those of an object's fields. */
+  /** Format for contexts with many single dots, as those of an object with fields have. */
   private static final int SHORT_FORMAT = 2;
 
   private static final int FEW = 16;

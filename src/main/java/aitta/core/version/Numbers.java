@@ -281,7 +281,7 @@ public final class Numbers {
   }
 
   /** Whether a version is a marker: a tombstone that says which totals were replaced. */
-  static boolean isReplacement(Version version) {
+  static boolean isMarker(Version version) {
     return version.deleted() && version.additions() instanceof Replaced;
   }
 

@@ -69,7 +69,10 @@ public final class ObjectEnd {
     return new ObjectEnd(object, replacedAt, expires);
   }
 
-  /** When a version has its object end; 0 for never. A value beside an endless one does not. */
+  /**
+   * When a version makes its object expire, ms since 1970; 0 for never. The expiry of a value does
+   * not count if it has a sibling without one.
+   */
   private static long expiryBy(List<Version> versions, Version version) {
     boolean isOutlived =
         version.expiresAtMillis() != 0
@@ -99,8 +102,9 @@ public final class ObjectEnd {
   }
 
   /**
-   * When a client asked for an expiry. The moment that the store adds for a write, see {@link
-   * ObjectLife#updated}, is nobody's wish: it is as old as the life that it prolongs.
+   * When a client asked for a version's expiry, ms since 1970: usually when it was written. The
+   * short extension that the store itself writes, see {@link ObjectLife#updated}, counts as asked
+   * for with the time to live that it extends.
    */
   private static long askedMillis(Version version) {
     long written = HybridTime.millis(version.timestamp());
@@ -303,7 +307,7 @@ public final class ObjectEnd {
     long ended = endedMillis(nowMillis);
     List<Version> kept = new ArrayList<>(field.versions().size());
     for (Version version : field.versions()) {
-      if (Numbers.isReplacement(version)) {
+      if (Numbers.isMarker(version)) {
         kept.add(version); // its totals may go on
       } else if (!isReplaced(version) && !isBefore(version, ended)) {
         kept.add(version.expiringAt(expiryOf(version)));

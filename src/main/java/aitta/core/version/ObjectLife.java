@@ -20,9 +20,10 @@ public final class ObjectLife {
    *
    * @param dots of new versions, from a writer that has every version it assigned before for the
    *     object
-   * @param untilMillis time to which the write prolongs the life of the object, to a hundredth
-   *     exact; 0 for none. It never shortens it. An object that has a time to live outlives the
-   *     write in any case, if only for a moment: else that would begin another one without an end
+   * @param untilMillis new expiry of the object, ms since 1970; 0 for none. Ignored if the present
+   *     expiry is later, or earlier by at most 1 % of the time to live. An object that is about to
+   *     expire gets {@link #MOMENT_MILLIS} more in any case: else the write could land after the
+   *     expiry, and begin a new object that never expires
    * @param above new versions have higher timestamps
    */
   public static Siblings updated(

@@ -179,7 +179,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
 
   /** Whether there is more than markers of ended totals, see {@link ObjectEnd#endedTotals}. */
   public boolean hasMoreThanMarkers() {
-    return versions.stream().anyMatch(one -> !Numbers.isReplacement(one));
+    return versions.stream().anyMatch(one -> !Numbers.isMarker(one));
   }
 
   /** Copies the siblings with what travels with them. */

@@ -50,8 +50,8 @@ final class ConditionalCoordinator implements Coordinator {
   private final long id; // of the questions before the version is sent
 
   /**
-   * Whether it came from another node with hardly any time left. That node knows better: its
-   * messages seem late for a moment after its clock has stood still.
+   * Whether the write came from another node with hardly any time left. That node may have more
+   * time than it seems: for a moment after a pause of its process, its messages look late.
    */
   private final boolean cameLate;
 

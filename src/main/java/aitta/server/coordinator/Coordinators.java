@@ -80,8 +80,8 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   /** Shortest time between two sweeps, and so the accuracy of all alarms. */
   private static final long SWEEP_NANOS = Duration.ofMillis(10).toNanos();
 
-  /** Longest time, where all that run wait for a node that does not answer. */
-  private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
+  /** Longest time between two sweeps, as when all requests wait for a silent node. */
+  private static final long MAX_SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
    * Limit of answered writes that still wait for an owner, which may hang without being
@@ -372,7 +372,7 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
 
   private long nanosToNextAlarm() {
     long now = shared.clock().nanos();
-    long least = IDLE_NANOS;
+    long least = MAX_SWEEP_NANOS;
     for (RunningRequest one : running) {
       if (one.wakeAtNanos() != RunningRequest.NEVER) {
         least = Math.min(least, one.wakeAtNanos() - now);

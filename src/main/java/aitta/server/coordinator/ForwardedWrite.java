@@ -69,7 +69,10 @@ final class ForwardedWrite extends WriteCoordinator {
     assignAsOwner(replaced, above, null, false);
   }
 
-  /** An addition is the same whatever the number is by now. */
+  /**
+   * Asks the forwarding node to approve each new version. An addition needs approval only once, as
+   * it adds the same whatever the number is by now.
+   */
   @Override
   Coordinator assigned(AssignedVersion version) {
     if (approved != null && (request.adds() || approved.dot().equals(version.dot()))) {
@@ -82,8 +85,9 @@ final class ForwardedWrite extends WriteCoordinator {
   }
 
   /**
-   * The forwarding node knows all versions that were made here, and has them replaced by a present
-   * owner, but for additions: one more would be counted.
+   * A node that is no owner any more hands the write back: the forwarding node knows the versions
+   * made here, and the next owner's version replaces them. Not so an addition, which would count
+   * twice.
    */
   @Override
   boolean mayHandBack(WaitingWrite.Refused refused) {

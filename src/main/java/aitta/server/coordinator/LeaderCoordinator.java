@@ -38,8 +38,8 @@ final class LeaderCoordinator implements Coordinator {
 
   private final CoordinatorContext shared;
   private final Request request;
-  private final boolean isChange; // by commands: an owner may have it decided, and yet refer it
-  private final boolean hasPlace; // as a change that may come again
+  private final boolean isChange; // commands that write: may be committed despite a redirect
+  private final boolean hasPlace; // by which leaders recognize a repetition, see Request.Place
   private final RequestTrace trace;
   private final RunningRequest running;
   private final UnaryOperator<Outcome> translate;
@@ -158,8 +158,9 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   /**
-   * A leader keeps its answer to a repeated change, but no refusal: one whose disk is full refuses
-   * the second question, and does the first, which comes late, when there is room again.
+   * Turns the refusal of a repeated change into "may have been done", as leaders remember results
+   * but not refusals. Say A sends B a change twice, and the first message is delayed. B refuses the
+   * second as its disk is full, gets room, and then carries out the first.
    */
   private Outcome unlessRefused(Outcome outcome) {
     if (outcome instanceof Outcome.CommandsDone

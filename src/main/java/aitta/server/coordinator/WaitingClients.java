@@ -69,13 +69,13 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
-   * Least time between two questions to leaders that have not said that there is something. So a
-   * client for which an answer was lost waits for no longer than others for theirs, unless there
-   * are hundreds.
+   * Time per blocked client between renewals: questions that are repeated in case an answer was
+   * lost. Each client renews after its request's timeout, or after this times the number of clients
+   * if that is longer: 5 s for 1,000 clients.
    */
   private static final Duration RENEWAL_SPACING = Duration.ofMillis(5);
 
-  /** Longest time after which the leader is asked again: for so long it knows lost answers. */
+  /** Longest time between two renewals: a leader must still remember an answer that was lost. */
   private static final Duration MAX_RENEWAL = Duration.ofSeconds(60);
 
   /** Time between two checks of the nodes that can be reached, while somebody waits. */
@@ -184,7 +184,10 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
             outcome -> self.tell(new Answered(one, outcome))));
   }
 
-  /** Time for the next answer: that of a request, or what is left of it all if others failed. */
+  /**
+   * Timeout of the next question: the request's, or after a failure at most what is left of {@link
+   * #RETRY_NANOS}.
+   */
   private Duration timeout(Waiting one) {
     Duration usual = one.request.timeout();
     if (!one.hasFailed || one.hasWaited && !one.isLast) {

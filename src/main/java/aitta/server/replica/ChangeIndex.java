@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Index of the newest change of each key, for readers that follow a bucket, and what is known of
- * their places. Its rows are written with the keys. Used by one thread; each start of the replica's
- * log has its own.
+ * Index of the newest change of each key, for the change feed, with the {@link KnownPlaces} by
+ * which this replica resumes a reader's cursor. Its rows are written with the keys. Used by one
+ * thread; each start of the replica's log has its own.
  */
 final class ChangeIndex {
   private static final long PAUSE_NANOS = 1_000_000_000;
@@ -24,13 +24,13 @@ final class ChangeIndex {
   private KnownPlaces written; // in the last event, written or not
   private boolean isStartStored;
   private long comparedNanos = Long.MIN_VALUE; // when a comparison was last asked for
-  private boolean isCompared; // since the start, or it began with the range
+  private boolean isCompared; // with a caught-up owner since the start, or need not be
   private long next; // number of the next change, behind the event that is being written
-  private long stored; // that of the next one behind what is on disk
+  private long stored; // number of the next change, behind what is on disk
 
   /**
-   * @param start id of this start of the log: fresh, random, and of nothing else
-   * @param row what the table has of places; null for nothing
+   * @param start id of this start of the log: unique, see {@link LogStarts}
+   * @param row the stored {@link KnownPlaces}; null for none
    * @param seqNr of the last event on disk
    */
   ChangeIndex(ReplicaSiblings siblings, long start, byte[] row, long seqNr) {
@@ -100,8 +100,9 @@ final class ChangeIndex {
   }
 
   /**
-   * Records a match: after an exchange, this replica has at {@code own} all that the other one had
-   * at {@code peer}. A reader of the other one can go on here from it.
+   * Records a match, by which a cursor moves from one owner to another. Say an exchange shows that
+   * A at its change 40 has all that B had at its change 70. A reader whose cursor is at 70 of B can
+   * then resume at 40 of A.
    *
    * @param peer place of the other owner
    * @param own place of this one; of an earlier start if it was started again meanwhile

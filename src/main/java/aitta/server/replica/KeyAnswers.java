@@ -34,7 +34,7 @@ record KeyAnswers(
   private static final int MAX_DEAD = 1_000;
 
   PeerMessage.Reply to(PeerMessage.Fetch fetch, boolean caughtUp) {
-    if (large.exceed(fetch)) {
+    if (large.isTooLargeFor(fetch)) {
       return new PeerMessage.Refused(
           fetch.id(), PeerMessage.Reason.TOO_LARGE, "the siblings of " + fetch.key());
     }
@@ -90,7 +90,7 @@ record KeyAnswers(
     if (!own.siblings().isEmpty()) {
       page.add(own);
     }
-    if (isLeftOut(object, own.siblings())) {
+    if (skipsDeadFields(object, own.siblings())) {
       return new PartPage(page, END);
     }
     int most = page.size() + range.limit();
@@ -115,10 +115,11 @@ record KeyAnswers(
   }
 
   /**
-   * Whether the fields of an object are many, and dead for good. The coordinator asks for those
-   * that other owners list. What has ended by an expiry may have been prolonged elsewhere.
+   * Whether to answer without the fields of an object, as there are many and all are deleted. The
+   * coordinator still asks for those that other owners list. Expired fields are never skipped:
+   * another owner may have prolonged the object's time to live.
    */
-  private boolean isLeftOut(Key object, Siblings own) {
+  private boolean skipsDeadFields(Key object, Siblings own) {
     PartCount count = PartCount.of(object, table, store);
     return count.isAllDead() && count.parts() > MAX_DEAD && ObjectEnd.of(own).endedMillis(0) == 0;
   }

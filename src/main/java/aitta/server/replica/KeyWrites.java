@@ -107,8 +107,8 @@ final class KeyWrites {
   }
 
   /**
-   * Drops versions of an object's fields that expired a grace period ago beside others that live
-   * on. No write has done that, and the object's row cannot be collected before them.
+   * Drops versions of an object's fields that expired at least a grace period ago and have live
+   * siblings. No write has dropped them, and the object's row cannot be collected while they exist.
    */
   void dropExpiredFields(Key object) {
     long now = shared.clock().millis();

@@ -7,8 +7,8 @@ import aitta.server.peer.PeerMessage;
 import java.util.Map;
 
 /**
- * Sizes of the large keys that were read last. Reads that have no room for so much are told so at
- * once: to find it out anew takes as long as to read it. For one thread.
+ * Sizes of the large keys that were read last. A read with a lower limit of bytes is answered from
+ * here, as the size of a row is otherwise known only after reading all of it. For one thread.
  */
 final class LargeRows {
   private static final int MAX_KEYS = 64;
@@ -18,8 +18,8 @@ final class LargeRows {
 
   private final Map<Key, Long> sizes = BoundedMap.ofLastUsed(MAX_KEYS);
 
-  /** Whether a key had more than a read has room for. It may have changed since. */
-  boolean exceed(PeerMessage.Fetch fetch) {
+  /** Whether the key was larger than the read's limit when it was read last. */
+  boolean isTooLargeFor(PeerMessage.Fetch fetch) {
     return fetch.maxBytes() > 0
         && !sizes.isEmpty()
         && sizes.getOrDefault(fetch.key(), 0L) > fetch.maxBytes();

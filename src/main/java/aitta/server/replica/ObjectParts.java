@@ -92,8 +92,10 @@ final class ObjectParts {
   }
 
   /**
-   * Drops versions of fields that were replaced with their object, where others stay beside them.
-   * Whole fields are collected with the delete of the object; it would not wait for these.
+   * Drops versions of fields that a write or delete of their object has replaced, if the field has
+   * other versions. Say a field has a1 and b1, and the delete has seen a1 alone: a1 goes now. A
+   * field with a1 alone is left to tombstone garbage collection, which takes it with the object's
+   * tombstone.
    *
    * @return whether the object has live fields beside its newest versions
    */
@@ -102,9 +104,11 @@ final class ObjectParts {
   }
 
   /**
-   * Does the same, and also drops what had expired by some time without a write that says so.
+   * Like {@link #dropReplacedFields}, and also drops expired versions whose expiry no write has
+   * recorded.
    *
-   * @param expiredMillis that time; 0 for none
+   * @param expiredMillis wall clock, ms since 1970, by which they must have expired; 0 to drop no
+   *     expired ones
    */
   boolean dropEndedFields(Key object, long expiredMillis, long nowMillis) {
     if (!has(object)) {

@@ -23,7 +23,7 @@ class LargeRowsTest {
   }
 
   private boolean isRefused(int maxBytes) {
-    return large.exceed(new PeerMessage.Fetch(1, KEY, maxBytes, 1));
+    return large.isTooLargeFor(new PeerMessage.Fetch(1, KEY, maxBytes, 1));
   }
 
   @Test
