@@ -83,7 +83,7 @@ public final class JournalMonitor implements Extension {
     return journal().isPresent();
   }
 
-  /** Whether the newest events were lost when the journal was opened. */
+  /** Whether the newest events were lost when the journal was opened; it answers no actor then. */
   public boolean isEndLost() {
     return isEndLost;
   }

@@ -35,6 +35,10 @@ import scala.runtime.BoxedUnit;
  *
  * <p>If the directory cannot be opened, the actor still runs and fails each request with the
  * reason, so that callers need not wait for a timeout.
+ *
+ * <p>If it is given a {@link JournalExpectation} and has lost its newest events, it answers nothing
+ * until it is opened without one. So nobody acts as if nothing were lost, and no write hides the
+ * loss from the next start, before the node has recorded it.
  */
 public final class SegmentJournal extends AsyncWriteJournal {
   private static final Logger log = LoggerFactory.getLogger(SegmentJournal.class);
@@ -48,6 +52,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
   private final Map<String, ActorRef> recovering = new ConcurrentHashMap<>();
   private JournalStore store;
   private JournalException unavailable;
+  private boolean isEndLost;
 
   public SegmentJournal(Config config, String pluginId) {
     this.pluginId = pluginId;
@@ -63,7 +68,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
     super.preStart();
     try {
       store = blocking(() -> JournalStore.open(settings, new FileDisk(), context().dispatcher()));
-      boolean isEndLost =
+      isEndLost =
           context()
               .system()
               .settings()
@@ -218,6 +223,9 @@ public final class SegmentJournal extends AsyncWriteJournal {
   /** Notes which actor recovers: the requests name it, the plugin's interface does not. */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
+    if (isEndLost) {
+      return;
+    }
     if (message instanceof JournalProtocol.ReplayMessages replay) {
       recovering.put(replay.persistenceId(), replay.persistentActor());
     }

@@ -47,6 +47,7 @@ final class NodeStorage {
   private final Settings settings;
   private final DataDirectory directory;
   private final DurableState tables;
+  private final boolean isLossRecorded;
   private final RunMark mark;
   private final DiskWatch disk;
   private final DroppedTables dropped;
@@ -57,9 +58,22 @@ final class NodeStorage {
     this.settings = settings;
     this.directory = directory;
     this.tables = DurableState.open(directory, stateSettings());
+    this.isLossRecorded = isLossRecorded(directory);
     this.mark = begin(settings, directory);
     this.disk = new DiskWatch(store()::diskSpace, store()::failure, store()::flush);
     this.dropped = new DroppedTables(tables.store());
+  }
+
+  /**
+   * Whether the directory is distrusted, and has not served since: {@link #lostLogs} comes before
+   * the first log. What it loses after that is another loss, though it may still be distrusted.
+   */
+  private static boolean isLossRecorded(DataDirectory directory) {
+    try {
+      return directory.isIncomplete() && directory.lostLogs().isEmpty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static RunMark begin(Settings settings, DataDirectory directory) {
@@ -90,7 +104,10 @@ final class NodeStorage {
   }
 
   List<Setup> setups() {
-    return List.of(new StorageSetup(store()), new JournalExpectation(tables.marks()));
+    Setup storage = new StorageSetup(store());
+    return isLossRecorded
+        ? List.of(storage)
+        : List.of(storage, new JournalExpectation(tables.marks()));
   }
 
   Map<String, Object> pekkoSettings() {
@@ -217,49 +234,39 @@ final class NodeStorage {
             system,
             POLL,
             () -> {
-              JournalException unusable = JournalMonitor.get(system).failure().orElse(null);
+              JournalMonitor journal = JournalMonitor.get(system);
+              JournalException unusable = journal.failure().orElse(null);
               if (unusable != null) {
                 poll[0].cancel();
                 ready.completeExceptionally(unusable);
+              } else if (journal.isEndLost()) {
+                poll[0].cancel();
+                recordLostEvents(context, ready);
               } else if (areRecovered.getAsBoolean() && !ready.isDone()) {
                 poll[0].cancel();
-                becomeReady(system, context, ready);
+                noteThatRangesAreMade();
+                dropped.takeUp(journal.found());
+                ready.complete(Done.getInstance());
               }
             });
     return ready;
   }
 
-  private void becomeReady(
-      ActorSystem<?> system, NodeContext context, CompletableFuture<Done> ready) {
-    try {
-      if (!hasLostEvents(system, context)) {
-        noteThatRangesAreMade();
-        dropped.takeUp(JournalMonitor.get(system).found());
-        ready.complete(Done.getInstance());
-      }
-    } catch (IOException e) {
-      ready.completeExceptionally(e);
-    }
-  }
-
   /**
-   * Whether the journal has lost its newest events. The replicas then look complete, but miss
-   * acknowledged writes.
+   * Starts again with a distrusted directory: replicas and logs would look complete, but miss
+   * acknowledged writes. None of them has begun, as the journal answers nobody.
    */
-  private boolean hasLostEvents(ActorSystem<?> system, NodeContext context) throws IOException {
-    if (!JournalMonitor.get(system).isEndLost()) {
-      return false;
-    }
+  private void recordLostEvents(NodeContext context, CompletableFuture<Done> ready) {
     LOG.error(
         "The journal in {} has lost its newest events. All replicas of this node have to catch up"
             + " with those of other owners.",
         directory.path().resolve("journal"));
-    if (directory.isIncomplete()) {
-      return false; // its replicas are not trusted anyway
+    try {
+      directory.distrust();
+      DataPlane.restart(context, "the journal has lost events");
+    } catch (IOException e) {
+      ready.completeExceptionally(e);
     }
-    directory.distrust();
-    DataPlane.restart(context, "the journal has lost events");
-    return true;
   }
 
   /** Records that the first replicas were made, once their tables are on disk. */

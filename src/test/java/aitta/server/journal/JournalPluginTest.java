@@ -3,12 +3,14 @@ package aitta.server.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.server.journal.index.JournalExpectation;
 import aitta.server.journal.segment.JournalFiles;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -161,6 +163,22 @@ class JournalPluginTest {
     ActorRef<Tape.Command> anew = spawn("bad");
     assertThat(ask(anew)).isEqualTo(new Tape.State(0, ""));
     append(anew, "anew");
+  }
+
+  /** An answer could be a vote of a log that has forgotten its last one. */
+  @Test
+  void aJournalThatHasLostItsEndAnswersNobodyUntilItIsOpenedWithoutAnExpectation() {
+    start(ConfigFactory.empty());
+    append(spawn("tape"), "kept");
+    stop();
+    system = Journals.system(dir, ConfigFactory.empty(), new JournalExpectation(Map.of("x", 1L)));
+    TestProbe<Tape.State> probe = probe();
+    spawn("tape").tell(new Tape.Append("too early", probe.getRef()));
+    await().atMost(Duration.ofSeconds(30)).until(JournalMonitor.get(system)::isEndLost);
+    probe.expectNoMessage(Duration.ofSeconds(1));
+    stop();
+    start(ConfigFactory.empty());
+    assertThat(ask(spawn("tape")).last()).isEqualTo("kept");
   }
 
   private void start(Config more) {

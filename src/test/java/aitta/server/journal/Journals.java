@@ -4,6 +4,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.setup.Setup;
 
 /** Makes actor systems that use Aitta's journal with small segments. */
 final class Journals {
@@ -11,7 +14,7 @@ final class Journals {
 
   private Journals() {}
 
-  static ActorSystem system(Path dir, Config more) {
+  static ActorSystem system(Path dir, Config more, Setup... setups) {
     Config config =
         ConfigFactory.parseString(
             """
@@ -22,7 +25,8 @@ final class Journals {
             aitta.journal.segment-size = %d
             """
                 .formatted(dir, SEGMENT_BYTES));
-    return ActorSystem.create(
-        "journal", more.withFallback(config).withFallback(ConfigFactory.load()));
+    BootstrapSetup bootstrap =
+        BootstrapSetup.create(more.withFallback(config).withFallback(ConfigFactory.load()));
+    return ActorSystem.create("journal", ActorSystemSetup.create(setups).withSetup(bootstrap));
   }
 }
