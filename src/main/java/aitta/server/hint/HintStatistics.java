@@ -15,6 +15,18 @@ public final class HintStatistics {
   private volatile Map<NodeId, Long> counts;
   private volatile long bytes;
   private volatile int damagedPlaces;
+  private volatile boolean hasReplayed;
+
+  void replayed() {
+    hasReplayed = true;
+  }
+
+  /**
+   * Whether the store has been through its events since the node started, or has failed at that.
+   */
+  public boolean hasReplayed() {
+    return hasReplayed;
+  }
 
   void stored() {
     stored.increment();

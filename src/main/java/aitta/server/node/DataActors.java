@@ -16,14 +16,12 @@ import aitta.server.coordinator.Explanation;
 import aitta.server.coordinator.LedWrites;
 import aitta.server.handoff.orphan.Reimporter;
 import aitta.server.http.backend.NodeReply;
-import aitta.server.journal.JournalMonitor;
 import aitta.server.log.LogStatistics;
 import aitta.server.log.LogTables;
 import aitta.server.log.LostLogs;
 import aitta.server.log.RangeLogs;
 import aitta.server.membership.ClusterView;
 import aitta.server.membership.Peer;
-import aitta.server.membership.directory.DataDirectory;
 import aitta.server.peer.ArteryTransport;
 import aitta.server.peer.ChannelMessage;
 import aitta.server.peer.ControlMessage;
@@ -38,7 +36,6 @@ import aitta.server.redis.channel.Channels;
 import aitta.server.settings.BucketRegistry;
 import aitta.server.settings.RuntimeSetting;
 import aitta.server.storage.StateSettings;
-import aitta.server.storage.TableId;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +45,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -74,12 +70,11 @@ final class DataActors {
   private final LocalData local;
   private final LogStatistics logStatistics = new LogStatistics();
   private final Channels channels;
-  private final DataDirectory directory;
   private final LostLogs lostLogs;
-  private volatile boolean isReady;
   private final RangeLogs logs;
   private final LogTables logTables;
   private final LogHandoff logHandoff;
+  private final StartupReplay replay;
   private final Coordination coordination;
   private final ListingPlane listings;
   private final FeedPlane feeds;
@@ -101,7 +96,6 @@ final class DataActors {
       IntFunction<MetricsReport> metrics) {
     settings = node.settings();
     buckets = node.buckets();
-    directory = node.directory();
     system = guardian.getSystem();
     Supplier<ClusterView> views = node.view();
     NodeId self = views.get().self();
@@ -133,6 +127,7 @@ final class DataActors {
             logStatistics,
             new LedWrites(this::isStrong, write -> coordination().pool().tell(write)),
             local.signals());
+    replay = new StartupReplay(system, owners, local, logs, logTables);
     coordination =
         new Coordination(guardian, settings, shared, routes, local.router(), served(), throttling);
     listings =
@@ -142,11 +137,11 @@ final class DataActors {
             routes::all,
             () -> reports.lacking(views.get()),
             storage.store(),
-            this::listedTable,
+            replay::listedTable,
             logTables,
             logs,
             range ->
-                listedTable(range) != null
+                replay.listedTable(range) != null
                     && logTables.isUnused(range, routes.of(range).epoch(), lostLogs),
             coordination.leaders(),
             request -> coordination.submit(request, Caller.THIS_NODE),
@@ -335,36 +330,8 @@ final class DataActors {
     return local;
   }
 
-  /**
-   * Whether the tables have all that the journal had at the start. Begins the logs that it needs:
-   * after a crash a young one has no table, and is in the journal alone.
-   */
-  boolean isReplayed() {
-    JournalMonitor journal = JournalMonitor.get(system);
-    if (!journal.isOpen() || !local.router().areRead()) {
-      return false;
-    }
-    if (journal.isEndLost() && !directory.isIncomplete()) {
-      return true; // no log may begin before the directory is distrusted
-    }
-    int[] replaying =
-        IntStream.range(0, shared.owners().ranges())
-            .filter(range -> journal.found().containsKey(logTables.of(range).persistenceId()))
-            .filter(range -> !logs.states().hasReplayed(range))
-            .toArray();
-    IntStream.of(replaying).forEach(logs::begin);
-    return replaying.length == 0;
-  }
-
-  /** Lets those who read tables past their owners begin, once {@link #isReplayed}. */
-  void replayed() {
-    isReady = true;
-    backups.start();
-  }
-
-  /** Table from which a range is listed; null if other owners are to be asked. */
-  private TableId listedTable(int range) {
-    return isReady ? local.router().statistics().tableOf(range, shared.self()) : null;
+  StartupReplay replay() {
+    return replay;
   }
 
   /** Logs that may have forgotten something. */

@@ -89,10 +89,11 @@ public final class DataPlane implements Part {
         context.view().get()); // so that peers know of this start before the first request
     CompletionStage<Done> ready =
         storage
-            .whenReady(system, context, started::isReplayed)
+            .whenReady(system, context, started.replay()::isDone)
             .thenApply(
                 done -> {
-                  started.replayed();
+                  started.replay().end();
+                  started.administration().start();
                   return done;
                 });
     ready.thenRunAsync(

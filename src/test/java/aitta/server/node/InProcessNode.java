@@ -20,12 +20,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Node without a data plane, on a thread of the test and with short timeouts. */
+/**
+ * Node without a data plane, unless it is given one, on a thread of the test and with short
+ * timeouts.
+ */
 final class InProcessNode implements AutoCloseable {
   private static final JoinTimeouts TIMES =
       new JoinTimeouts(100, 1500, 500, 1500, 500, 4000, 5000, 2000, 20_000, 500);
@@ -49,6 +53,8 @@ final class InProcessNode implements AutoCloseable {
 
   private final Map<String, String> environment = new HashMap<>();
   private final Path home;
+  private BiFunction<Settings, DataDirectory, Part> dataPlane = (settings, directory) -> NOTHING;
+  private String config = PEKKO;
   private NodeLoop loop;
   private volatile ActorSystem<?> system;
   private CompletableFuture<ExitReason.Exit> exit;
@@ -68,6 +74,13 @@ final class InProcessNode implements AutoCloseable {
     return this;
   }
 
+  /** Gives the node a data plane, and lines of configuration for it. */
+  InProcessNode withData(String config, BiFunction<Settings, DataDirectory, Part> dataPlane) {
+    this.config = PEKKO + config;
+    this.dataPlane = dataPlane;
+    return this;
+  }
+
   /** Starts the node. It can be started again after it has ended. */
   InProcessNode start() {
     Settings settings = settings();
@@ -76,6 +89,7 @@ final class InProcessNode implements AutoCloseable {
     Thread thread =
         new Thread(
             () -> {
+              ExitReason.Exit ended;
               try (Credentials credentials = Credentials.open(settings.security());
                   DataDirectory directory =
                       DataDirectory.open(
@@ -86,15 +100,15 @@ final class InProcessNode implements AutoCloseable {
                     new NodeLoop(
                         settings,
                         directory,
-                        new Parts(
-                            (s, d) -> new SystemKept(), (s, d) -> NOTHING, credentials.peers()),
+                        new Parts((s, d) -> new SystemKept(), dataPlane, credentials.peers()),
                         TIMES);
                 made.complete(one);
-                exit.complete(one.run());
+                ended = one.run();
               } catch (IOException | RuntimeException e) {
                 made.completeExceptionally(e);
-                exit.complete(new ExitReason.Exit(1, String.valueOf(e.getMessage())));
+                ended = new ExitReason.Exit(1, String.valueOf(e.getMessage()));
               }
+              exit.complete(ended); // now its directory is free
             },
             "node-" + settings.node().id());
     thread.start();
@@ -106,7 +120,7 @@ final class InProcessNode implements AutoCloseable {
     try {
       Files.createDirectories(home);
       Path file = home.resolve("pekko.conf");
-      Files.writeString(file, PEKKO);
+      Files.writeString(file, config);
       return Settings.load(Optional.of(file), environment);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

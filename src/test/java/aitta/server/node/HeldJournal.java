@@ -1,0 +1,51 @@
+package aitta.server.node;
+
+import aitta.server.journal.JournalMonitor;
+import aitta.server.storage.TableId;
+import com.typesafe.config.ConfigFactory;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.setup.Setup;
+import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
+import org.apache.pekko.persistence.Persistence;
+
+/** Journal plugin that passes everything to the real one, but lets some replays wait. */
+public final class HeldJournal extends AbstractActor {
+  /** Names the kind of tables whose replays wait until it is released. */
+  static final class Hold extends Setup {
+    final CompletableFuture<Void> released = new CompletableFuture<>();
+    private final byte kind;
+
+    Hold(byte kind) {
+      this.kind = kind;
+    }
+  }
+
+  private final ActorRef journal;
+  private final Hold hold;
+
+  public HeldJournal() {
+    journal =
+        Persistence.get(getContext().getSystem())
+            .journalFor(JournalMonitor.PLUGIN_ID, ConfigFactory.empty());
+    hold = getContext().getSystem().settings().setup().get(Hold.class).orElseThrow();
+  }
+
+  @Override
+  public Receive createReceive() {
+    return receiveBuilder()
+        .match(ReplayMessages.class, this::isHeld, this::onHeld)
+        .matchAny(message -> journal.forward(message, getContext()))
+        .build();
+  }
+
+  private boolean isHeld(ReplayMessages replay) {
+    return TableId.parse(replay.persistenceId()).kind() == hold.kind;
+  }
+
+  private void onHeld(ReplayMessages replay) {
+    ActorRef sender = getSender();
+    hold.released.thenRun(() -> journal.tell(replay, sender));
+  }
+}

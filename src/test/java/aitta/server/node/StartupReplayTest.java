@@ -1,0 +1,201 @@
+package aitta.server.node;
+
+import static aitta.server.node.InProcessCluster.PATIENCE;
+import static aitta.server.node.InProcessCluster.awaitReady;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.api.BackupReport;
+import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.version.Precondition;
+import aitta.server.config.Settings;
+import aitta.server.coordinator.Caller;
+import aitta.server.journal.segment.JournalFiles;
+import aitta.server.membership.directory.DataDirectory;
+import aitta.server.storage.TableId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.setup.Setup;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what a single node with real data waits for at its start. */
+class StartupReplayTest {
+  private static final String SMALL =
+      """
+      aitta.limits.max-siblings-size = 2MiB
+      aitta.journal { segment-size = 10MiB, spare-segments = 1 }
+      aitta.storage.disk-reserve = 64MiB
+      """;
+
+  @TempDir Path home;
+  private InProcessNode node;
+  private volatile HeldJournal.Hold hold = new HeldJournal.Hold((byte) 0); // no table's kind
+  private volatile DataPlane data;
+
+  @BeforeEach
+  void prepare() {
+    node =
+        new InProcessCluster(home, 1)
+            .node(1)
+            .with("AITTA_RANGES", "16")
+            .with("AITTA_BACKUP_DIR", home.resolve("backups").toString())
+            .withData(SMALL, this::dataPlane);
+  }
+
+  @AfterEach
+  void stop() {
+    node.stop();
+    node.system().getWhenTerminated().toCompletableFuture().join(); // now its files are closed
+    data = null;
+  }
+
+  @Test
+  void readinessAndBackupsWaitForTheReplayOfHints() {
+    hold = new HeldJournal.Hold(TableId.HINTS);
+    node.start();
+    await().atMost(PATIENCE).until(this::areReplicasRead);
+    expectToWaitUntilReleased();
+  }
+
+  @Test
+  void readinessAndBackupsWaitForTheReplayOfLogsAlsoAfterALostEnd() throws IOException {
+    awaitReady(node.start());
+    useLog("first");
+    stop();
+    awaitReady(node.start());
+    useLog("second");
+    String before = node.context().directory().id();
+    stop();
+    deleteNewestSegment();
+
+    hold = new HeldJournal.Hold(TableId.LOG);
+    node.start();
+    await()
+        .atMost(PATIENCE)
+        .until(() -> areReplicasRead() && data.actors().local().hintStatistics().hasReplayed());
+    assertThat(node.context().directory().id()).isNotEqualTo(before);
+    expectToWaitUntilReleased();
+  }
+
+  /** Its logs have learnt what they had forgotten the first time, and have voted since. */
+  @Test
+  void aDirectoryThatIsStillDistrustedRecordsAnotherLoss() throws IOException {
+    awaitReady(node.start());
+    useLog("first");
+    Settings settings = node.context().settings();
+    stop();
+    String before;
+    try (DataDirectory directory =
+        DataDirectory.open(settings.node().dataDir(), settings.node().id(), "test")) {
+      directory.distrust();
+      directory.keepLostLogs(Set.of());
+      before = directory.id();
+    }
+    deleteNewestSegment();
+
+    awaitReady(node.start());
+    assertThat(node.context().directory().id()).isNotEqualTo(before);
+  }
+
+  private void expectToWaitUntilReleased() {
+    assertThat(data.actors().replay().isDone()).isFalse();
+    assertThat(backUp("early")).isEqualTo(BackupReport.State.FAILED);
+    assertThat(node.isReady()).isFalse();
+    hold.released.complete(null);
+    awaitReady(node);
+    assertThat(backUp("late")).isIn(BackupReport.State.RUNNING, BackupReport.State.DONE);
+    await().atMost(PATIENCE).until(() -> stateOf("late") == BackupReport.State.DONE);
+  }
+
+  private boolean areReplicasRead() {
+    DataActors actors = data == null ? null : data.actors();
+    return actors != null && actors.local().router().areRead();
+  }
+
+  private BackupReport.State backUp(String name) {
+    return get(data.actors().administration().startBackup(name)).report().state();
+  }
+
+  private BackupReport.State stateOf(String name) {
+    return get(data.actors().administration().backup(name)).state();
+  }
+
+  /** A condition is judged by the leader of a log, whose election is in the journal then. */
+  private void useLog(String key) {
+    Request delete =
+        new Request.Write(
+            Key.of("bucket", key),
+            null,
+            Request.Supersedes.AllKnown.INSTANCE,
+            Precondition.SomethingLive.INSTANCE,
+            ConsistencyLevel.QUORUM,
+            false,
+            false,
+            PATIENCE);
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> get(data.actors().coordination().submit(delete, Caller.THIS_NODE)),
+            Outcome.PreconditionFailed.class::isInstance);
+  }
+
+  private void deleteNewestSegment() throws IOException {
+    JournalFiles files = new JournalFiles(home.resolve("data-n1").resolve("journal"));
+    List<Long> generations = files.generations();
+    Files.delete(files.segment(generations.get(generations.size() - 1)));
+  }
+
+  private static <T> T get(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  private Part dataPlane(Settings settings, DataDirectory directory) {
+    DataPlane real = new DataPlane(settings, directory, count -> null);
+    data = real;
+    return new Part() {
+      @Override
+      public List<Setup> setups() {
+        return Stream.concat(real.setups().stream(), Stream.of(hold)).toList();
+      }
+
+      @Override
+      public Map<String, Object> pekkoSettings() {
+        Map<String, Object> all = new HashMap<>(real.pekkoSettings());
+        all.put("pekko.persistence.journal.plugin", "held");
+        all.put("held.class", HeldJournal.class.getName());
+        all.put("held.plugin-dispatcher", "pekko.actor.default-dispatcher");
+        return all;
+      }
+
+      @Override
+      public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
+        return real.start(guardian, context);
+      }
+
+      @Override
+      public CompletionStage<Done> stop() {
+        return real.stop();
+      }
+
+      @Override
+      public void close() {
+        real.close();
+      }
+    };
+  }
+}
