@@ -174,7 +174,7 @@ class JournalPluginTest {
     system = Journals.system(dir, ConfigFactory.empty(), new JournalExpectation(Map.of("x", 1L)));
     TestProbe<Tape.State> probe = probe();
     spawn("tape").tell(new Tape.Append("too early", probe.getRef()));
-    await().atMost(Duration.ofSeconds(30)).until(JournalMonitor.get(system)::isEndLost);
+    await().until(JournalMonitor.get(system)::isEndLost);
     probe.expectNoMessage(Duration.ofSeconds(1));
     stop();
     start(ConfigFactory.empty());

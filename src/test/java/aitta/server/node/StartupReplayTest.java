@@ -68,7 +68,7 @@ class StartupReplayTest {
   void readinessAndBackupsWaitForTheReplayOfHints() {
     hold = new HeldJournal.Hold(TableId.HINTS);
     node.start();
-    await().atMost(PATIENCE).until(this::areReplicasRead);
+    await().until(this::areReplicasRead);
     expectToWaitUntilReleased();
   }
 
@@ -85,9 +85,7 @@ class StartupReplayTest {
 
     hold = new HeldJournal.Hold(TableId.LOG);
     node.start();
-    await()
-        .atMost(PATIENCE)
-        .until(() -> areReplicasRead() && data.actors().local().hintStatistics().hasReplayed());
+    await().until(() -> areReplicasRead() && data.actors().local().hintStatistics().hasReplayed());
     assertThat(node.context().directory().id()).isNotEqualTo(before);
     expectToWaitUntilReleased();
   }
@@ -119,7 +117,7 @@ class StartupReplayTest {
     hold.released.complete(null);
     awaitReady(node);
     assertThat(backUp("late")).isIn(BackupReport.State.RUNNING, BackupReport.State.DONE);
-    await().atMost(PATIENCE).until(() -> stateOf("late") == BackupReport.State.DONE);
+    await().until(() -> stateOf("late") == BackupReport.State.DONE);
   }
 
   private boolean areReplicasRead() {
@@ -148,7 +146,6 @@ class StartupReplayTest {
             false,
             PATIENCE);
     await()
-        .atMost(PATIENCE)
         .until(
             () -> get(data.actors().coordination().submit(delete, Caller.THIS_NODE)),
             Outcome.PreconditionFailed.class::isInstance);
