@@ -143,16 +143,6 @@ public final class ReplicaState {
     return staging.isWriting(key);
   }
 
-  /** Prepares the next version of a key whose siblings may all be sent, and stores it. */
-  public NextVersion assign(
-      Siblings current, Request.Write write, Context readContext, long above, long nowMillis) {
-    NextVersion outcome = prepare(current, current, write, readContext, above, nowMillis);
-    if (outcome instanceof AssignedVersion assigned) {
-      store(write.key(), current, assigned);
-    }
-    return outcome;
-  }
-
   /**
    * Makes the next version of a key, without storing it.
    *

@@ -159,9 +159,9 @@ class BucketIndexTest {
     Siblings newest = state.pending(key) == null ? stored : state.pending(key);
     String value = "v".repeat(random.nextInt(9));
     switch (random.nextInt(4)) {
-      case 0 -> state.assign(newest, Writes.add(key, value), Context.EMPTY, 0, 1);
-      case 1 -> state.assign(newest, Writes.put(key, value), newest.context(), 0, 1);
-      case 2 -> state.assign(newest, Writes.delete(key), newest.context(), 0, 1);
+      case 0 -> Writes.assign(state, newest, Writes.add(key, value), Context.EMPTY, 0, 1);
+      case 1 -> Writes.assign(state, newest, Writes.put(key, value), newest.context(), 0, 1);
+      case 2 -> Writes.assign(state, newest, Writes.delete(key), newest.context(), 0, 1);
       default -> {
         if (state.pending(key) == null) {
           state.collect(key, stored);

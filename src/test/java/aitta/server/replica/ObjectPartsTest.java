@@ -211,7 +211,8 @@ class ObjectPartsTest {
   /** Another owner's total, after one more addition. */
   private static Siblings added(Siblings before, String number, long nowMillis) {
     Request.Write write = Writes.addition(field("apples"), number);
-    return ((AssignedVersion) OTHER.assign(before, write, Context.EMPTY, 0, nowMillis)).siblings();
+    return ((AssignedVersion) Writes.assign(OTHER, before, write, Context.EMPTY, 0, nowMillis))
+        .siblings();
   }
 
   @Test

@@ -113,7 +113,7 @@ class ReplicaStateTest {
   void tooManySiblingsAreRefusedAndNothingIsUsedUp() {
     ReplicaState limited = state(new ReplicaState.Limits(2, 1000));
     Siblings two = Writes.plus(Writes.set(PEER, 1, "a"), PEER, 2, "b");
-    assertThat(limited.assign(two, Writes.add(KEY, "c"), Context.EMPTY, 0, NOW))
+    assertThat(Writes.assign(limited, two, Writes.add(KEY, "c"), Context.EMPTY, 0, NOW))
         .isEqualTo(new NextVersion.TooMany(3, 3));
     requireUntouched(limited);
   }
@@ -122,7 +122,7 @@ class ReplicaStateTest {
   void siblingsTooLargeTogetherAreRefusedAndNothingIsUsedUp() {
     ReplicaState limited = state(new ReplicaState.Limits(10, 5));
     Siblings one = Writes.set(PEER, 1, "abc");
-    assertThat(limited.assign(one, Writes.add(KEY, "def"), Context.EMPTY, 0, NOW))
+    assertThat(Writes.assign(limited, one, Writes.add(KEY, "def"), Context.EMPTY, 0, NOW))
         .isEqualTo(new NextVersion.TooMany(2, 6));
     requireUntouched(limited);
   }
@@ -131,7 +131,7 @@ class ReplicaStateTest {
   void aSingleVersionMayExceedTheLimits() {
     ReplicaState limited = state(new ReplicaState.Limits(2, 5));
     Siblings two = Writes.plus(Writes.set(PEER, 1, "abc"), PEER, 2, "def");
-    assertThat(limited.assign(two, Writes.put(KEY, "0123456789"), Context.EMPTY, 0, NOW))
+    assertThat(Writes.assign(limited, two, Writes.put(KEY, "0123456789"), Context.EMPTY, 0, NOW))
         .isInstanceOf(AssignedVersion.class);
   }
 
@@ -139,7 +139,7 @@ class ReplicaStateTest {
   void aContextWithUnassignedDotsIsRefusedAndNothingIsUsedUp() {
     for (Context future : List.of(Context.upTo(WRITER, 1), Context.ofDot(new Dot(WRITER, 1)))) {
       Request.Write write = Writes.put(KEY, "x", new ClientContext(future, 0));
-      assertThat(state.assign(Siblings.EMPTY, write, Context.EMPTY, 0, NOW))
+      assertThat(Writes.assign(state, Siblings.EMPTY, write, Context.EMPTY, 0, NOW))
           .isEqualTo(new NextVersion.NeverAssigned(1, 0));
     }
     requireUntouched(state);
@@ -259,7 +259,7 @@ class ReplicaStateTest {
 
   private AssignedVersion assigned(
       Siblings current, Request.Write write, Context learned, long above, long now) {
-    return (AssignedVersion) state.assign(current, write, learned, above, now);
+    return (AssignedVersion) Writes.assign(state, current, write, learned, above, now);
   }
 
   private static void requireUntouched(ReplicaState state) {
@@ -267,7 +267,7 @@ class ReplicaStateTest {
     assertThat(state.nextBatch(1000)).isNull();
     AssignedVersion next =
         (AssignedVersion)
-            state.assign(Siblings.EMPTY, Writes.put(OTHER, "n"), Context.EMPTY, 0, NOW);
+            Writes.assign(state, Siblings.EMPTY, Writes.put(OTHER, "n"), Context.EMPTY, 0, NOW);
     assertThat(next.dot().counter()).isEqualTo(1);
     assertThat(state.statistics()).isEqualTo(RangeStatistics.NONE);
   }

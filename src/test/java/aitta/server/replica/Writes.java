@@ -3,9 +3,11 @@ package aitta.server.replica;
 import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Request;
+import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
+import aitta.core.version.NextVersion;
 import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
@@ -21,6 +23,21 @@ public final class Writes {
       new ReplicaState.Limits(Integer.MAX_VALUE, Long.MAX_VALUE);
 
   private Writes() {}
+
+  /** Prepares the next version of a key whose siblings may all be sent, and stores it. */
+  static NextVersion assign(
+      ReplicaState state,
+      Siblings current,
+      Request.Write write,
+      Context read,
+      long above,
+      long nowMillis) {
+    NextVersion outcome = state.prepare(current, current, write, read, above, nowMillis);
+    if (outcome instanceof AssignedVersion assigned) {
+      state.store(write.key(), current, assigned);
+    }
+    return outcome;
+  }
 
   /** Creates a write that supersedes all known versions. */
   public static Request.Write put(Key key, String value) {
