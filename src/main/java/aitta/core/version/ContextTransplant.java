@@ -36,14 +36,6 @@ public final class ContextTransplant {
     return siblings.renamed(Dot.CONDITIONAL, writer);
   }
 
-  /**
-   * Makes an object that was saved from a strong bucket fit for an eventual one. Under the writer
-   * id of decided changes it would never expire there, see {@link Version#isLive}.
-   */
-  public Siblings forEventualBucket(Siblings siblings) {
-    return siblings.renamed(Dot.DECIDED, writer ^ 1);
-  }
-
   public Context of(Context context) {
     return context.renamed(Dot.CONDITIONAL, writer);
   }

@@ -192,17 +192,9 @@ public record Version(
     return deleted || isLive(nowMillis) ? this : with(dot, firstDot, true, NOTHING);
   }
 
-  /**
-   * Whether it is neither a tombstone nor expired. What the leader of a strong bucket shows is not
-   * expired, whatever another clock says.
-   */
+  /** Whether it is neither a tombstone nor expired. */
   public boolean isLive(long nowMillis) {
-    return !deleted && (!hasExpiredBy(nowMillis) || dot.writer() == Dot.DECIDED);
-  }
-
-  /** Whether it has a time to live that has run out by this clock. */
-  public boolean hasExpiredBy(long nowMillis) {
-    return expiresAtMillis != 0 && nowMillis >= expiresAtMillis;
+    return !deleted && (expiresAtMillis == 0 || nowMillis < expiresAtMillis);
   }
 
   /** Orders by timestamp, ties by dot: the same at every node. */

@@ -123,7 +123,7 @@ public record RestoreIntake(
         return CompletableFuture.completedFuture(new Outcome(problem, 0, 0));
       } else {
         Siblings siblings = isOwn ? entry.siblings() : transplant.of(entry.siblings());
-        stored.add(store(entry.key(), transplant.forEventualBucket(siblings)));
+        stored.add(store(entry.key(), siblings));
       }
     }
     stored.add(strong.write(toLeaders, System.currentTimeMillis()).toCompletableFuture());

@@ -47,8 +47,7 @@ public record StrongIntake(
   }
 
   private CompletableFuture<RestoreIntake.Outcome> write(RestoreBatch.Entry entry, long nowMillis) {
-    if (!(ClientView.of(entry.siblings(), true, nowMillis) instanceof ClientView.One one)
-        || one.version().hasExpiredBy(nowMillis)) {
+    if (!(ClientView.of(entry.siblings(), true, nowMillis) instanceof ClientView.One one)) {
       return CompletableFuture.completedFuture(RestoreIntake.Outcome.DONE); // deleted, or over
     }
     Version version = one.version();

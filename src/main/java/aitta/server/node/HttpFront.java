@@ -335,9 +335,10 @@ public final class HttpFront implements Part, Backend {
           new NodeReply.NotReady<>("this node explains " + EXPLAINED + " keys already; try again"));
     }
     Route route = data().routes().of(key);
+    long expiryMillis = properties(key.bucket()).expiryMillis(System.currentTimeMillis());
     return data()
         .explain(route, key, (int) timeout.toMillis())
-        .thenApply(replicas -> Reports.explain(key, route, replicas, System.currentTimeMillis()))
+        .thenApply(replicas -> Reports.explain(key, route, replicas, expiryMillis))
         .whenComplete((report, failure) -> explaining.release())
         .thenApply(NodeReply.Given::new);
   }

@@ -102,6 +102,14 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
     return get(BucketProperty.CONSISTENCY).equals("strong");
   }
 
+  /**
+   * Time by which a node judges what has expired in an answer. In a strong bucket it is before
+   * every end: the leader has judged already, by the time of its log.
+   */
+  public long expiryMillis(long nowMillis) {
+    return strong() ? 0 : nowMillis;
+  }
+
   /** How the keys are spread over the ring. */
   public Spread spread() {
     boolean isTogether = (boolean) get(BucketProperty.TOGETHER);

@@ -16,7 +16,6 @@ import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.ClientContext;
-import aitta.core.version.ClientView;
 import aitta.core.version.Precondition;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -345,9 +344,6 @@ class RequestJudgeTest {
     assertThat(read(KEY).siblings().versions().get(0).expiresAtMillis())
         .isEqualTo(decided.millis + 30_000);
 
-    long ahead = decided.millis + 600_000;
-    assertThat(ClientView.of(read(KEY).siblings(), false, ahead))
-        .isInstanceOf(ClientView.One.class);
     decided.passTo(decided.millis + 30_000);
     assertThat(read(KEY).siblings().isEmpty()).isTrue();
   }

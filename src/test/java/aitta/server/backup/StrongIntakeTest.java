@@ -8,7 +8,6 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.RequestJudge;
 import aitta.core.strong.SavedObjects;
-import aitta.core.version.ContextTransplant;
 import aitta.core.version.Siblings;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +31,7 @@ class StrongIntakeTest {
   @Test
   void objectThatGoesIntoAnEventualBucketInsteadEndsThereByTheClock() {
     rows.run(objects -> objects.setValue(KEY, new byte[] {1}, "text/plain", "", END));
-    Siblings stored =
-        ContextTransplant.from(new byte[16]).forEventualBucket(SavedObjects.find(rows, KEY));
+    Siblings stored = SavedObjects.find(rows, KEY);
     assertThat(stored.hasLive(END - 1)).isTrue();
     assertThat(stored.hasLive(END)).isFalse();
   }

@@ -160,7 +160,7 @@ public final class AnswerBuilder {
       ByteStringBuilder body = new ByteStringBuilder();
       for (Version version : several.versions()) {
         append(body, "--" + boundary + "\r\n" + head(version, nowMillis) + "\r\n");
-        if (version.isLive(nowMillis)) {
+        if (!version.deleted()) {
           body.append(ByteString.fromArrayUnsafe(version.value())); // values are never written to
         }
         append(body, "\r\n");
@@ -181,7 +181,7 @@ public final class AnswerBuilder {
       if (version.expiresAtMillis() != 0) {
         header(head, "Aitta-Expires", HttpDates.header(version.expiresAtMillis()));
       }
-      if (!version.isLive(nowMillis)) {
+      if (version.deleted()) {
         header(head, "Aitta-Deleted", "true");
       }
       return head.toString();

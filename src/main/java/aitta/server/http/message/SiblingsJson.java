@@ -18,9 +18,9 @@ public final class SiblingsJson {
     return new SiblingList(siblings);
   }
 
-  /** Shows one version. */
+  /** Shows one version of a {@link ClientView}, which has judged its expiry. */
   public static SiblingList.Sibling of(Version version, long nowMillis) {
-    boolean live = version.isLive(nowMillis);
+    boolean live = !version.deleted();
     long expires = version.expiresAtMillis();
     return new SiblingList.Sibling(
         version.etag(),

@@ -100,7 +100,8 @@ record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall
   }
 
   private BatchAnswer.Result result(BatchItem operation, Request request, Outcome outcome) {
-    return new ObjectAnswers(request.key(), true, requests.backend().tokens(), requests.clock())
+    BucketProperties bucket = requests.backend().properties(request.key().bucket());
+    return new ObjectAnswers(request.key(), bucket, requests.backend().tokens(), requests.clock())
         .toOperation(outcome, operation.kind());
   }
 

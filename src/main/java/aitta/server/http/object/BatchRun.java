@@ -17,6 +17,7 @@ import aitta.server.http.message.EdgeSettings;
 import aitta.server.http.message.InFlightRequests;
 import aitta.server.http.message.Problems;
 import aitta.server.http.message.Refusal;
+import aitta.server.settings.BucketProperties;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -172,8 +173,8 @@ final class BatchRun {
 
   private BatchAnswer.Result result(Step step, Outcome outcome) {
     Backend backend = requests.backend();
-    boolean latest = backend.properties(step.key().bucket()).latest();
-    return new ObjectAnswers(step.key(), latest, backend.tokens(), requests.clock())
+    BucketProperties bucket = backend.properties(step.key().bucket());
+    return new ObjectAnswers(step.key(), bucket, backend.tokens(), requests.clock())
         .toOperation(outcome, step.operation().kind());
   }
 

@@ -34,13 +34,13 @@ final class FieldAnswers {
   /** Answers a read of an object that has fields; 404 if the last of them is gone by now. */
   static HttpResponse ofObject(
       Outcome.PartsRead read, ObjectAnswers answers, ReadConditions conditions) {
-    long now = answers.clock().getAsLong();
+    long now = answers.bucket().expiryMillis(answers.clock().getAsLong());
     if (!hasLive(read, now)) {
       return answers.toTouchOfNothing(read, Siblings.EMPTY);
     }
     HttpResponse answer =
         switch (conditions.judgeFields()) {
-          case SEND -> page(read, null, answers.latest(), now);
+          case SEND -> page(read, null, answers.bucket().latest(), now);
           case NOT_MODIFIED -> AnswerBuilder.empty(304);
           case FAILED ->
               Problems.answer(
@@ -51,10 +51,10 @@ final class FieldAnswers {
 
   /** Answers a get of a batch that found an object with fields. */
   static BatchAnswer.Result toOperation(Outcome.PartsRead read, ObjectAnswers answers) {
-    long now = answers.clock().getAsLong();
+    long now = answers.bucket().expiryMillis(answers.clock().getAsLong());
     return hasLive(read, now)
         ? BatchAnswer.Result.of(
-            show(read.page(), kindOf(read.page(), now), answers.latest(), now).document(),
+            show(read.page(), kindOf(read.page(), now), answers.bucket().latest(), now).document(),
             token(read, answers, now))
         : BatchAnswer.Result.of(404, null, null);
   }

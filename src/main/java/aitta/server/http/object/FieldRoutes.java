@@ -59,7 +59,7 @@ public record FieldRoutes(
         () -> read(read, call.beginTrace()),
         outcome ->
             outcome instanceof Outcome.PartsRead parts
-                ? FieldAnswers.page(parts, kind, properties.latest(), clock.getAsLong())
+                ? FieldAnswers.page(parts, kind, properties.latest(), expiryMillis(key))
                 : Problems.answer(OutcomeAnswers.refusal(outcome)));
   }
 
@@ -143,7 +143,7 @@ public record FieldRoutes(
               if (!(found instanceof Outcome.PartsRead parts)) {
                 return CompletableFuture.completedFuture(found);
               }
-              return FieldAnswers.hasLive(parts, clock.getAsLong())
+              return FieldAnswers.hasLive(parts, expiryMillis(read.key()))
                   ? CompletableFuture.completedFuture(
                       new Outcome.PartsRead(
                           parts.page(), parts.answered(), parts.n(), object.join(parts.object())))
@@ -151,6 +151,10 @@ public record FieldRoutes(
                       new Request.Read(read.key(), read.r(), read.strict(), until(endNanos)),
                       caller);
             });
+  }
+
+  private long expiryMillis(Key key) {
+    return backend.properties(key.bucket()).expiryMillis(clock.getAsLong());
   }
 
   private static Duration until(long endNanos) {
@@ -166,7 +170,7 @@ public record FieldRoutes(
             outcome -> {
               if (!(outcome instanceof Outcome.PartsRead parts)
                   || !parts.page().hasMore()
-                  || FieldAnswers.hasLive(parts, clock.getAsLong())) {
+                  || FieldAnswers.hasLive(parts, expiryMillis(read.key()))) {
                 return CompletableFuture.completedFuture(outcome);
               }
               PartRange range = read.range().from(PartOrder.next(parts.page().last()));

@@ -17,6 +17,7 @@ import aitta.server.http.message.BatchItem;
 import aitta.server.http.message.MediaRanges;
 import aitta.server.http.message.Problems;
 import aitta.server.http.message.SiblingsJson;
+import aitta.server.settings.BucketProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -28,10 +29,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 /**
  * Shapes the answers about one key.
  *
- * @param latest whether the bucket's conflict policy is {@code latest}
  * @param clock wall clock, ms since 1970
  */
-record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier clock) {
+record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, LongSupplier clock) {
   /**
    * Answers a read.
    *
@@ -42,7 +42,7 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
       return other(outcome);
     }
     long now = clock.getAsLong();
-    ClientView view = ClientView.of(done.siblings(), latest, now);
+    ClientView view = view(done.siblings());
     ClientContext seen = done.siblings().seen();
     String quorum = quorum(done.answered(), done.n());
     if (view == ClientView.Nothing.INSTANCE) {
@@ -57,7 +57,7 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
             "the key has no version with the ETag \"" + sibling + '"');
       }
       seen = new ClientContext(Context.ofDot(version.dot()), version.timestamp());
-      if (!version.isLive(now)) {
+      if (version.deleted()) {
         return absent(seen, quorum, "the version with the ETag \"" + sibling + "\" is a delete");
       }
       view = new ClientView.One(version);
@@ -68,6 +68,10 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
           AnswerBuilder.notModified(view.currentEtag(), AnswerBuilder.headers(token(seen), quorum));
       default -> shown(view, seen, quorum, () -> SiblingsForm.of(accept), now);
     };
+  }
+
+  private ClientView view(Siblings siblings) {
+    return ClientView.of(siblings, bucket.latest(), bucket.expiryMillis(clock.getAsLong()));
   }
 
   private static Version find(ClientView view, String etag) {
@@ -91,7 +95,7 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
     String quorum = quorum(done.answered(), done.n());
     if (wantsBody) {
       long now = clock.getAsLong();
-      ClientView view = ClientView.of(done.siblings(), latest, clock.getAsLong());
+      ClientView view = view(done.siblings());
       if (view != ClientView.Nothing.INSTANCE) { // else it has already expired or been superseded
         return shown(view, done.siblings().seen(), quorum, () -> SiblingsForm.orJson(accept), now);
       }
@@ -127,14 +131,13 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
    */
   BatchAnswer.Result toOperation(Outcome outcome, BatchItem.Kind kind) {
     if (outcome instanceof Outcome.ReadDone done) {
-      return read(done.siblings(), clock.getAsLong());
+      return read(done.siblings());
     }
     if (outcome instanceof Outcome.PartsRead fields) {
       return FieldAnswers.toOperation(fields, this);
     }
     if (outcome instanceof Outcome.WriteDone done) {
-      BatchAnswer.Result sum =
-          kind == BatchItem.Kind.ADD ? read(done.siblings(), clock.getAsLong()) : null;
+      BatchAnswer.Result sum = kind == BatchItem.Kind.ADD ? read(done.siblings()) : null;
       if (sum != null && sum.status() == 200) { // else it has already expired or been superseded
         return sum;
       }
@@ -142,16 +145,16 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
       return BatchAnswer.Result.of(204, etag, token(done.seen()));
     }
     if (outcome instanceof Outcome.PreconditionFailed failed) {
-      ClientView view = ClientView.of(failed.current(), latest, clock.getAsLong());
+      ClientView view = view(failed.current());
       Problem problem = preconditionFailed(view);
       return BatchAnswer.Result.of(problem, view.currentEtag(), token(failed.current().seen()));
     }
     return BatchAnswer.Result.of(OutcomeAnswers.refusal(outcome).problem());
   }
 
-  private BatchAnswer.Result read(Siblings siblings, long atMillis) {
+  private BatchAnswer.Result read(Siblings siblings) {
     long now = clock.getAsLong();
-    ClientView view = ClientView.of(siblings, latest, atMillis);
+    ClientView view = view(siblings);
     ClientContext seen = siblings.seen();
     if (view == ClientView.Nothing.INSTANCE) {
       return BatchAnswer.Result.of(404, null, siblings.isEmpty() ? null : token(seen));
@@ -202,8 +205,7 @@ record ObjectAnswers(Key key, boolean latest, ContextTokens tokens, LongSupplier
 
   private HttpResponse other(Outcome outcome) {
     if (outcome instanceof Outcome.PreconditionFailed failed) {
-      ClientView view = ClientView.of(failed.current(), latest, clock.getAsLong());
-      return failed(failed.current().seen(), view);
+      return failed(failed.current().seen(), view(failed.current()));
     }
     return Problems.answer(OutcomeAnswers.refusal(outcome));
   }

@@ -91,7 +91,7 @@ public record ObjectRoutes(
                 FieldValues.addition("parameter 'number'", number).lasting(ttl, clock.getAsLong()),
                 timeout)
             .withId(id);
-    ObjectAnswers answers = new ObjectAnswers(key, bucket.latest(), backend.tokens(), clock);
+    ObjectAnswers answers = new ObjectAnswers(key, bucket, backend.tokens(), clock);
     return backendCall.run(
         timeout,
         () -> backend.submit(write, call.beginTrace()),
@@ -108,7 +108,7 @@ public record ObjectRoutes(
         RequestOptions.of(query, settings.replicas())
             .read(key, bucket, query.timeout(settings.defaultTimeout()));
     ReadConditions conditions = ReadConditions.of(call);
-    ObjectAnswers answers = new ObjectAnswers(key, bucket.latest(), backend.tokens(), clock);
+    ObjectAnswers answers = new ObjectAnswers(key, bucket, backend.tokens(), clock);
     String sibling = query.etag("sibling");
     return backendCall.run(
         read.timeout(),
@@ -135,7 +135,7 @@ public record ObjectRoutes(
         RequestOptions.of(query, settings.replicas())
             .write(key, bucket, conditions, null, query.timeout(settings.defaultTimeout()))
             .withId(IdempotencyKey.of(call.idempotencyKey(), bucket));
-    ObjectAnswers answers = new ObjectAnswers(key, bucket.latest(), backend.tokens(), clock);
+    ObjectAnswers answers = new ObjectAnswers(key, bucket, backend.tokens(), clock);
     return backendCall.run(
         write.timeout(), () -> backend.submit(write, call.beginTrace()), answers::toDelete);
   }
@@ -156,7 +156,7 @@ public record ObjectRoutes(
     String id = IdempotencyKey.of(call.idempotencyKey(), bucket);
     RequestOptions options = RequestOptions.of(query, settings.replicas());
     Duration timeout = query.timeout(settings.defaultTimeout());
-    ObjectAnswers answers = new ObjectAnswers(key, bucket.latest(), backend.tokens(), clock);
+    ObjectAnswers answers = new ObjectAnswers(key, bucket, backend.tokens(), clock);
     backendCall.inFlight().checkRoom();
     return bodies.with(
         call,

@@ -84,7 +84,7 @@ public record TouchRoutes(
       this.bucket = bucket;
       this.ttl = ttl;
       this.deadlineNanos = deadlineNanos;
-      this.answers = new ObjectAnswers(key, bucket.latest(), backend.tokens(), clock);
+      this.answers = new ObjectAnswers(key, bucket, backend.tokens(), clock);
     }
 
     CompletionStage<HttpResponse> begin() {
