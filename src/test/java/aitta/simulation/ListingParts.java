@@ -165,7 +165,7 @@ final class ListingParts {
     if (question instanceof NodeReport report) {
       reports.put(from, report);
     } else if (question instanceof ListingMessage.ListRows rows) {
-      lister.tell(new RowLister.Answer(rows, deadlineNanos, reply));
+      lister.tell(new RowLister.Answer(rows, Map.of(), deadlineNanos, reply));
     }
   }
 }

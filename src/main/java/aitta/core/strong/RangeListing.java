@@ -26,13 +26,14 @@ public final class RangeListing {
    * Makes the entry of a row without a transaction, as the table has it; null if that has ended.
    *
    * @param name of the row without {@link #OBJECTS}, or {@link #SIZES} for that show
+   * @param millis time of the range's log
    */
-  public static ListEntry entry(String name, byte[] value, Show show, long nowMillis) {
+  public static ListEntry entry(String name, byte[] value, Show show, long millis) {
     if (show == Show.SIZES) {
       return size(name, value);
     }
     StoredObject object = StoredObject.decode(Layout.keyOf(bytes(OBJECTS + name)), value);
-    return object.hasEndedBy(nowMillis) ? null : of(name, object, show);
+    return object.hasEndedBy(millis) ? null : of(name, object, show);
   }
 
   private static ListEntry size(String name, byte[] value) {

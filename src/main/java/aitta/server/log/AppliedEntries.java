@@ -2,6 +2,7 @@ package aitta.server.log;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.LongConsumer;
 
 /** Readers who wait until the table has the effects of an entry. For the log's thread. */
 final class AppliedEntries {
@@ -17,9 +18,13 @@ final class AppliedEntries {
     onDisk = applied;
   }
 
-  /** Runs {@code then} once the table has all entries up to {@code index}, no less than before. */
-  void await(long index, Runnable then) {
-    waiting.add(new Waiting(index, then));
+  /**
+   * Runs {@code then} once the table has all entries up to {@code index}, no less than before.
+   *
+   * @param millis the log's time now, which it is given: a later entry may put off an end
+   */
+  void await(long index, long millis, LongConsumer then) {
+    waiting.add(new Waiting(index, () -> then.accept(millis)));
     reached(onDisk);
   }
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -79,8 +80,8 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       NodeId from, PeerMessage.FetchObjects question, Consumer<PeerMessage.Reply> reply)
       implements Command {}
 
-  /** Runs {@code then} once the table has the effects of all entries that are decided now. */
-  public record Apply(Runnable then) implements Command {}
+  /** Tells {@code then} the log's time, once the table has all entries that are decided now. */
+  public record Apply(LongConsumer then) implements Command {}
 
   /** A question for changes of objects, once this node has been confirmed as the leader. */
   record Follow(RangeMessage.FetchChanges question, Consumer<PeerMessage.Reply> reply)

@@ -44,7 +44,7 @@ final class LogTable {
   private static final byte[] PROMISES = {0, 'p'};
   private static final byte[] BASE = {0, 'z'};
   private static final byte[] ENTRIES = {0, 'e'};
-  private static final byte[] MILLIS = {0, 'S', 'a'};
+  static final byte[] MILLIS = {0, 'S', 'a'};
 
   /** Entries that are dropped together, since each time costs more than an entry. */
   private static final int DROPPED_TOGETHER = 32;
@@ -87,8 +87,12 @@ final class LogTable {
 
   /** Time of the last entry that has changed something, ms since 1970; 0 for none. */
   long lastMillis() {
-    byte[] millis = store.get(table, MILLIS);
-    return millis == null ? 0 : new Input(millis).getVarint();
+    return millisIn(store.get(table, MILLIS));
+  }
+
+  /** Reads the row {@link #MILLIS}, which may be null. */
+  static long millisIn(byte[] row) {
+    return row == null ? 0 : new Input(row).getVarint();
   }
 
   /** Index of the last entry whose effects the table has after an event. */

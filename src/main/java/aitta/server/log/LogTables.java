@@ -16,14 +16,35 @@ import aitta.server.storage.StorageException;
 import aitta.server.storage.TableId;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
  * Reads the tables of a node's range logs beside their owners. Safe for use by many threads.
  *
  * @param tables names the table of a range: another one after damage
+ * @param ledAtMillis times of the logs that this node leads, by range, as far as they are known
  */
-public record LogTables(RowStore store, IntFunction<TableId> tables) {
+public record LogTables(
+    RowStore store, IntFunction<TableId> tables, Map<Integer, Long> ledAtMillis) {
+  public LogTables(RowStore store, IntFunction<TableId> tables) {
+    this(store, tables, Map.of());
+  }
+
+  /** The same tables at the times that {@link RangeLogs#led} has told. */
+  public LogTables at(Map<Integer, Long> ledAtMillis) {
+    return new LogTables(store, tables, ledAtMillis);
+  }
+
+  /**
+   * Time of a range's log, ms since 1970. Only its leader knows how much has passed since the last
+   * entry, so for others it is that entry's.
+   */
+  public long millis(int range) {
+    Long led = ledAtMillis.get(range);
+    return led == null ? LogTable.millisIn(store.get(of(range), LogTable.MILLIS)) : led;
+  }
+
   /** Table of a range, whether it has rows or not. */
   public TableId of(int range) {
     return tables.apply(range);

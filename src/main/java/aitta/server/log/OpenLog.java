@@ -158,7 +158,7 @@ final class OpenLog {
       served.add(serve);
       writes.apply();
     } else if (message instanceof LogReplica.Apply apply) {
-      applied.await(decided.decided(), apply.then());
+      applied.await(decided.decided(), clock.millis(), apply.then());
       writes.apply();
     } else if (message instanceof LogReplica.Follow follow) {
       follow.reply().accept(FollowedObjects.answer(follow.question(), decided));

@@ -15,11 +15,13 @@ import aitta.server.peer.RangeMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -123,26 +125,27 @@ public record RangeLogs(
    * Finds out which ranges this node leads now, and has everything in their tables that was
    * acknowledged before.
    *
-   * @return may never complete, if the time ends before a range has a leader
+   * @return the time of the log, by range; may never complete, if the time ends before a range has
+   *     a leader
    */
-  public CompletionStage<List<Integer>> led(List<Integer> ranges, long deadlineNanos) {
-    List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+  public CompletionStage<Map<Integer, Long>> led(List<Integer> ranges, long deadlineNanos) {
+    List<CompletableFuture<Long>> answers = new ArrayList<>();
     for (int range : ranges) {
-      CompletableFuture<Boolean> answer = new CompletableFuture<>();
+      CompletableFuture<Long> answer = new CompletableFuture<>();
       answers.add(answer);
       whereLed(
           range,
           deadlineNanos,
-          () -> tell(range, new LogReplica.Apply(() -> answer.complete(true))),
-          other -> answer.complete(false));
+          () -> tell(range, new LogReplica.Apply(answer::complete)),
+          other -> answer.complete(null));
     }
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(
             done ->
                 IntStream.range(0, ranges.size())
-                    .filter(i -> answers.get(i).join())
-                    .mapToObj(ranges::get)
-                    .toList());
+                    .filter(i -> answers.get(i).join() != null)
+                    .boxed()
+                    .collect(Collectors.toMap(ranges::get, i -> answers.get(i).join())));
   }
 
   /**

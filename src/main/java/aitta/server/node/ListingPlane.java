@@ -141,16 +141,16 @@ final class ListingPlane {
     List<Integer> unused = list.ranges().stream().filter(isUnused::test).toList();
     logs.led(without(list.ranges(), unused), deadlineNanos)
         .thenAccept(
-            led ->
-                rowLister.tell(
-                    new RowLister.Answer(
-                        list.of(led),
-                        deadlineNanos,
-                        answer ->
-                            reply.accept(
-                                answer instanceof ListingMessage.Rows rows
-                                    ? rows.without(without(list.ranges(), led), unused)
-                                    : answer))));
+            times -> {
+              List<Integer> led = list.ranges().stream().filter(times::containsKey).toList();
+              Consumer<PeerMessage.Reply> listed =
+                  answer ->
+                      reply.accept(
+                          answer instanceof ListingMessage.Rows rows
+                              ? rows.without(without(list.ranges(), led), unused)
+                              : answer);
+              rowLister.tell(new RowLister.Answer(list.of(led), times, deadlineNanos, listed));
+            });
   }
 
   private static List<Integer> without(List<Integer> ranges, List<Integer> others) {
@@ -163,7 +163,7 @@ final class ListingPlane {
     if (question instanceof ListingMessage.ListRows list && list.ledOnly()) {
       listLed(list, deadlineNanos, reply);
     } else if (question instanceof ListingMessage.ListRows list) {
-      rowLister.tell(new RowLister.Answer(list, deadlineNanos, reply));
+      rowLister.tell(new RowLister.Answer(list, Map.of(), deadlineNanos, reply));
     } else {
       ListingMessage.FetchDeletion asked = (ListingMessage.FetchDeletion) question;
       DeletionReport report = deletions.report(asked.name());

@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +70,18 @@ class LogReplicaTest {
     log = new LogUnderTest(system, TABLE);
     log.aheadMillis.set(61_000);
     await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+  }
+
+  @Test
+  void listingIsToldTheTimeOfTheLogThoughTheClockIsBehind() {
+    log.aheadMillis.set(3_600_000);
+    long written = log.nowMillis();
+    log.write(KEY, "12", 0);
+    log.aheadMillis.set(0);
+    CompletableFuture<Long> told = new CompletableFuture<>();
+    log.actor.tell(new LogReplica.Apply(told::complete));
+    assertThat(told.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join())
+        .isGreaterThanOrEqualTo(written);
   }
 
   @Test

@@ -8,6 +8,7 @@ import aitta.server.peer.PeerMessage.Reason;
 import aitta.server.storage.RowStore;
 import aitta.server.storage.StorageException;
 import aitta.server.storage.TableId;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -28,11 +29,15 @@ public final class RowLister {
   /**
    * Requests rows.
    *
+   * @param ledAtMillis see {@link LogTables#at}
    * @param deadlineNanos on the monotonic clock; nobody waits for the reply after it
    * @param reply called once
    */
   public record Answer(
-      ListingMessage.ListRows question, long deadlineNanos, Consumer<PeerMessage.Reply> reply) {}
+      ListingMessage.ListRows question,
+      Map<Integer, Long> ledAtMillis,
+      long deadlineNanos,
+      Consumer<PeerMessage.Reply> reply) {}
 
   private RowLister() {}
 
@@ -85,7 +90,8 @@ public final class RowLister {
       return refused(message, Reason.LATE, "a listing");
     }
     try {
-      return RowMerge.answer(store, tables, logs, message.question(), clock.millis(), MAX_ROWS);
+      LogTables timed = logs.at(message.ledAtMillis());
+      return RowMerge.answer(store, tables, timed, message.question(), clock.millis(), MAX_ROWS);
     } catch (StorageException e) {
       return refused(message, Reason.DISK, e.getMessage());
     }

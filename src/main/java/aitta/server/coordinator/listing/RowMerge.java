@@ -317,7 +317,8 @@ final class RowMerge {
   private void takeStrong(Head head) {
     byte[] stored = head.scan.value();
     readBytes += stored.length;
-    ListEntry entry = RangeListing.entry(head.row, stored, question.show(), nowMillis);
+    long millis = logs.millis(head.range);
+    ListEntry entry = RangeListing.entry(head.row, stored, question.show(), millis);
     if (question.show() == ListRequest.Show.SIZES) {
       addSize(entry);
     } else if (entry != null && question.show() == ListRequest.Show.BUCKETS) {

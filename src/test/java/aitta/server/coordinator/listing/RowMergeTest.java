@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -253,5 +254,22 @@ class RowMergeTest {
     ListingMessage.Rows rows = RowMerge.answer(store, range -> null, logs(), question, NOW, 9);
     assertThat(names(rows)).containsExactly("b\0k");
     assertThat(rows.missing()).isEmpty();
+  }
+
+  @Test
+  void strongObjectsEndByTheTimeOfTheirLog() {
+    WrittenLog log = new WrittenLog(store, 3);
+    log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], NOW));
+    log.append(objects -> {});
+    assertThat(strongKeys(logs().at(Map.of(3, NOW)), NOW - 45_000)).isEmpty();
+    assertThat(strongKeys(logs().at(Map.of(3, NOW - 1)), NOW + 45_000)).containsExactly("b\0k");
+    assertThat(strongKeys(logs(), NOW + 45_000)).as("as of the last entry").containsExactly("b\0k");
+  }
+
+  private List<String> strongKeys(LogTables logs, long nowMillis) {
+    var question =
+        new ListingMessage.ListRows(
+            9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
+    return names(RowMerge.answer(store, range -> null, logs, question, nowMillis, 9));
   }
 }
