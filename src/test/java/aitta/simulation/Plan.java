@@ -183,6 +183,9 @@ record Plan(
   /** First seed whose runs have fields, additions and times to live beside strong buckets. */
   static final long FIRST_SEED_WITH_BOTH = 9_000_000_000L;
 
+  /** First seed whose runs have times to live of strong objects, counted by the log's time. */
+  static final long FIRST_SEED_WITH_STRONG_TTLS = 9_500_000_000L;
+
   /** First seeds of all themes; each has 500 million seeds or more. */
   static final List<Long> FIRST_SEEDS =
       List.of(
@@ -198,7 +201,8 @@ record Plan(
           FIRST_SEED_WITH_LOST_LOGS,
           FIRST_SEED_WITH_JOBS,
           FIRST_SEED_WITH_LOG_FAULTS,
-          FIRST_SEED_WITH_BOTH);
+          FIRST_SEED_WITH_BOTH,
+          FIRST_SEED_WITH_STRONG_TTLS);
 
   /** Base for naming a certain node, see {@link #itself}. */
   static final int NODES = -10;

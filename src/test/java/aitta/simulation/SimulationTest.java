@@ -69,6 +69,11 @@ class SimulationTest {
   }
 
   @Test
+  void timesToLiveOfStrongObjectsCountByTheTimeOfTheLog() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_STRONG_TTLS, SCHEDULES / 30);
+  }
+
+  @Test
   void restoresHaveWhatTheOwnersHave() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_BACKUPS, SCHEDULES / 30);
   }

@@ -26,6 +26,22 @@ final class StrongClients {
   /** Value that a client was shown. */
   private record Seen(int write, String etag) {}
 
+  /**
+   * End of what a client writes.
+   *
+   * @param atMillis by the clock of the node that it asks; 0 for never
+   * @param ttlMillis time to live that it sends, as HTTP does; 0 if it names the end itself
+   */
+  private record End(long atMillis, long ttlMillis) {
+    static final End NEVER = new End(0, 0);
+
+    Content of(Content content) {
+      return ttlMillis == 0
+          ? content
+          : content.lasting(Duration.ofMillis(ttlMillis), atMillis - ttlMillis);
+    }
+  }
+
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Kind[] OF_VALUES = {
     Kind.PUT,
@@ -73,16 +89,22 @@ final class StrongClients {
     Kind[] kinds = isMap ? OF_MAPS : key.equals(objects.get(2)) ? OF_NUMBERS : OF_VALUES;
     Kind kind = kinds[random.nextInt(kinds.length)];
     if (action.lastsMillis() == StrongScenes.READ) {
-      submit(node, key, isMap ? Kind.READ_ALL : Kind.READ, 0);
+      submit(node, key, isMap ? Kind.READ_ALL : Kind.READ, End.NEVER);
     } else if (key.isPart()) {
-      submit(node, key, kind == Kind.TOUCH ? Kind.PUT : kind, 0);
+      submit(node, key, kind == Kind.TOUCH ? Kind.PUT : kind, End.NEVER);
     } else {
       boolean ends = kind == Kind.TOUCH || random.nextInt(3) == 0;
-      submit(node, key, kind, ends ? node.clock.millis() + random.nextLong(-50, 2_000) : 0);
+      submit(node, key, kind, ends ? end(node, random.nextLong(-50, 2_000)) : End.NEVER);
     }
   }
 
-  private void submit(SimulatedNode node, Key key, Kind kind, long expiresAtMillis) {
+  private End end(SimulatedNode node, long inMillis) {
+    boolean isTtl =
+        cluster.seed() >= Plan.FIRST_SEED_WITH_STRONG_TTLS && inMillis > 0 && inMillis % 4 != 0;
+    return new End(node.clock.millis() + inMillis, isTtl ? inMillis : 0);
+  }
+
+  private void submit(SimulatedNode node, Key key, Kind kind, End end) {
     Seen shown = kind == Kind.REPLACE ? seen.get(key) : null;
     int number = judge.count() + 1;
     Kind done = kind == Kind.REPLACE && shown == null ? Kind.READ : kind;
@@ -95,7 +117,7 @@ final class StrongClients {
             done,
             key,
             shown == null ? 0 : shown.write(),
-            requestOf(done, key, number, shown, expiresAtMillis));
+            requestOf(done, key, number, shown, end));
     Request sent = judge.asked(request);
     StrongHistory.Known known = history.known();
     SimulatedProcess process = node.process();
@@ -114,22 +136,22 @@ final class StrongClients {
                 }));
   }
 
-  private Request requestOf(Kind kind, Key key, int number, Seen shown, long expiresAtMillis) {
+  private Request requestOf(Kind kind, Key key, int number, Seen shown, End end) {
     if (kind == Kind.PUT_BOTH || kind == Kind.READ_BOTH) {
       boolean reads = kind == Kind.READ_BOTH;
       Kind ofOther = reads ? Kind.READ : number % 4 == 0 ? Kind.CREATE : Kind.PUT;
       return new Request.Several(
           List.of(
-              requestOf(reads ? Kind.READ : Kind.PUT, key, number, null, 0),
-              requestOf(ofOther, objects.get(1), number, null, 0)),
+              requestOf(reads ? Kind.READ : Kind.PUT, key, number, null, End.NEVER),
+              requestOf(ofOther, objects.get(1), number, null, End.NEVER)),
           TIMEOUT);
     }
     Content content =
         switch (kind) {
           case DELETE -> null;
-          case TOUCH -> Content.present(expiresAtMillis);
+          case TOUCH -> end.of(Content.present(end.atMillis()));
           case ADD -> new Content(bytes("1"), "text/plain", "", 0);
-          default -> new Content(bytes("v" + number), "text/plain", "", expiresAtMillis);
+          default -> end.of(new Content(bytes("v" + number), "text/plain", "", end.atMillis()));
         };
     Precondition condition =
         switch (kind) {
@@ -186,7 +208,7 @@ final class StrongClients {
     }
     for (SimulatedNode node : cluster.nodes()) {
       if (node.isUp() && asked.add(node)) {
-        submit(node, objects.get(0), Kind.PUT, 0);
+        submit(node, objects.get(0), Kind.PUT, End.NEVER);
       }
     }
     waiting

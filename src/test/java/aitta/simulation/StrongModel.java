@@ -65,12 +65,12 @@ final class StrongModel {
             .collect(Collectors.joining(","));
       }
       case DELETE -> delete(key);
-      case TOUCH -> touch(request);
+      case TOUCH -> touch(request, millis);
       case ADD ->
           put(key, String.valueOf(isThere ? Integer.parseInt(before) + 1 : 1), request.number());
       default -> {
         if (!key.isPart()) {
-          ends.put(object, request.expiresAtMillis());
+          ends.put(object, request.expiresAtMillis(millis));
         }
         put(key, "v" + request.number(), request.number());
       }
@@ -113,9 +113,9 @@ final class StrongModel {
     objects.computeIfAbsent(key.object(), any -> new TreeMap<>()).put(key, new Cell(value, write));
   }
 
-  private void touch(StrongRequest request) {
+  private void touch(StrongRequest request, long millis) {
     Key object = request.key().object();
-    ends.put(object, request.expiresAtMillis());
+    ends.put(object, request.expiresAtMillis(millis));
     objects
         .get(object)
         .computeIfPresent(object, (key, cell) -> new Cell(cell.value(), request.number()));

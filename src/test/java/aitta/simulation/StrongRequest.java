@@ -51,11 +51,24 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
     return number % 4 == 0;
   }
 
-  /** Expiry of what it writes, ms since 1970; 0 for never. */
-  long expiresAtMillis() {
-    return request instanceof Request.Write write && write.content() != null
-        ? write.content().expiresAtMillis()
-        : 0;
+  /**
+   * Expiry of what it writes, ms since 1970; 0 for never.
+   *
+   * @param millis time of its entry, from which a time to live counts
+   */
+  long expiresAtMillis(long millis) {
+    if (ttlMillis() != 0) {
+      return millis + ttlMillis();
+    }
+    return content() == null ? 0 : content().expiresAtMillis();
+  }
+
+  private long ttlMillis() {
+    return content() == null ? 0 : content().ttlMillis();
+  }
+
+  private Request.Content content() {
+    return request instanceof Request.Write write ? write.content() : null;
   }
 
   /** What a client is told, as text. */
@@ -87,7 +100,8 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
   @Override
   public String toString() {
     String after = seen == 0 ? "" : " of " + seen;
-    String ends = expiresAtMillis() == 0 ? "" : " until " + expiresAtMillis();
+    long end = expiresAtMillis(0);
+    String ends = end == 0 ? "" : ttlMillis() == 0 ? " until " + end : " for " + end + " ms";
     return "#" + number + " " + kind + " " + name() + after + ends;
   }
 }
