@@ -8,6 +8,7 @@ import aitta.server.journal.index.JournalExpectation;
 import aitta.server.journal.segment.JournalException;
 import aitta.server.log.LostLogs;
 import aitta.server.membership.directory.DataDirectory;
+import aitta.server.membership.directory.ExcusedMarks;
 import aitta.server.membership.directory.RunMark;
 import aitta.server.storage.StateSettings;
 import aitta.server.storage.StateStore;
@@ -47,7 +48,7 @@ final class NodeStorage {
   private final Settings settings;
   private final DataDirectory directory;
   private final DurableState tables;
-  private final boolean isLossRecorded;
+  private final Optional<JournalExpectation> expectation;
   private final RunMark mark;
   private final DiskWatch disk;
   private final DroppedTables dropped;
@@ -58,19 +59,26 @@ final class NodeStorage {
     this.settings = settings;
     this.directory = directory;
     this.tables = DurableState.open(directory, stateSettings());
-    this.isLossRecorded = isLossRecorded(directory);
+    this.expectation = expectation(directory, tables.marks());
     this.mark = begin(settings, directory);
     this.disk = new DiskWatch(store()::diskSpace, store()::failure, store()::flush);
     this.dropped = new DroppedTables(tables.store());
   }
 
   /**
-   * Whether the directory is distrusted, and has not served since: {@link #lostLogs} comes before
-   * the first log. What it loses after that is another loss, though it may still be distrusted.
+   * What the journal must have. Nothing if the directory is distrusted, and has not served since:
+   * {@link #lostLogs} comes before the first log. What it loses after that is another loss, though
+   * it may still be distrusted.
    */
-  private static boolean isLossRecorded(DataDirectory directory) {
+  private static Optional<JournalExpectation> expectation(
+      DataDirectory directory, Map<String, Long> marks) {
+    ExcusedMarks excused = new ExcusedMarks(directory);
     try {
-      return directory.isIncomplete() && directory.lostLogs().isEmpty();
+      if (directory.isIncomplete() && directory.lostLogs().isEmpty()) {
+        excused.keep(marks);
+        return Optional.empty();
+      }
+      return Optional.of(new JournalExpectation(excused.others(marks)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -105,9 +113,7 @@ final class NodeStorage {
 
   List<Setup> setups() {
     Setup storage = new StorageSetup(store());
-    return isLossRecorded
-        ? List.of(storage)
-        : List.of(storage, new JournalExpectation(tables.marks()));
+    return expectation.map(least -> List.of(storage, least)).orElse(List.of(storage));
   }
 
   Map<String, Object> pekkoSettings() {

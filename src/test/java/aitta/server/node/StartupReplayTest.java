@@ -15,6 +15,8 @@ import aitta.server.config.Settings;
 import aitta.server.coordinator.Caller;
 import aitta.server.journal.segment.JournalFiles;
 import aitta.server.membership.directory.DataDirectory;
+import aitta.server.storage.StateSettings;
+import aitta.server.storage.StateStore;
 import aitta.server.storage.TableId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +110,24 @@ class StartupReplayTest {
 
     awaitReady(node.start());
     assertThat(node.context().directory().id()).isNotEqualTo(before);
+  }
+
+  @Test
+  void aLossIsRecordedOnceThoughATableStaysAheadOfTheJournal() {
+    awaitReady(node.start());
+    String first = node.context().directory().id();
+    Path state = node.context().directory().path().resolve("state");
+    stop();
+    try (StateStore store = StateStore.open(state, StateSettings.defaults())) {
+      store.apply(TableId.hints(0), 1, List.of(), new byte[0]);
+      store.flush();
+    }
+    awaitReady(node.start());
+    String second = node.context().directory().id();
+    stop();
+
+    awaitReady(node.start());
+    assertThat(node.context().directory().id()).isEqualTo(second).isNotEqualTo(first);
   }
 
   private void expectToWaitUntilReleased() {
