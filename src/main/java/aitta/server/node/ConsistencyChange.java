@@ -67,6 +67,7 @@ final class ConsistencyChange {
   private static final String HINTS = "hints-of-bucket";
   private static final String DONE = "\"done\"";
   private static final String HINTED = "\"hinted\"";
+  private static final String NOT_LISTED = "the bucket could not be listed to its end";
   private static final String ANOTHER = "the end of another change of the bucket";
 
   private final NodeId self;
@@ -142,15 +143,19 @@ final class ConsistencyChange {
     return reply.whenComplete((given, failure) -> busy.remove(bucket));
   }
 
-  /** A bucket that has keys is not closed: were this node to die then, its users would wait. */
+  /**
+   * A bucket that may have keys is not closed: were this node to die then, its users would wait.
+   */
   private CompletionStage<NodeReply<BucketProperties>> unlessInUse(
       String bucket, BucketUpdate change) {
-    return keys(from -> page(bucket, from), bucket + '\0', MAX_PAGES)
+    return keys(from -> pageWithRetry(bucket, from), bucket + '\0', MAX_PAGES)
         .thenCompose(
             keys ->
-                keys == Keys.SOME
-                    ? CompletableFuture.failedStage(new BucketNotEmptyException(bucket))
-                    : closeFor(bucket, change));
+                switch (keys) {
+                  case SOME -> CompletableFuture.failedStage(new BucketNotEmptyException(bucket));
+                  case UNKNOWN -> CompletableFuture.completedStage(mayHaveKeys(NOT_LISTED));
+                  case NONE -> closeFor(bucket, change);
+                });
   }
 
   private CompletionStage<NodeReply<BucketProperties>> closeFor(
@@ -182,7 +187,7 @@ final class ConsistencyChange {
                         });
               }
               if (keys == Keys.UNKNOWN) {
-                return tryLater(bucket, "the bucket could not be listed to its end");
+                return tryLater(bucket, NOT_LISTED);
               }
               if (!hinted.isEmpty()) {
                 return tryLater(bucket, "the nodes " + hinted + " may hold hints of the bucket");
@@ -196,11 +201,12 @@ final class ConsistencyChange {
   }
 
   private CompletionStage<NodeReply<BucketProperties>> tryLater(String bucket, String why) {
-    return open(bucket, self)
-        .thenApply(
-            all ->
-                new NodeReply.NotReady<>(
-                    why + ", so it may have keys; nothing has changed, try again later"));
+    return open(bucket, self).thenApply(all -> mayHaveKeys(why));
+  }
+
+  private static NodeReply<BucketProperties> mayHaveKeys(String why) {
+    return new NodeReply.NotReady<>(
+        why + ", so it may have keys; nothing has changed, try again later");
   }
 
   private static NodeReply<BucketProperties> opened(

@@ -150,7 +150,7 @@ class ConsistencyChangeTest {
   private final CompletableFuture<Void> listing = new CompletableFuture<>();
   private volatile CompletableFuture<Void> listed = CompletableFuture.completedFuture(null);
   private volatile Ring ring = ringOf(A, B, C);
-  private volatile boolean isInUse;
+  private volatile ListOutcome whileOpen = new ListOutcome.Page(List.of(), null);
   private volatile boolean lastOwnerHasKey; // since the bucket was closed
   private String bucket;
 
@@ -203,8 +203,7 @@ class ConsistencyChangeTest {
 
   private CompletionStage<ListOutcome> list(ListRequest request) {
     if (!nodes.get(A).isClosed()) {
-      return CompletableFuture.completedStage(
-          new ListOutcome.Page(isInUse ? List.of(KEY) : List.of(), null));
+      return CompletableFuture.completedStage(whileOpen);
     }
     listing.complete(null);
     boolean isFound = lastOwnerHasKey && request.r().of(nodes.size()) == nodes.size();
@@ -324,8 +323,10 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void bucketThatIsInUseIsNeverClosed() {
-    isInUse = true;
+  void bucketThatMayBeInUseIsNeverClosed() {
+    whileOpen = new ListOutcome.Incomplete("an owner is frozen");
+    assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
+    whileOpen = new ListOutcome.Page(List.of(KEY), null);
     assertThatThrownBy(makeStrong()::join).hasCauseInstanceOf(BucketNotEmptyException.class);
     assertThat(nodes.values()).noneMatch(node -> node.closing.isDone());
   }
