@@ -32,8 +32,9 @@ public final class ContextTransplant {
     return new ContextTransplant(writer | Long.MIN_VALUE); // far above the ids that mean something
   }
 
+  /** For an eventual bucket. What was saved from a strong one has a shared writer id, too. */
   public Siblings of(Siblings siblings) {
-    return siblings.renamed(Dot.CONDITIONAL, writer);
+    return siblings.renamed(Dot.CONDITIONAL, writer).renamed(Dot.DECIDED, writer ^ 1);
   }
 
   public Context of(Context context) {

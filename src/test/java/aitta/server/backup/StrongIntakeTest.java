@@ -8,6 +8,7 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.RequestJudge;
 import aitta.core.strong.SavedObjects;
+import aitta.core.version.ContextTransplant;
 import aitta.core.version.Siblings;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,15 @@ class StrongIntakeTest {
     written.add((Request.Write) request);
     return CompletableFuture.completedFuture(
         rows.decide(objects -> new RequestJudge(objects, 3).run(request)));
+  }
+
+  @Test
+  void objectsOfTwoClustersAreSiblingsInAnEventualBucket() {
+    rows.run(objects -> objects.setValue(KEY, new byte[] {1}, "text/plain", "", END));
+    Siblings first = ContextTransplant.from(new byte[] {1}).of(SavedObjects.find(rows, KEY));
+    rows.run(objects -> objects.setValue(KEY, new byte[] {2}, "text/plain", "", END));
+    Siblings second = ContextTransplant.from(new byte[] {2}).of(SavedObjects.find(rows, KEY));
+    assertThat(first.join(second).versions()).hasSize(2);
   }
 
   @Test
