@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import aitta.server.log.LogTables;
+import aitta.server.log.StoredLogs;
 import aitta.server.storage.TableId;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -90,7 +91,7 @@ final class LogFaults {
 
   /**
    * Whether a log may lose one more table: no node has a damaged one, and all owners have a whole
-   * one. No majority would survive two losses.
+   * one, with the entries that they may have had. No majority would survive two losses.
    */
   private boolean isSound(int range) {
     for (SimulatedNode node : cluster.nodes()) {
@@ -104,12 +105,16 @@ final class LogFaults {
               || directory.lostLogs.contains(range)
               || directory.flushed.keySet().stream()
                   .anyMatch(directory.logFaults.damaged::containsKey);
-      boolean isWhole = new LogTables(disk, one -> LogStorage.tableOf(disk, one)).isWhole(range);
-      if (isLost || !isWhole && cluster.ownersOf(range).contains(node)) {
+      if (isLost || cluster.ownersOf(range).contains(node) && !isWhole(disk, range)) {
         return false;
       }
     }
     return true;
+  }
+
+  private static boolean isWhole(OpenDisk disk, int range) {
+    LogTables tables = new LogTables(disk, one -> LogStorage.tableOf(disk, one));
+    return tables.isWhole(range) && StoredLogs.hasReachedItsFloor(disk, tables.of(range));
   }
 
   /** Fills the disk of a node for a while, or those of all. */
