@@ -289,12 +289,23 @@ final class LifeWrites {
   }
 
   /** A value that only fallback nodes took may reach the owners after the delete, and stays. */
-  private static boolean hasEnded(Sent end, Sent value, Sent before) {
+  private boolean hasEnded(Sent end, Sent value, Sent before) {
     return end.kind == Kind.DELETE
         && !value.wasCutOff
         && end.isSure()
         && !end.forgotten.contains(value)
         && end.asked > value.latest()
-        && end.done < before.asked;
+        && end.done < before.asked
+        && !isValueRenewed(value, end);
+  }
+
+  /** As {@link #isRenewed}, by a conditional write of the value that did not succeed. */
+  private boolean isValueRenewed(Sent value, Sent delete) {
+    return value.isConditional
+        && all.stream()
+            .filter(next -> next.kind == Kind.VALUE && next.isConditional && !next.isDone())
+            .anyMatch(
+                next ->
+                    next != value && next.asked <= delete.done && next.latest() >= delete.asked);
   }
 }
