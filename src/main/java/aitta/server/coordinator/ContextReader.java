@@ -110,6 +110,7 @@ final class ContextReader {
               shared.budgetMillis(running.deadlineNanos()));
       round.replied(from, data.siblings().digest(), data.caughtUp());
     } else if (reply instanceof PeerMessage.DigestReply digested) {
+      shared.clock().observe(digested.digest().newest().timestamp()); // of fields to be ended
       round.replied(from, digested.digest(), digested.caughtUp());
     } else {
       round.failed(from);

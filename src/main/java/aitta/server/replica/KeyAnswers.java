@@ -7,7 +7,6 @@ import aitta.core.quorum.PartPage;
 import aitta.core.quorum.PartRange;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;
-import aitta.core.version.Newest;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
@@ -68,7 +67,7 @@ record KeyAnswers(
       return new PeerMessage.DataReply(fetch.id(), stored, caughtUp);
     }
     Context context = stored.context().join(parts.contextOf(fetch.key()));
-    Digest digest = new Digest(context, List.of(), Newest.NONE);
+    Digest digest = new Digest(context, List.of(), parts.newestConditional(fetch.key(), context));
     return new PeerMessage.DigestReply(fetch.id(), digest, caughtUp);
   }
 

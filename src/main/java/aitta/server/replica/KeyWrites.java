@@ -148,8 +148,10 @@ final class KeyWrites {
     boolean storesNow = message.prepared() == null ? message.storeNow() : outcome != null;
     if (outcome == null) {
       boolean endsFields = !key.isPart() && write.replacesAll();
-      Context replaced =
-          message.readContext().join(endsFields ? parts.contextOf(key) : Context.EMPTY);
+      Context fields = endsFields ? parts.contextOf(key) : Context.EMPTY;
+      Context replaced = message.readContext().join(fields);
+      // The clock has seen them when they came, but not after a restart.
+      long floor = Math.max(above, parts.newestConditional(key, fields).timestamp());
       // An overwrite is sent as it was prepared. Other writes are judged again, and may be refused.
       outcome =
           next(
@@ -157,7 +159,7 @@ final class KeyWrites {
               storesNow || write.replacesAll(),
               above,
               now,
-              own -> state.prepare(siblings.newest(key), own, write, replaced, above, now));
+              own -> state.prepare(siblings.newest(key), own, write, replaced, floor, now));
     }
     if (outcome instanceof AssignedVersion assigned) {
       shared.clock().observe(assigned.timestamp());

@@ -4,6 +4,8 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Request;
 import aitta.core.version.Context;
+import aitta.core.version.Dot;
+import aitta.core.version.Newest;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Related;
 import aitta.core.version.Siblings;
@@ -70,6 +72,29 @@ final class ObjectParts {
       context = context.join(state.pending(pending).context());
     }
     return context.withoutMarkers();
+  }
+
+  /**
+   * Returns the newest version that a conditional write has made of an object's fields. A write or
+   * delete of the object ends it only with a later timestamp, and the leader's clock may be ahead.
+   *
+   * @param known covers the fields; the rows are not read where it has no conditional write
+   */
+  Newest newestConditional(Key object, Context known) {
+    if (known.highestOf(Dot.CONDITIONAL) == 0 || !has(object)) {
+      return Newest.NONE;
+    }
+    Newest newest = Newest.NONE;
+    byte[] from = RowNames.parts(object, null);
+    try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
+      while (scan.next()) {
+        newest = newest.orConditionalOf(SiblingsFormat.decode(scan.value()));
+      }
+    }
+    for (Key pending : state.pendingParts(object)) {
+      newest = newest.orConditionalOf(state.pending(pending));
+    }
+    return newest;
   }
 
   /** Sums up the fields of an object, to judge a condition on all of it. */
