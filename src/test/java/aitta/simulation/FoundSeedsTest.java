@@ -139,6 +139,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "8089001820, a log that had failed and started again took all other nodes for gone",
     "9100002901, a node that joined again counted as having forgotten what it promised epochs ago",
     "3601003299, a conditional field outlived a delete at an owner that lacked it and whose clock was behind",
+    "3102004610, a conditional write that only seemed late failed as it waited for its turn",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

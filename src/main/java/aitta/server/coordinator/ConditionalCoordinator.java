@@ -48,13 +48,6 @@ final class ConditionalCoordinator implements Coordinator {
   private final Coordinators.Lead lead;
   private final ConditionalRound read;
   private final long id; // of the questions before the version is sent
-
-  /**
-   * Whether the write came from another node with hardly any time left. That node may have more
-   * time than it seems: for a moment after a pause of its process, its messages look late.
-   */
-  private final boolean cameLate;
-
   private Phase phase = new Reading();
   private boolean isClosed;
 
@@ -67,8 +60,6 @@ final class ConditionalCoordinator implements Coordinator {
     this.running = running;
     this.read = new ConditionalRound(route.owners());
     this.id = running.open(shared);
-    long leftNanos = running.deadlineNanos() - shared.clock().nanos();
-    this.cameLate = lead.request().from() != null && leftNanos < write.timeout().toNanos() / 8;
   }
 
   /**
@@ -336,7 +327,7 @@ final class ConditionalCoordinator implements Coordinator {
 
   /** Ends a write for which nothing was done. */
   private void giveUp() {
-    end(isLate() && cameLate ? FOR_NEXT_LEADER : notMet(NOTHING_DONE));
+    end(isLate() && lead.cameLate() ? FOR_NEXT_LEADER : notMet(NOTHING_DONE));
   }
 
   private Outcome notMet(String whatWasDone) {

@@ -53,10 +53,24 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
       PeerMessage.Forward forward, long deadlineNanos, Consumer<PeerMessage.Reply> reply)
       implements Command {}
 
-  /** Carries out a conditional write, as this node leads its range. */
-  public record Lead(LogRequest request, LeaderTurn turn) implements Command {
+  /**
+   * Carries out a conditional write, as this node leads its range.
+   *
+   * @param sinceNanos when the leader took it up, on the monotonic clock
+   */
+  public record Lead(LogRequest request, LeaderTurn turn, long sinceNanos) implements Command {
     Key key() {
       return request.request().key();
+    }
+
+    /**
+     * Whether the write came from another node with hardly any time left. That node may have more
+     * time than it seems: for a moment after a pause of its process, its messages look late. So the
+     * write goes back to it, rather than fail, when the time is over and nothing was done.
+     */
+    boolean cameLate() {
+      long leftNanos = request.deadlineNanos() - sinceNanos;
+      return request.from() != null && leftNanos < request.request().timeout().toNanos() / 8;
     }
   }
 
@@ -262,7 +276,11 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
     List<Lead> taken = turns.take(isOver);
     for (Lead turn : taken) {
       admission.leave(1);
-      turn.request().answer(WriteOutcomes.turnNotCome(shared.routes().of(turn.key())));
+      if (turn.cameLate()) {
+        turn.request().refer(null);
+      } else {
+        turn.request().answer(WriteOutcomes.turnNotCome(shared.routes().of(turn.key())));
+      }
     }
     return !taken.isEmpty();
   }

@@ -22,7 +22,7 @@ public record LedWrites(Predicate<String> strong, Consumer<Coordinators.Lead> co
   }
 
   @Override
-  public void begin(LogRequest request, LeaderTurn turn) {
-    coordinators.accept(new Coordinators.Lead(request, turn));
+  public void begin(LogRequest request, LeaderTurn turn, long nowNanos) {
+    coordinators.accept(new Coordinators.Lead(request, turn, nowNanos));
   }
 }

@@ -11,6 +11,10 @@ public interface ConditionalWrites {
   /** Whether a request is one. */
   boolean has(Request request);
 
-  /** Begins one; must not block. */
-  void begin(LogRequest request, LeaderTurn turn);
+  /**
+   * Begins one; must not block.
+   *
+   * @param nowNanos monotonic clock
+   */
+  void begin(LogRequest request, LeaderTurn turn, long nowNanos);
 }

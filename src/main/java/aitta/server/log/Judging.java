@@ -360,7 +360,7 @@ final class Judging {
       }
       long write = isSameTerm ? lastTurn.write() + 1 : 1;
       lastTurn = new LeaderTurn(turn.epoch(), turn.term(), write);
-      conditions.begin(conditional.remove(), lastTurn);
+      conditions.begin(conditional.remove(), lastTurn, clock.nanos());
     }
     return true;
   }

@@ -194,7 +194,8 @@ final class FakeReplicas implements AutoCloseable {
           coordinators.tell(
               new Coordinators.Lead(
                   new LogRequest(ask.id(), from, ask.request(), deadlineNanos, reply),
-                  new LeaderTurn(replicaSet.epoch(), term, ++turns)));
+                  new LeaderTurn(replicaSet.epoch(), term, ++turns),
+                  clock.nanos()));
         } else {
           reply.accept(new PeerMessage.LeaderIs(ask.id(), List.of(leader)));
         }

@@ -32,7 +32,8 @@ class KeyTurnsTest {
             Duration.ofSeconds(1));
     return new Coordinators.Lead(
         new LogRequest(1, null, request, deadlineNanos, reply -> {}),
-        new LeaderTurn(1, 1, ++count));
+        new LeaderTurn(1, 1, ++count),
+        0);
   }
 
   private Coordinators.Lead write(Key key) {
