@@ -2,7 +2,6 @@ package aitta.core.quorum;
 
 import aitta.core.model.NodeId;
 import aitta.core.version.Context;
-import aitta.core.version.Digest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -61,9 +60,9 @@ public final class ContextRound {
   /**
    * @param caughtUp whether the owner has caught up; its context is merged in any case
    */
-  public void replied(NodeId from, Digest digest, boolean caughtUp) {
+  public void replied(NodeId from, Context seen, boolean caughtUp) {
     if (waiting.remove(from) || catchingUp.remove(from)) {
-      context = context.join(digest.context());
+      context = context.join(seen);
       if (caughtUp) {
         counted++;
       } else {

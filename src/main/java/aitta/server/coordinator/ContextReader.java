@@ -6,6 +6,8 @@ import aitta.core.quorum.ContextRound;
 import aitta.core.quorum.PlainWrite;
 import aitta.core.ring.Route;
 import aitta.core.version.Context;
+import aitta.core.version.Newest;
+import aitta.core.version.Related;
 import aitta.server.peer.PeerMessage;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -108,14 +110,22 @@ final class ContextReader {
               shared.self(),
               new PeerMessage.Store(0, key, data.siblings(), epoch),
               shared.budgetMillis(running.deadlineNanos()));
-      round.replied(from, data.siblings().digest(), data.caughtUp());
+      Related fields = fetchesSiblings ? Related.NOTHING : data.siblings().related();
+      take(from, data.siblings().context().join(fields.fields()), fields.newest(), data.caughtUp());
     } else if (reply instanceof PeerMessage.DigestReply digested) {
-      shared.clock().observe(digested.digest().newest().timestamp()); // of fields to be ended
-      round.replied(from, digested.digest(), digested.caughtUp());
+      take(from, digested.digest().context(), digested.digest().newest(), digested.caughtUp());
     } else {
       round.failed(from);
     }
     round.asks().forEach(this::ask);
+  }
+
+  /**
+   * @param newest of the fields that only a later timestamp ends
+   */
+  private void take(NodeId from, Context context, Newest newest, boolean caughtUp) {
+    shared.clock().observe(newest.timestamp());
+    round.replied(from, context, caughtUp);
   }
 
   /**

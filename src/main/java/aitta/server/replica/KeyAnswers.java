@@ -5,9 +5,9 @@ import aitta.core.model.PartKind;
 import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartPage;
 import aitta.core.quorum.PartRange;
-import aitta.core.version.Context;
 import aitta.core.version.Digest;
 import aitta.core.version.ObjectEnd;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.clock.NodeClock;
@@ -63,11 +63,11 @@ record KeyAnswers(
           : new PeerMessage.DataReply(
               fetch.id(), stored.with(parts.fieldsOf(fetch.key(), now)), caughtUp);
     }
+    Related fields = parts.toEnd(fetch.key());
     if (stored.isNumber()) { // its totals are needed, not only their dots
-      return new PeerMessage.DataReply(fetch.id(), stored, caughtUp);
+      return new PeerMessage.DataReply(fetch.id(), stored.with(fields), caughtUp);
     }
-    Context context = stored.context().join(parts.contextOf(fetch.key()));
-    Digest digest = new Digest(context, List.of(), parts.newestConditional(fetch.key(), context));
+    Digest digest = new Digest(stored.context().join(fields.fields()), List.of(), fields.newest());
     return new PeerMessage.DigestReply(fetch.id(), digest, caughtUp);
   }
 

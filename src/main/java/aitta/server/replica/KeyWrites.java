@@ -7,6 +7,7 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -148,10 +149,10 @@ final class KeyWrites {
     boolean storesNow = message.prepared() == null ? message.storeNow() : outcome != null;
     if (outcome == null) {
       boolean endsFields = !key.isPart() && write.replacesAll();
-      Context fields = endsFields ? parts.contextOf(key) : Context.EMPTY;
-      Context replaced = message.readContext().join(fields);
+      Related fields = endsFields ? parts.toEnd(key) : Related.NOTHING;
+      Context replaced = message.readContext().join(fields.fields());
       // The clock has seen them when they came, but not after a restart.
-      long floor = Math.max(above, parts.newestConditional(key, fields).timestamp());
+      long floor = Math.max(above, fields.newest().timestamp());
       // An overwrite is sent as it was prepared. Other writes are judged again, and may be refused.
       outcome =
           next(

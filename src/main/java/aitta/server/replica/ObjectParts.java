@@ -56,45 +56,33 @@ final class ObjectParts {
     return exist() && PartCount.of(object, table, store).live() > 0;
   }
 
-  /** Returns the context that ends all parts of an object, written or not. */
-  Context contextOf(Key object) {
-    Context context = Context.EMPTY;
-    if (!has(object)) {
-      return context;
-    }
-    byte[] from = RowNames.parts(object, null);
-    try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
-      while (scan.next()) {
-        context = context.join(SiblingsFormat.contextOf(scan.value()));
-      }
-    }
-    for (Key pending : state.pendingParts(object)) {
-      context = context.join(state.pending(pending).context());
-    }
-    return context.withoutMarkers();
-  }
-
   /**
-   * Returns the newest version that a conditional write has made of an object's fields. A write or
-   * delete of the object ends it only with a later timestamp, and the leader's clock may be ahead.
-   *
-   * @param known covers the fields; the rows are not read where it has no conditional write
+   * Returns what a write or delete needs to end all parts of an object, written or not: their
+   * context, and the newest version that a conditional write has made. That ends only by a later
+   * timestamp, and the leader's clock may be ahead.
    */
-  Newest newestConditional(Key object, Context known) {
-    if (known.highestOf(Dot.CONDITIONAL) == 0 || !has(object)) {
-      return Newest.NONE;
+  Related toEnd(Key object) {
+    if (!has(object)) {
+      return Related.NOTHING;
     }
+    Context context = Context.EMPTY;
     Newest newest = Newest.NONE;
     byte[] from = RowNames.parts(object, null);
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
       while (scan.next()) {
-        newest = newest.orConditionalOf(SiblingsFormat.decode(scan.value()));
+        byte[] row = scan.value();
+        Context ofRow = SiblingsFormat.contextOf(row);
+        context = context.join(ofRow);
+        if (ofRow.highestOf(Dot.CONDITIONAL) > 0) {
+          newest = newest.orConditionalOf(SiblingsFormat.decode(row));
+        }
       }
     }
     for (Key pending : state.pendingParts(object)) {
+      context = context.join(state.pending(pending).context());
       newest = newest.orConditionalOf(state.pending(pending));
     }
-    return newest;
+    return new Related(null, context.withoutMarkers(), newest);
   }
 
   /** Sums up the fields of an object, to judge a condition on all of it. */
@@ -113,7 +101,7 @@ final class ObjectParts {
         }
       }
     }
-    return newest == null ? Related.NOTHING : Related.toFields(contextOf(object), newest);
+    return newest == null ? Related.NOTHING : Related.toFields(toEnd(object).fields(), newest);
   }
 
   /**

@@ -7,7 +7,12 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.version.ClientView;
+import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
+import aitta.core.version.ObjectEnd;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -64,6 +69,24 @@ class AdditionTest {
     cluster.settle();
     Outcome added = cluster.node("b").ask(add(4));
     assertThat(number(((Outcome.WriteDone) added).siblings())).isEqualTo(7);
+  }
+
+  /** The leader that has written the field has a clock that is an hour ahead. */
+  @Test
+  void anOverwriteOfANumberEndsAConditionalFieldThatOnlyOtherOwnersHave() {
+    cluster.network.silence(new NodeId("a"));
+    addThroughAllNodes(1, "b");
+    cluster.settle();
+    cluster.network.wake(new NodeId("a"));
+    long ahead = HybridTime.ofMillis(cluster.node("a").clock.millis() + 3_600_000);
+    Version field =
+        new Version(new Dot(Dot.CONDITIONAL, 1), ahead, false, false, 0, "", "", new byte[] {1});
+    Related fields = Related.toFields(Siblings.of(field).context(), field);
+    cluster.node("b").replica.hasFields(fields);
+    cluster.node("c").replica.hasFields(fields);
+    cluster.node("a").ask(FakeReplicas.putAt("words", ConsistencyLevel.QUORUM, true));
+    Siblings object = cluster.node("a").replica.stored(FakeReplicas.KEY);
+    assertThat(ObjectEnd.of(object).hasEnded(field, 0)).isTrue();
   }
 
   /** Another owner would add a second time. */

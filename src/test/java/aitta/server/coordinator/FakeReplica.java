@@ -6,6 +6,7 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
 import aitta.server.peer.PeerMessage;
@@ -36,6 +37,7 @@ final class FakeReplica {
   private List<Acknowledgement> waiting = new ArrayList<>();
   private List<Acknowledgement> writing = new ArrayList<>();
   private int starts;
+  private Related fields = Related.NOTHING;
   private Reason refusal; // null while it works
   private boolean caughtUp = true;
 
@@ -74,6 +76,11 @@ final class FakeReplica {
     restart();
   }
 
+  /** Answers from now on as if the object were a number with these fields beside it. */
+  synchronized void hasFields(Related beside) {
+    fields = beside;
+  }
+
   synchronized Siblings stored(Key key) {
     return stored.getOrDefault(key, Siblings.EMPTY);
   }
@@ -89,8 +96,8 @@ final class FakeReplica {
     } else if (question instanceof PeerMessage.FetchContext fetch) {
       Siblings found = stored(fetch.key());
       reply.accept(
-          fetch.whole()
-              ? new PeerMessage.DataReply(fetch.id(), found, caughtUp)
+          fetch.whole() || fields != Related.NOTHING
+              ? new PeerMessage.DataReply(fetch.id(), found.with(fields), caughtUp)
               : new PeerMessage.DigestReply(fetch.id(), found.digest(), caughtUp));
     } else {
       PeerMessage.Store store = (PeerMessage.Store) question;

@@ -7,9 +7,11 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
+import aitta.core.version.Newest;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.peer.PeerMessage;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,20 +19,34 @@ import org.junit.jupiter.api.io.TempDir;
 /** Fields of conditional writes end by timestamps, which come from the clock of a leader. */
 class ConditionalFieldTest {
   private static final Key CART = Key.of("shop", "cart");
+  private static final Key APPLES = CART.part(PartKind.MAP, new byte[] {'a'});
+
+  private final long ahead = HybridTime.ofMillis(System.currentTimeMillis() + 3_600_000);
+  private final Version field =
+      new Version(new Dot(Dot.CONDITIONAL, 1), ahead, false, false, 0, "", "", new byte[] {1});
 
   @Test
   void deleteAfterARestartEndsAFieldOfALeaderWhoseClockIsAhead(@TempDir Path dir) {
-    long ahead = HybridTime.ofMillis(System.currentTimeMillis() + 3_600_000);
-    Version field =
-        new Version(new Dot(Dot.CONDITIONAL, 1), ahead, false, false, 0, "", "", new byte[] {1});
     try (TestSystem system = TestSystem.real(dir)) {
-      Key apples = CART.part(PartKind.MAP, new byte[] {'a'});
-      get(ReplicaUnderTest.ready(system).store(apples, Siblings.of(field)));
+      get(ReplicaUnderTest.ready(system).store(APPLES, Siblings.of(field)));
     }
     try (TestSystem system = TestSystem.real(dir)) {
       ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
       get(replica.assign(Writes.delete(CART)).stored());
       assertThat(ObjectEnd.of(replica.fetch(CART)).hasEnded(field, 0)).isTrue();
+    }
+  }
+
+  @Test
+  void anOwnerTellsOfSuchAFieldAlsoWhereItsObjectIsANumber(@TempDir Path dir) {
+    try (TestSystem system = TestSystem.real(dir)) {
+      ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+      get(replica.assign(Writes.addition(CART, "1")).stored());
+      get(replica.store(APPLES, Siblings.of(field)));
+      PeerMessage.Question question =
+          new PeerMessage.FetchContext(1, CART, PeerMessage.OfReplica.ANY_EPOCH, false);
+      PeerMessage.DataReply reply = (PeerMessage.DataReply) get(replica.ask(question));
+      assertThat(reply.siblings().related().newest()).isEqualTo(new Newest(ahead, field.dot()));
     }
   }
 }
