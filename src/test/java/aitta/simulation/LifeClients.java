@@ -239,6 +239,7 @@ final class LifeClients {
       notesForgotten(sent);
       sent.done = Math.min(sent.done, now);
       sent.dot = done.dot();
+      sent.stayedCutOff = isCutOff(sent.node);
       if (sent.needsNothing()) {
         for (Sent field : writes.all) {
           boolean isSeen = sent.kind == Kind.FIELD ? field.isOfSameField(sent) : field.isOfField();

@@ -38,6 +38,7 @@ final class LifeWrites {
     final Set<Sent> forgotten = new HashSet<>(); // earlier writes that no owner could tell it of
     long done = NEVER;
     Dot dot; // null unless it is done
+    boolean stayedCutOff; // until it was done; else an owner may have done it, who knows no hints
     boolean isRefused;
     boolean knewAll = true; // the owners, of the number, when this ended it
 
@@ -202,6 +203,7 @@ final class LifeWrites {
         && !other.isConditional // that waits for the owners, who know no hints
         && field.wasCutOff
         && other.wasCutOff
+        && other.stayedCutOff
         && field.node == other.node;
   }
 
@@ -226,7 +228,7 @@ final class LifeWrites {
       boolean isBefore =
           other.latest() + SKEW < life.asked && other.latest() + other.ttl + SKEW < life.asked;
       boolean isAfter = field.kind == Kind.FIELD && other.asked > latest + SKEW;
-      if (other.ttl != 0 && !isBefore && !isAfter) {
+      if (other.ttl != 0 && !isBefore && !isAfter && !isDeletedBetween(other, life)) {
         return false; // the object may have lived longer, or ended earlier
       }
       if (other.endsAll()
@@ -236,6 +238,15 @@ final class LifeWrites {
       }
     }
     return true;
+  }
+
+  /** Whether the object was surely deleted after one write and before another. */
+  private boolean isDeletedBetween(Sent first, Sent second) {
+    return first.isSure()
+        && all.stream()
+            .filter(end -> end.kind == Kind.DELETE && end.isSure())
+            .filter(end -> !end.forgotten.contains(first) && !second.forgotten.contains(end))
+            .anyMatch(end -> end.asked > first.done && end.done < second.asked);
   }
 
   /**

@@ -49,6 +49,7 @@ public final class PlainWrite {
   Route route; // of the owners that the newest version is for
   private WritePhase phase;
   boolean isSlow; // whether owners have had their usual time
+  boolean hasReadObject; // whether a quorum has told of the row of a field's object
   private long wakeAt;
   private long now;
   private List<WriteStep> steps = new ArrayList<>();
@@ -183,6 +184,18 @@ public final class PlainWrite {
   /** Whether a strict quorum must have it: then it replaces all that was acknowledged before. */
   public boolean isStrictQuorum() {
     return request.strict() && w() > route.owners().size() / 2;
+  }
+
+  /**
+   * Whether this owner may have missed a delete that matters to the write. A and B delete an object
+   * that was to live for an hour. C has not heard of that, and takes a field for a minute: it sets
+   * no time to live, as the object has a longer one, and the field would never end.
+   */
+  boolean mayLackObject() {
+    return request.key().isPart()
+        && request.untilMillis() != 0
+        && route.isOwner(self)
+        && !hasReadObject;
   }
 
   /**

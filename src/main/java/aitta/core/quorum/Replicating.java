@@ -16,6 +16,8 @@ final class Replicating extends WritePhase {
     OWNERS,
     /** What another version has to replace, as this one has not replaced enough. */
     CONTEXT,
+    /** The same with the row of a field's object, which this owner may have missed. */
+    OBJECT,
     /** That other version. */
     VERSION
   }
@@ -48,7 +50,12 @@ final class Replicating extends WritePhase {
   @Override
   public void replied(WriteRound.Reply reply) {
     write.send(round.replied(reply));
-    if (next == Next.VERSION) {
+    if (next == Next.VERSION || next == Next.OBJECT) {
+      return;
+    }
+    if (reply instanceof WriteRound.Stored stored && stored.concurrent() && write.mayLackObject()) {
+      next = Next.OBJECT;
+      write.add(new WriteStep.ReadRow(write.request.key()));
       return;
     }
     if (!reply.from().equals(write.self)) {
@@ -76,9 +83,10 @@ final class Replicating extends WritePhase {
 
   @Override
   public void contextRead(Context context, boolean isQuorum) {
-    if (next == Next.CONTEXT) {
+    if (isReading()) {
+      write.hasReadObject |= next == Next.OBJECT;
       next = Next.VERSION;
-      write.assign(context.with(version.dot()), 0);
+      write.assign((write.isOverwrite() ? context : Context.EMPTY).with(version.dot()), 0);
     }
   }
 
@@ -153,7 +161,7 @@ final class Replicating extends WritePhase {
    * replaced what it had to. It fails as soon as w can no longer be reached.
    */
   private void answerIfDecided() {
-    if (next == Next.VERSION || !check.isPassed()) {
+    if (next == Next.VERSION || next == Next.OBJECT || !check.isPassed()) {
       return; // this version may not be the last one
     }
     if (next == Next.CONTEXT) {
@@ -179,7 +187,7 @@ final class Replicating extends WritePhase {
 
   @Override
   public boolean isReading() {
-    return next == Next.CONTEXT;
+    return next == Next.CONTEXT || next == Next.OBJECT;
   }
 
   /**

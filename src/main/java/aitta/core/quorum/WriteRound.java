@@ -65,7 +65,7 @@ public final class WriteRound {
   /**
    * An owner has it on disk.
    *
-   * @param concurrent whether it has other versions beside it
+   * @param concurrent whether it has something beside it that the writer has missed
    * @param newestTimestamp highest timestamp of the key there
    */
   public record Stored(NodeId from, boolean caughtUp, boolean concurrent, long newestTimestamp)

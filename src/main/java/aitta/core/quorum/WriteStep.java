@@ -21,7 +21,10 @@ public sealed interface WriteStep
     INSTANCE
   }
 
-  /** Reads another row of the key's object from a quorum of owners, and brings it to this node. */
+  /**
+   * Reads a row of the key's object from a quorum of owners, and brings it to this node; a field
+   * comes with what has ended its object.
+   */
   record ReadRow(Key row) implements WriteStep {}
 
   /**

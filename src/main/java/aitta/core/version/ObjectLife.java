@@ -18,6 +18,8 @@ public final class ObjectLife {
    * Returns the row of an object with its expiry up to date, before a write to a field or an
    * addition to its number: what has expired is deleted, and the time to live is long enough.
    *
+   * @param object what may be sent of that row
+   * @param known all that this node has of it, which may have deleted that time to live since
    * @param dots of new versions, from a writer that has every version it assigned before for the
    *     object
    * @param untilMillis new expiry of the object, ms since 1970; 0 for none. Ignored if the present
@@ -27,7 +29,12 @@ public final class ObjectLife {
    * @param above new versions have higher timestamps
    */
   public static Siblings updated(
-      Siblings object, Supplier<Dot> dots, long untilMillis, long above, long nowMillis) {
+      Siblings object,
+      Siblings known,
+      Supplier<Dot> dots,
+      long untilMillis,
+      long above,
+      long nowMillis) {
     Siblings row = object;
     if (isOver(object, nowMillis)) {
       ObjectEnd.Ended ended = ObjectEnd.of(row).ended(nowMillis);
@@ -40,6 +47,9 @@ public final class ObjectLife {
       row = row.write(row.context(), end);
     }
     long expires = ObjectEnd.of(row).expiresAtMillis();
+    if (known != object) {
+      expires = Math.min(expires, ObjectEnd.of(known.join(row)).expiresAtMillis());
+    }
     if (untilMillis == 0 && expires <= nowMillis) {
       return row;
     }

@@ -182,7 +182,8 @@ final class OpenHints {
     Siblings before = HintLookup.joined(object, owners, lookup::newest);
     long writer = state.expiryWriters().of(object, before, Dot.drawWriter(setup.random()));
     long[] last = {before.context().highestOf(writer)};
-    Siblings row = ObjectLife.updated(before, () -> new Dot(writer, ++last[0]), until, above, now);
+    Siblings row =
+        ObjectLife.updated(before, before, () -> new Dot(writer, ++last[0]), until, above, now);
     if (row != before) {
       state.expiryWriters().assigned(object, new Dot(writer, last[0]));
       PeerMessage.HintStored stored = new PeerMessage.HintStored(0, Set.copyOf(owners));

@@ -252,7 +252,8 @@ public sealed interface PeerMessage {
    * @param newestTimestamp timestamp of the newest version in this replica, for buckets with the
    *     policy {@code latest}; 0 for none
    * @param caughtUp whether the replica had caught up; otherwise it may miss a newer version
-   * @param concurrent whether the replica has several versions of the key now
+   * @param concurrent whether the replica has something that the writer has missed: another
+   *     version, fields of the object, or a delete of the time to live that came with a field
    * @param incarnation replica incarnation; 0 in replies of hint stores
    * @param seqNr number of the event that made the write durable, or of a later one
    */

@@ -81,7 +81,10 @@ final class KeyWrites {
     if (hasFields) {
       besideFields.add(key);
     }
-    boolean isConcurrent = joined.versions().size() > 1 || hasFields;
+    boolean isConcurrent =
+        joined.versions().size() > 1 && !incoming.isAddition()
+            || hasFields
+            || key.isPart() && hasLostExpiry(key, incoming);
     boolean isObjectLast = !state.isWaiting(key) && state.isWaiting(key.object());
     pending.waitFor(
         isObjectLast ? key.object() : key, // where the field was there before
@@ -91,6 +94,14 @@ final class KeyWrites {
             isCaughtUp.getAsBoolean(),
             isConcurrent,
             reply));
+  }
+
+  /** Whether the time to live that came with a field has ended here by a delete of its object. */
+  private boolean hasLostExpiry(Key field, Siblings incoming) {
+    Siblings object = incoming.related().object();
+    long expires = object == null ? 0 : ObjectEnd.of(object).expiresAtMillis();
+    return expires > shared.clock().millis()
+        && expires > ObjectEnd.of(siblings.newest(field.object())).expiresAtMillis();
   }
 
   /** Joins siblings of an object that have come with one of its fields. */

@@ -201,7 +201,8 @@ public final class ReplicaState {
    */
   Siblings updateExpiry(
       Key object, Siblings current, Siblings sent, long untilMillis, long above, long nowMillis) {
-    Siblings row = ObjectLife.updated(sent, writer::ofObject, untilMillis, above, nowMillis);
+    Siblings row =
+        ObjectLife.updated(sent, current, writer::ofObject, untilMillis, above, nowMillis);
     if (row != sent) {
       stage(object, current, current.join(row));
     }

@@ -48,6 +48,10 @@ class PlainWriteTest {
             strict,
             latest,
             Duration.ofSeconds(10));
+    return begin(write);
+  }
+
+  private static PlainWrite begin(Request.Write write) {
     PlainWrite.Times times = new PlainWrite.Times(DEADLINE, DEADLINE, PATIENCE);
     return new PlainWrite(
         node("a"), write, ClientContext.NOTHING, times, route(1, "a", "b", "c"), true, 0);
@@ -113,6 +117,34 @@ class PlainWriteTest {
     overwrite.at(0).contextRead(Context.EMPTY, false);
     assertThat(overwrite.steps())
         .containsExactly(new WriteStep.Fail(0, Set.of()), WriteStep.End.INSTANCE);
+  }
+
+  /** Owner b has a delete of the object, which a has missed. */
+  @Test
+  void anAdditionWithATimeToLiveIsAssignedAgainOnceItsOwnerKnowsTheObject() {
+    Key field = KEY.inMap("visits");
+    PlainWrite add =
+        begin(
+            new Request.Write(
+                field,
+                new Request.Content(new byte[] {'1'}, "text/plain", "", 60_000),
+                Request.Supersedes.OwnTotal.INSTANCE,
+                null,
+                ConsistencyLevel.QUORUM,
+                false,
+                false,
+                Duration.ofSeconds(10)));
+    send(add, A1);
+    add.at(0).replied(stored("b", true));
+    add.at(0).replied(stored("a", false));
+    assertThat(add.steps()).containsExactly(new WriteStep.ReadRow(field));
+    add.at(0).contextRead(Context.ofDot(new Dot(2, 1)), true); // a total that goes on counting
+    assertThat(add.steps()).containsExactly(new WriteStep.Assign(Context.ofDot(A1.dot()), 0));
+    add.at(0).assigned(A2, true);
+    add.steps();
+    add.at(0).replied(stored("a", false));
+    add.at(0).replied(stored("b", true)); // a delete that came since
+    assertThat(add.steps()).containsExactly(new WriteStep.Succeed(A2, 2));
   }
 
   @Test

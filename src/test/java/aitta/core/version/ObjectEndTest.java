@@ -26,7 +26,7 @@ class ObjectEndTest {
     }
 
     Owner live(long until, long now) {
-      row = ObjectLife.updated(row, () -> new Dot(writer, ++counter), until, 0, now);
+      row = ObjectLife.updated(row, row, () -> new Dot(writer, ++counter), until, 0, now);
       return this;
     }
 

@@ -1,0 +1,53 @@
+package aitta.server.replica;
+
+import static aitta.server.replica.ReplicaUnderTest.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.version.Dot;
+import aitta.core.version.ObjectEnd;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.peer.PeerMessage;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cart was to live for an hour and is deleted. The next one gets a field for ten minutes. */
+class DeletedExpiryTest {
+  private static final Key CART = Key.of("shop", "cart");
+  private static final Key APPLES = CART.inMap("apples");
+
+  private final long inTenMinutes = System.currentTimeMillis() + 600_000;
+  private final long inAnHour = System.currentTimeMillis() + 3_600_000;
+
+  /** Has the first cart written by the replica and deleted elsewhere; returns it as it was. */
+  private Siblings deletedCart(ReplicaUnderTest replica) {
+    get(replica.assign(Writes.until(Writes.put(APPLES, "1"), inAnHour)).stored());
+    Siblings cart = replica.fetch(CART);
+    Version delete = Version.tombstone(new Dot(7, 1), cart.highestTimestamp() + 1, false);
+    get(replica.store(CART, cart.write(cart.context(), delete)));
+    return cart;
+  }
+
+  @Test
+  void anOwnerObjectsToAFieldThatComesWithTheDeletedTimeToLive(@TempDir Path dir) {
+    try (TestSystem system = TestSystem.real(dir)) {
+      ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+      Siblings pears = Writes.set(8, 1, "2").withObject(deletedCart(replica));
+      PeerMessage.Reply reply = get(replica.store(CART.inMap("pears"), pears));
+      assertThat(((PeerMessage.Stored) reply).concurrent()).isTrue();
+    }
+  }
+
+  /** It builds on what it has sent, and the delete is not part of that. */
+  @Test
+  void anOwnerThatHasNotCaughtUpSetsAnotherOne(@TempDir Path dir) {
+    try (TestSystem system = TestSystem.real(dir)) {
+      ReplicaUnderTest replica = ReplicaUnderTest.lost(system);
+      deletedCart(replica);
+      get(replica.assign(Writes.until(Writes.put(APPLES, "2"), inTenMinutes)).stored());
+      assertThat(ObjectEnd.of(replica.fetch(CART)).expiresAtMillis()).isEqualTo(inTenMinutes);
+    }
+  }
+}
