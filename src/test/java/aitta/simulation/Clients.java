@@ -437,7 +437,8 @@ final class Clients {
       cluster.wrong("conditional writes left siblings of " + key + ": " + held.versions());
     }
     int writers = held.context().size();
-    if (writers > 40) {
+    int starts = cluster.nodes().stream().mapToInt(SimulatedNode::starts).sum();
+    if (writers > Math.max(40, 4 * starts)) { // an owner draws four writer ids at each start
       cluster.wrong("the context of " + key + " has grown to " + writers + " entries");
     }
   }

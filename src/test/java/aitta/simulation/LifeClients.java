@@ -85,6 +85,9 @@ final class LifeClients {
         new Sent(kind, key, text, ttl, condition, node, cluster.timeline().now(), isCutOff(node));
     writes.all.add(sent);
     notesForgotten(sent);
+    if (sent.endsAll()) {
+      writes.all.stream().filter(this::isMissedSomewhere).forEach(sent.missed::add);
+    }
     seesNumber(sent, 0);
     if (ttl != 0) {
       seesNumber(sent, ttl - SKEW);
@@ -147,6 +150,14 @@ final class LifeClients {
         && owners.stream()
             .filter(other -> !unaware.contains(other))
             .noneMatch(other -> unaware.stream().allMatch(one -> reaches(one, other)));
+  }
+
+  private boolean isMissedSomewhere(Sent field) {
+    return field.isOfField()
+        && field.isDone()
+        && cluster.ownersOf(field.key).stream()
+            .filter(SimulatedNode::isUp)
+            .anyMatch(one -> !one.process().state().held(field.key).context().covers(field.dot));
   }
 
   private boolean reaches(SimulatedNode from, SimulatedNode to) {

@@ -42,6 +42,7 @@ final class SimulatedNode {
   private SimulatedProcess process; // null while it is down
   private ClusterView view;
   private int incarnations = 1;
+  private int starts;
   private long frozenNanos; // when it was frozen
   private long missedNanos; // time for which its monotonic clock stood still
   private long goneSince;
@@ -74,6 +75,10 @@ final class SimulatedNode {
 
   boolean isUp() {
     return process != null;
+  }
+
+  int starts() {
+    return starts;
   }
 
   boolean isFrozen() {
@@ -145,6 +150,7 @@ final class SimulatedNode {
   void start() {
     if (process == null && !absent && adoptRing()) {
       disk.start++;
+      starts++;
       OpenDisk open = new OpenDisk(disk);
       view = null;
       register = new RingRegister(this, cluster, disk, ringChance());
