@@ -121,6 +121,7 @@ final class AcknowledgementFlaws {
                         stored.newestTimestamp(),
                         stored.caughtUp(),
                         false,
+                        false,
                         stored.incarnation(),
                         stored.seqNr())
                     : reply));

@@ -36,6 +36,7 @@ final class FieldFlaws {
                       stored.newestTimestamp(),
                       stored.caughtUp(),
                       false,
+                      false,
                       stored.incarnation(),
                       stored.seqNr())
                   : reply;

@@ -100,6 +100,7 @@ final class ReplicaFlaws {
                         stored.newestTimestamp(),
                         true,
                         stored.concurrent(),
+                        stored.lostExpiry(),
                         stored.incarnation(),
                         stored.seqNr())
                     : reply));

@@ -52,6 +52,7 @@ final class SiblingsFlaws {
                         0,
                         stored.caughtUp(),
                         stored.concurrent(),
+                        stored.lostExpiry(),
                         stored.incarnation(),
                         stored.seqNr())
                     : reply));

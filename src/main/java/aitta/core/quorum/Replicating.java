@@ -16,8 +16,6 @@ final class Replicating extends WritePhase {
     OWNERS,
     /** What another version has to replace, as this one has not replaced enough. */
     CONTEXT,
-    /** The same with the row of a field's object, which this owner may have missed. */
-    OBJECT,
     /** That other version. */
     VERSION
   }
@@ -27,6 +25,7 @@ final class Replicating extends WritePhase {
   private NewerVersions newer = new NewerVersions();
   private WriteRound round;
   private Next next = Next.NOTHING;
+  private boolean lacksObject; // as an owner says: then this version is not the last one
 
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
     super(write);
@@ -50,12 +49,12 @@ final class Replicating extends WritePhase {
   @Override
   public void replied(WriteRound.Reply reply) {
     write.send(round.replied(reply));
-    if (next == Next.VERSION || next == Next.OBJECT) {
+    if (next == Next.VERSION || lacksObject) {
       return;
     }
-    if (reply instanceof WriteRound.Stored stored && stored.concurrent() && write.mayLackObject()) {
-      next = Next.OBJECT;
-      write.add(new WriteStep.ReadRow(write.request.key()));
+    if (reply instanceof WriteRound.Stored stored && stored.lostExpiry() && write.mayLackObject()) {
+      lacksObject = true;
+      readContext();
       return;
     }
     if (!reply.from().equals(write.self)) {
@@ -78,13 +77,14 @@ final class Replicating extends WritePhase {
 
   private void readContext() {
     next = Next.CONTEXT;
-    write.add(WriteStep.ReadContext.INSTANCE);
+    write.add(
+        lacksObject ? new WriteStep.ReadRow(write.request.key()) : WriteStep.ReadContext.INSTANCE);
   }
 
   @Override
   public void contextRead(Context context, boolean isQuorum) {
-    if (isReading()) {
-      write.hasReadObject |= next == Next.OBJECT;
+    if (next == Next.CONTEXT) {
+      write.hasReadObject |= lacksObject;
       next = Next.VERSION;
       write.assign((write.isOverwrite() ? context : Context.EMPTY).with(version.dot()), 0);
     }
@@ -141,7 +141,7 @@ final class Replicating extends WritePhase {
   private void sendAgain(Route present) {
     boolean isSame = present.epoch() == write.route.epoch();
     write.route = present;
-    if (!check.isPassed()) {
+    if (lacksObject || !check.isPassed()) {
       readContext();
       return;
     }
@@ -161,7 +161,7 @@ final class Replicating extends WritePhase {
    * replaced what it had to. It fails as soon as w can no longer be reached.
    */
   private void answerIfDecided() {
-    if (next == Next.VERSION || next == Next.OBJECT || !check.isPassed()) {
+    if (next == Next.VERSION || lacksObject || !check.isPassed()) {
       return; // this version may not be the last one
     }
     if (next == Next.CONTEXT) {
@@ -187,7 +187,7 @@ final class Replicating extends WritePhase {
 
   @Override
   public boolean isReading() {
-    return next == Next.CONTEXT || next == Next.OBJECT;
+    return next == Next.CONTEXT;
   }
 
   /**

@@ -65,10 +65,12 @@ public final class WriteRound {
   /**
    * An owner has it on disk.
    *
-   * @param concurrent whether it has something beside it that the writer has missed
+   * @param concurrent whether it has other versions beside it
+   * @param lostExpiry whether it has deleted the time to live that came with a field
    * @param newestTimestamp highest timestamp of the key there
    */
-  public record Stored(NodeId from, boolean caughtUp, boolean concurrent, long newestTimestamp)
+  public record Stored(
+      NodeId from, boolean caughtUp, boolean concurrent, boolean lostExpiry, long newestTimestamp)
       implements Reply {}
 
   /** A node has a hint for {@code targets} on disk. */

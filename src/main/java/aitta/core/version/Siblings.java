@@ -161,11 +161,6 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
     return Numbers.hasTotals(versions);
   }
 
-  /** Whether the newest version was written by an addition. */
-  public boolean isAddition() {
-    return Numbers.isAdditionLast(versions);
-  }
-
   /** Copies siblings of a field with those of its object, which say what has ended with it. */
   public Siblings withObject(Siblings object) {
     return with(Related.to(object));
@@ -245,7 +240,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
    * @param written the writer's siblings, already joined into these
    */
   public long timestampToExceed(Siblings written) {
-    if (written.isAddition()) {
+    if (Numbers.isAdditionLast(written.versions)) {
       return newest.equals(written.newest) ? 0 : newest.timestamp() + 1;
     }
     boolean losesByDot =

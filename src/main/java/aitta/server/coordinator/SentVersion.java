@@ -78,7 +78,11 @@ final class SentVersion {
       shared.clock().observe(stored.newestTimestamp());
       shared.assigner().recordPosition(route.range(), from, stored.incarnation(), stored.seqNr());
       return new WriteRound.Stored(
-          from, stored.caughtUp(), stored.concurrent(), stored.newestTimestamp());
+          from,
+          stored.caughtUp(),
+          stored.concurrent(),
+          stored.lostExpiry(),
+          stored.newestTimestamp());
     }
     if (reply instanceof PeerMessage.HintStored hint) {
       return new WriteRound.HintStored(from, hint.targets());

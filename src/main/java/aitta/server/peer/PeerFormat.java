@@ -114,7 +114,7 @@ public final class PeerFormat {
       }
     } else if (message instanceof PeerMessage.Stored stored) {
       start(out, 67, stored).putLong(stored.newestTimestamp());
-      out.putByte(flags(stored.caughtUp(), stored.concurrent()))
+      out.putByte(flags(stored.caughtUp(), stored.concurrent()) | (stored.lostExpiry() ? 4 : 0))
           .putLong(stored.incarnation())
           .putVarint(stored.seqNr());
     } else if (message instanceof PeerMessage.HintStored stored) {
@@ -223,7 +223,7 @@ public final class PeerFormat {
         long incarnation = in.getLong();
         long seqNr = in.getVarint();
         return new PeerMessage.Stored(
-            id, newest, (flags & 1) != 0, (flags & 2) != 0, incarnation, seqNr);
+            id, newest, (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0, incarnation, seqNr);
       case 68:
         return new PeerMessage.HintStored(id, new HashSet<>(readNodes(in)));
       case 70:

@@ -252,8 +252,9 @@ public sealed interface PeerMessage {
    * @param newestTimestamp timestamp of the newest version in this replica, for buckets with the
    *     policy {@code latest}; 0 for none
    * @param caughtUp whether the replica had caught up; otherwise it may miss a newer version
-   * @param concurrent whether the replica has something that the writer has missed: another
-   *     version, fields of the object, or a delete of the time to live that came with a field
+   * @param concurrent whether the replica has several versions of the key now
+   * @param lostExpiry whether a field lives on there without the time to live that came with it:
+   *     its writer has missed a write or delete of the object
    * @param incarnation replica incarnation; 0 in replies of hint stores
    * @param seqNr number of the event that made the write durable, or of a later one
    */
@@ -262,11 +263,12 @@ public sealed interface PeerMessage {
       long newestTimestamp,
       boolean caughtUp,
       boolean concurrent,
+      boolean lostExpiry,
       long incarnation,
       long seqNr)
       implements Reply {
     public Stored(long id, long newestTimestamp) {
-      this(id, newestTimestamp, true, false, 0, 0);
+      this(id, newestTimestamp, true, false, false, 0, 0);
     }
   }
 

@@ -81,10 +81,7 @@ final class KeyWrites {
     if (hasFields) {
       besideFields.add(key);
     }
-    boolean isConcurrent =
-        joined.versions().size() > 1 && !incoming.isAddition()
-            || hasFields
-            || key.isPart() && hasLostExpiry(key, incoming);
+    boolean isConcurrent = joined.versions().size() > 1 || hasFields;
     boolean isObjectLast = !state.isWaiting(key) && state.isWaiting(key.object());
     pending.waitFor(
         isObjectLast ? key.object() : key, // where the field was there before
@@ -93,21 +90,32 @@ final class KeyWrites {
             joined.timestampToExceed(incoming),
             isCaughtUp.getAsBoolean(),
             isConcurrent,
+            key.isPart() && hasLostExpiry(key, incoming),
             reply));
   }
 
-  /** Whether the time to live that came with a field has ended here by a delete of its object. */
+  /**
+   * Whether a write or delete of the object has ended the time to live that came with a field, and
+   * not the field's newest version.
+   */
   private boolean hasLostExpiry(Key field, Siblings incoming) {
-    Siblings object = incoming.related().object();
-    long expires = object == null ? 0 : ObjectEnd.of(object).expiresAtMillis();
-    return expires > shared.clock().millis()
-        && expires > ObjectEnd.of(siblings.newest(field.object())).expiresAtMillis();
+    Siblings sent = incoming.related().object();
+    long expires = sent == null ? 0 : ObjectEnd.of(sent).expiresAtMillis();
+    if (expires == 0 || expires <= shared.clock().millis()) {
+      return false;
+    }
+    ObjectEnd end = ObjectEnd.of(siblings.newest(field.object()));
+    long newest = incoming.highestTimestamp();
+    return end.expiresAtMillis() < expires
+        && incoming.versions().stream()
+            .anyMatch(one -> one.timestamp() == newest && !end.hasEnded(one, 0));
   }
 
   /** Joins siblings of an object that have come with one of its fields. */
   private void joinObject(Key object, Siblings ends) {
     Siblings before = siblings.newest(object);
     if (!before.includes(ends)) {
+      shared.clock().observe(ends.highestTimestamp());
       dropFieldsIfEnded(object, before, state.join(object, before, ends));
     }
   }
@@ -217,7 +225,7 @@ final class KeyWrites {
     pending.waitFor(
         key,
         new PendingAcknowledgements.Waiter(
-            0, assigned.timestamp(), isCaughtUp.getAsBoolean(), false, waiting::stored));
+            0, assigned.timestamp(), isCaughtUp.getAsBoolean(), false, false, waiting::stored));
   }
 
   /**

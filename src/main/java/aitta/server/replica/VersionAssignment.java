@@ -91,6 +91,9 @@ public final class VersionAssignment {
     if (next == null) {
       return NextVersion.NoNumber.INSTANCE;
     }
+    if (!made.isEmpty() && next.begins()) { // it has ended since, and must not come back as 0
+      return new NextVersion.NeverAssigned(dot.counter(), 0);
+    }
     long timestamp = HybridTime.next(Math.max(above, current.highestTimestamp()), nowMillis);
     long expires = next.begins() ? expiryOf(write) : next.expiresAtMillis();
     Version version =

@@ -58,7 +58,7 @@ class PlainWriteTest {
   }
 
   private static WriteRound.Stored stored(String owner, boolean concurrent) {
-    return new WriteRound.Stored(node(owner), true, concurrent, 0);
+    return new WriteRound.Stored(node(owner), true, concurrent, false, 0);
   }
 
   /** Has the first version assigned and sent. */
@@ -135,15 +135,19 @@ class PlainWriteTest {
                 false,
                 Duration.ofSeconds(10)));
     send(add, A1);
-    add.at(0).replied(stored("b", true));
+    WriteRound.Stored objection = new WriteRound.Stored(node("b"), true, false, true, 0);
+    add.at(0).replied(objection);
     add.at(0).replied(stored("a", false));
+    assertThat(add.steps()).containsExactly(new WriteStep.ReadRow(field));
+    assertThat(add.at(0).waitsForOwners()).isTrue(); // they refuse that read for a moment
+    add.at(add.wakeAt()).wake(route(1, "a", "b", "c"));
     assertThat(add.steps()).containsExactly(new WriteStep.ReadRow(field));
     add.at(0).contextRead(Context.ofDot(new Dot(2, 1)), true); // a total that goes on counting
     assertThat(add.steps()).containsExactly(new WriteStep.Assign(Context.ofDot(A1.dot()), 0));
     add.at(0).assigned(A2, true);
     add.steps();
     add.at(0).replied(stored("a", false));
-    add.at(0).replied(stored("b", true)); // a delete that came since
+    add.at(0).replied(objection); // a delete that came since
     assertThat(add.steps()).containsExactly(new WriteStep.Succeed(A2, 2));
   }
 
@@ -151,7 +155,7 @@ class PlainWriteTest {
   void aWriteToALatestBucketIsNewerThanWhatOwnersHave() {
     PlainWrite latest = write(false, true);
     send(latest, A1);
-    latest.at(0).replied(new WriteRound.Stored(node("b"), true, false, 7));
+    latest.at(0).replied(new WriteRound.Stored(node("b"), true, false, false, 7));
     assertThat(latest.steps()).containsExactly(new WriteStep.Assign(Context.ofDot(A1.dot()), 7));
   }
 

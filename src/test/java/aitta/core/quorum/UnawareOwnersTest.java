@@ -28,7 +28,7 @@ class UnawareOwnersTest {
   }
 
   private static Stored stored(String owner) {
-    return new Stored(node(owner), true, false, 0);
+    return new Stored(node(owner), true, false, false, 0);
   }
 
   @Test

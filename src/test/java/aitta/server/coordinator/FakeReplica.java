@@ -136,7 +136,7 @@ final class FakeReplica {
       state.store(write.key(), current, version);
       clock.observe(version.timestamp());
       PeerMessage.Stored stored =
-          new PeerMessage.Stored(0, version.timestamp(), caughtUp, false, 0, 0);
+          new PeerMessage.Stored(0, version.timestamp(), caughtUp, false, false, 0, 0);
       await(() -> waiting.stored(stored), () -> failed(0, waiting::stored));
     }
   }
@@ -146,7 +146,13 @@ final class FakeReplica {
     Siblings joined = state.join(key, newest(key), incoming);
     PeerMessage.Stored stored =
         new PeerMessage.Stored(
-            id, joined.timestampToExceed(incoming), caughtUp, joined.versions().size() > 1, 0, 0);
+            id,
+            joined.timestampToExceed(incoming),
+            caughtUp,
+            joined.versions().size() > 1,
+            false,
+            0,
+            0);
     await(() -> reply.accept(stored), () -> failed(id, reply));
   }
 

@@ -90,9 +90,10 @@ final class MessageSamples {
                 all.put("forward-" + name, new PeerMessage.Forward(7, write, 1500, SEEN)));
     all.put("full", new PeerMessage.DataReply(8, SET, true));
     all.put("known", new PeerMessage.DigestReply(9, SET.digest(), false));
-    all.put("stored", new PeerMessage.Stored(10, 1L << 41, true, false, -3, 400));
-    all.put("stored-behind", new PeerMessage.Stored(10, 1L << 41, false, false, -3, 400));
-    all.put("stored-concurrent", new PeerMessage.Stored(10, 1L << 41, true, true, -3, 400));
+    all.put("stored", new PeerMessage.Stored(10, 1L << 41, true, false, false, -3, 400));
+    all.put("stored-behind", new PeerMessage.Stored(10, 1L << 41, false, false, false, -3, 400));
+    all.put("stored-concurrent", new PeerMessage.Stored(10, 1L << 41, true, true, false, -3, 400));
+    all.put("stored-lost-expiry", new PeerMessage.Stored(10, 1L << 41, true, false, true, -3, 400));
     all.put("kept", new PeerMessage.HintStored(11, Set.of(NODE)));
     all.putAll(ofRanges());
     all.putAll(ofOwners());

@@ -4,12 +4,17 @@ import static aitta.server.replica.ReplicaUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
+import aitta.core.quorum.Request;
+import aitta.core.version.Context;
 import aitta.core.version.Dot;
+import aitta.core.version.Newest;
+import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +31,8 @@ class DeletedExpiryTest {
     get(replica.assign(Writes.until(Writes.put(APPLES, "1"), inAnHour)).stored());
     Siblings cart = replica.fetch(CART);
     Version delete = Version.tombstone(new Dot(7, 1), cart.highestTimestamp() + 1, false);
-    get(replica.store(CART, cart.write(cart.context(), delete)));
+    Context seen = cart.context().join(replica.fetch(APPLES).context());
+    get(replica.store(CART, cart.write(seen, delete)));
     return cart;
   }
 
@@ -34,9 +40,13 @@ class DeletedExpiryTest {
   void anOwnerObjectsToAFieldThatComesWithTheDeletedTimeToLive(@TempDir Path dir) {
     try (TestSystem system = TestSystem.real(dir)) {
       ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
-      Siblings pears = Writes.set(8, 1, "2").withObject(deletedCart(replica));
+      Siblings cart = deletedCart(replica);
+      Siblings pears = Writes.set(8, 1, "2").withObject(cart);
       PeerMessage.Reply reply = get(replica.store(CART.inMap("pears"), pears));
-      assertThat(((PeerMessage.Stored) reply).concurrent()).isTrue();
+      assertThat(((PeerMessage.Stored) reply).lostExpiry()).isTrue();
+      Siblings ended = replica.fetch(APPLES).withObject(cart); // the delete has seen it
+      reply = get(replica.store(APPLES, ended));
+      assertThat(((PeerMessage.Stored) reply).lostExpiry()).isFalse();
     }
   }
 
@@ -49,5 +59,15 @@ class DeletedExpiryTest {
       get(replica.assign(Writes.until(Writes.put(APPLES, "2"), inTenMinutes)).stored());
       assertThat(ObjectEnd.of(replica.fetch(CART)).expiresAtMillis()).isEqualTo(inTenMinutes);
     }
+  }
+
+  /** The addition of 5 was sent as the first version, and a delete has ended that since. */
+  @Test
+  void anAdditionThatIsAssignedAgainDoesNotBringItsFieldBackAsZero() {
+    Dot first = new Dot(9, 1);
+    Siblings ended = new Siblings(Context.ofDot(first), List.of(), Newest.NONE);
+    Request.Write five = Writes.addition(APPLES, "5");
+    assertThat(VersionAssignment.add(new Dot(9, 2), ended, five, Context.ofDot(first), 0, 1))
+        .isInstanceOf(NextVersion.NeverAssigned.class);
   }
 }
