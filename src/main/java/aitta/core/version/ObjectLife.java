@@ -53,7 +53,8 @@ public final class ObjectLife {
     if (untilMillis == 0 && expires <= nowMillis) {
       return row;
     }
-    long timestamp = HybridTime.next(Math.max(above, row.highestTimestamp()), nowMillis);
+    long newest = Math.max(row.highestTimestamp(), known.highestTimestamp());
+    long timestamp = HybridTime.next(Math.max(above, newest), nowMillis);
     long least = HybridTime.millis(timestamp) + MOMENT_MILLIS;
     if (expires >= Math.max(least, untilMillis - Math.max(0, untilMillis - nowMillis) / 100)) {
       return row;

@@ -115,7 +115,6 @@ final class KeyWrites {
   private void joinObject(Key object, Siblings ends) {
     Siblings before = siblings.newest(object);
     if (!before.includes(ends)) {
-      shared.clock().observe(ends.highestTimestamp());
       dropFieldsIfEnded(object, before, state.join(object, before, ends));
     }
   }

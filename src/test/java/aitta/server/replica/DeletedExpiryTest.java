@@ -7,9 +7,11 @@ import aitta.core.model.Key;
 import aitta.core.quorum.Request;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
 import aitta.core.version.Newest;
 import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
+import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
@@ -69,5 +71,15 @@ class DeletedExpiryTest {
     Request.Write five = Writes.addition(APPLES, "5");
     assertThat(VersionAssignment.add(new Dot(9, 2), ended, five, Context.ofDot(first), 0, 1))
         .isInstanceOf(NextVersion.NeverAssigned.class);
+  }
+
+  /** It has the delete from its disk, and its clock is behind that one's. */
+  @Test
+  void aTimeToLiveIsLaterThanADeleteThatMayNotBeSent() {
+    Siblings known =
+        Siblings.of(Version.tombstone(new Dot(7, 1), HybridTime.ofMillis(5_000), false));
+    Siblings sent =
+        ObjectLife.updated(Siblings.EMPTY, known, () -> new Dot(8, 1), 60_000, 0, 2_000);
+    assertThat(ObjectEnd.of(known.join(sent)).expiresAtMillis()).isEqualTo(60_000);
   }
 }
