@@ -189,6 +189,10 @@ final class LeaderCoordinator implements Coordinator {
     if (running.isWanted()) {
       mayBeDone = true;
       shared.peers().tell(by, new PeerMessage.GoOn(underway.back()));
+      if (phase instanceof Pausing) { // else it is asked for again, and done twice
+        phase = new Asking(shared.routes().of(request.key()), by);
+        wakeAfter(CHECK_INTERVAL.toNanos());
+      }
     } else {
       shared.peers().tell(by, underway.unwanted());
       end(WriteOutcomes.UNWANTED);

@@ -60,6 +60,25 @@ class ConditionalTest {
     assertThat(cluster.readAt("d")).containsExactly("plain");
   }
 
+  /** Node d has lost sight of all owners for a moment, and was to ask again. */
+  @Test
+  void aWriteThatWasToldToGoOnIsNotAskedForAgain() {
+    FakeReplicas.Node d = cluster.node("d");
+    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Underway);
+    CompletableFuture<Outcome> write = d.submit(putIf("1", NOTHING_LIVE));
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    d.unreachable.addAll(d.replicaSet.owners());
+    cluster.pass(Duration.ofMillis(200));
+    cluster.network.release();
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof PeerMessage.Forwarded);
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    d.unreachable.clear();
+    cluster.pass(Duration.ofMillis(200));
+    cluster.network.release();
+    assertThat(cluster.get(write)).isInstanceOf(Outcome.WriteDone.class);
+  }
+
   @Test
   void aFieldIsNotWrittenWhileTheLeaderCannotSetItsTimeToLive() {
     cluster.node("a").sealed = true;
