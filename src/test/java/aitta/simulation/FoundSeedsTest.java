@@ -142,6 +142,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "3102004610, a conditional write that only seemed late failed as it waited for its turn",
     "3603002095, a time to live was taken for one from before a delete that its owner had missed",
     "1105001114, a conditional write was told to go on during a pause and then asked for again",
+    "9105001963, a repaired field came without the delete of its object and ended by an old time to live",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

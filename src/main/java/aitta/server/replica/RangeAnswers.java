@@ -5,6 +5,7 @@ import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.version.HybridTime;
 import aitta.core.version.ObjectEnd;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
@@ -18,7 +19,9 @@ import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -138,9 +141,13 @@ record RangeAnswers(
 
   private RangeMessage.SiblingsPage siblings(RangeMessage.FetchSiblings fetch) {
     List<RangeMessage.KeySiblings> page = new ArrayList<>();
+    Map<Key, Related> objects = new HashMap<>();
     int bytes = 0;
     for (Key key : fetch.keys()) {
       Siblings siblings = stored(RowNames.of(key));
+      if (key.isPart()) { // else it may end by a time to live that was deleted before its write
+        siblings = siblings.with(objects.computeIfAbsent(key.object(), this::relatedTo));
+      }
       bytes += SiblingsFormat.sizeBound(siblings);
       if (!page.isEmpty() && bytes > RangeMessage.MAX_PAGE_BYTES) {
         break;
@@ -148,6 +155,10 @@ record RangeAnswers(
       page.add(new RangeMessage.KeySiblings(key, siblings));
     }
     return new RangeMessage.SiblingsPage(fetch.id(), page);
+  }
+
+  private Related relatedTo(Key object) {
+    return Siblings.EMPTY.withObject(stored(RowNames.of(object))).related();
   }
 
   private Siblings stored(byte[] keyRow) {

@@ -15,6 +15,7 @@ import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
+import aitta.server.peer.RangeMessage;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -81,5 +82,20 @@ class DeletedExpiryTest {
     Siblings sent =
         ObjectLife.updated(Siblings.EMPTY, known, () -> new Dot(8, 1), 60_000, 0, 2_000);
     assertThat(ObjectEnd.of(known.join(sent)).expiresAtMillis()).isEqualTo(60_000);
+  }
+
+  /** An owner that has missed the delete would end it after that hour. */
+  @Test
+  void aFieldIsRepairedTogetherWithTheDeleteBeforeIt(@TempDir Path dir) {
+    try (TestSystem system = TestSystem.real(dir)) {
+      ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+      deletedCart(replica);
+      get(replica.assign(Writes.put(APPLES, "2")).stored());
+      int range = ReplicaUnderTest.TABLE.range();
+      PeerMessage.Reply page =
+          get(replica.ask(new RangeMessage.FetchSiblings(1, range, List.of(APPLES))));
+      Siblings apples = ((RangeMessage.SiblingsPage) page).siblings().get(0).siblings();
+      assertThat(apples.related().ends()).isEqualTo(replica.fetch(CART));
+    }
   }
 }

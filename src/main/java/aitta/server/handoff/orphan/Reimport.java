@@ -3,6 +3,7 @@ package aitta.server.handoff.orphan;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.backup.RestoreBatch;
@@ -163,7 +164,7 @@ final class Reimport {
       ReimportOffer offer =
           ReimportOffer.of(
               held,
-              one.siblings(),
+              one.siblings().with(Related.NOTHING),
               collections.getOrDefault(range, 0L),
               known.collections(),
               setup.keptSinceMillis().getAsLong());
