@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 final class ForwardedWrite extends WriteCoordinator {
   private final Coordinators.Accept from;
   private final long assignUntil; // then another owner gets the write
-  private final long id; // of the forwarding node's answers
+  private long id; // of the last question: a repeated answer must not approve the next version
   private AssignedVersion prepared; // waits for the forwarding node; null for none
   private AssignedVersion approved; // approved by that node; null for none
 
@@ -31,7 +31,6 @@ final class ForwardedWrite extends WriteCoordinator {
     super(shared, task, assignUntil, running, refused -> refuse(from, refused));
     this.from = from;
     this.assignUntil = assignUntil;
-    this.id = running.open(shared);
   }
 
   static Coordinator create(
@@ -80,6 +79,8 @@ final class ForwardedWrite extends WriteCoordinator {
     }
     prepared = version;
     Context made = Context.ofDot(version.dot());
+    shared.peers().close(id);
+    id = running.open(shared);
     tell(id, new ClientContext(made, version.timestamp()));
     return this;
   }
@@ -99,7 +100,7 @@ final class ForwardedWrite extends WriteCoordinator {
     if (!(message.reply() instanceof PeerMessage.GoOn)) {
       return super.onReplied(message);
     }
-    if (prepared == null) {
+    if (prepared == null || message.reply().id() != id) {
       return this;
     }
     approved = prepared;

@@ -240,7 +240,10 @@ class WriteCoordinator implements Coordinator {
       return onWake();
     }
     if (!running.isWanted()) {
-      running.answer(WriteOutcomes.UNWANTED);
+      running.answer(
+          task.mayBeStored()
+              ? WriteOutcomes.notMet(write.route(), request, 0)
+              : WriteOutcomes.UNWANTED);
       return end();
     }
     close();

@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -66,7 +68,8 @@ final class WriteForwarder implements Coordinator {
   private Asked asked;
   private Outcome settled; // outcome from an owner asked earlier
   private NodeId goesOn; // last owner that was told to go on; null for none
-  private int waiting;
+  private final Set<NodeId> waiting =
+      new HashSet<>(); // owners that were asked, and have not refused
   private Outcome lastRefusal;
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
 
@@ -118,7 +121,7 @@ final class WriteForwarder implements Coordinator {
     if (next == null) {
       return fallback();
     }
-    waiting++;
+    waiting.add(next);
     int left = shared.budgetMillis(deadlineNanos);
     int silence = silenceMillis(left);
     int patience = patienceMillis(left, silence);
@@ -184,7 +187,7 @@ final class WriteForwarder implements Coordinator {
    * stored a version before it handed the write back.
    */
   private boolean nothingDone() {
-    return waiting == 0 && !task.mayBeStored();
+    return waiting.isEmpty() && !task.mayBeStored();
   }
 
   private Outcome outcomeOf(WaitingWrite.Refused refused) {
@@ -217,8 +220,9 @@ final class WriteForwarder implements Coordinator {
     if (settled != null) {
       return message.from().equals(asked.owner()) ? end(settled) : this;
     }
-    waiting--;
-    boolean ownersChanged = waiting == 0 && Retry.isReplicaSetChanging(shared, message.reply());
+    waiting.remove(message.from());
+    boolean ownersChanged =
+        waiting.isEmpty() && Retry.isReplicaSetChanging(shared, message.reply());
     if (ownersChanged && Retry.isTime(shared, deadlineNanos)) {
       return restart();
     }
@@ -260,7 +264,9 @@ final class WriteForwarder implements Coordinator {
     asked = asked.working(shared.clock().nanos());
     if (underway.back() != 0) {
       if (!running.isWanted()) {
-        return end(WriteOutcomes.UNWANTED);
+        boolean mayBeDone = goesOn != null || task.mayBeStored();
+        return end(
+            mayBeDone ? WriteOutcomes.unanswered(route, write, goesOn) : WriteOutcomes.UNWANTED);
       }
       if (write.adds()) {
         asked = asked.until(deadlineNanos); // another owner would add a second time

@@ -13,6 +13,7 @@ import aitta.core.version.ObjectEnd;
 import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +101,31 @@ class AdditionTest {
     cluster.pass(Duration.ofSeconds(5));
     cluster.network.release();
     assertThat(cluster.get(slow)).isInstanceOf(Outcome.WriteDone.class);
+    assertThat(sum()).isEqualTo(1);
+  }
+
+  /** Owner b refuses late, and twice, while the next one adds. */
+  @Test
+  void aRepeatedRefusalIsNotTakenForThatOfAllOwners() {
+    FakeReplicas.Node d = cluster.node("d");
+    AtomicReference<Envelope> refusal = new AtomicReference<>();
+    cluster.node("b").sealed = true;
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          if (envelope.message() instanceof PeerMessage.Refused) {
+            refusal.compareAndSet(null, envelope);
+            return envelope == refusal.get();
+          }
+          return envelope.message() instanceof PeerMessage.Forwarded;
+        });
+    CompletableFuture<Outcome> addition = d.submit(add(1));
+    cluster.passUntil(() -> cluster.network.heldCount() == 2);
+    cluster.node("b").sealed = false;
+    d.peers.received(refusal.get());
+    d.peers.received(refusal.get());
+    cluster.pass(Duration.ofMillis(100));
+    cluster.network.release();
+    assertThat(cluster.get(addition)).isInstanceOf(Outcome.WriteDone.class);
     assertThat(sum()).isEqualTo(1);
   }
 
