@@ -91,6 +91,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
     boolean isAsking; // whether a question has no answer yet
     boolean isRecalled; // whether the leader has wished to be asked again meanwhile
     boolean hasWaited;
+    boolean mayBeServed; // as it waits at a leader, or an answer was lost
     boolean isDue; // whether it is to wait no longer
     boolean isLast; // whether it was asked a last time
     long failedNanos; // when the owners could not answer first, since their last answer
@@ -221,17 +222,37 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
       return this;
     }
     one.isAsking = false;
+    one.mayBeServed |=
+        outcome instanceof Outcome.NothingYet || outcome instanceof Outcome.QuorumNotMet;
     if (outcome instanceof Outcome.NothingYet nothing) {
       one.hasWaited = true;
       one.hasFailed = false;
       one.request = one.request.with(nothing.commands());
       wakeAfter(one.isDue || one.isRecalled ? Duration.ZERO : renewal(one), one);
-    } else if (outcome instanceof Outcome.CommandsDone || !isRetried(one, outcome)) {
+    } else if (outcome instanceof Outcome.CommandsDone) {
       end(one, outcome);
-    } else {
+    } else if (isRetried(one, outcome)) {
       timers.startSingleTimer(one, new Wake(one), PAUSE);
+    } else {
+      fail(one, outcome);
     }
     return this;
+  }
+
+  /** A refusal of the last question says nothing of earlier ones: a job may have been taken. */
+  private void fail(Waiting one, Outcome outcome) {
+    if (one.hasWaited) {
+      tellGone(one);
+    }
+    if (!one.mayBeServed || one.request.isRead() || outcome instanceof Outcome.QuorumNotMet) {
+      end(one, outcome);
+      return;
+    }
+    int quorum = routes.of(one.key()).owners().size() / 2 + 1;
+    end(
+        one,
+        new Outcome.QuorumNotMet(
+            quorum, 0, "the leader could not be asked again; it may have been done"));
   }
 
   /**
@@ -243,7 +264,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
       one.failedNanos = clock.nanos();
     }
     return one.hasWaited && !one.isLast
-        || (outcome instanceof Outcome.QuorumNotMet || outcome instanceof Outcome.Busy)
+        || (one.mayBeServed || outcome instanceof Outcome.Busy)
             && clock.nanos() - one.failedNanos < RETRY_NANOS;
   }
 

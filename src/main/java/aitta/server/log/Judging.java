@@ -206,6 +206,9 @@ final class Judging {
    * @param turn null if there is none at present
    */
   void keepTurn(boolean leads, Position turn) {
+    if (!leads) {
+      slow = null; // it is looked up again, as another leader may do it meanwhile
+    }
     if (aside != null && (!leads || turn != null && !turn.equals(aside.turn()))) {
       aside.stop();
       aside.request().refer(null);

@@ -183,8 +183,9 @@ final class Waiters {
         () -> {
           long before = objects.changes();
           Outcome outcome = judge.apply(run, objects);
-          // Also "nothing" is kept: an earlier question may still be on its way, and take a job.
-          boolean isKept = objects.changes() != before || client.back() == 0 && !run.isRead();
+          // Also "nothing" and errors are kept: an earlier question may still be on its way, and
+          // take a job.
+          boolean isKept = objects.changes() != before || !run.isRead();
           if (isKept && outcome instanceof Outcome.CommandsDone done) {
             objects.answers().keep(client.id(), client.number(), done.reply());
           }

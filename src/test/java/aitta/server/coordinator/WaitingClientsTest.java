@@ -97,6 +97,16 @@ class WaitingClientsTest {
     assertThat(peers.openCount()).isZero();
   }
 
+  /** The leader has served the client, and that answer was lost. */
+  @Test
+  void aLastQuestionThatThisNodeRefusesIsAskedAgain() throws InterruptedException {
+    begin(1);
+    answer(NOTHING);
+    assertThat(answer(new Outcome.Overloaded("too many")).waiter().back()).isZero();
+    answer(JOB);
+    assertThat(told()).isEqualTo(JOB);
+  }
+
   /** Both come to this node at once, by different ways. */
   @Test
   void theWishToBeAskedAgainMayOvertakeAnAnswer() throws InterruptedException {
