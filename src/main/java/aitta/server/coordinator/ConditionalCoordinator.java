@@ -212,11 +212,14 @@ final class ConditionalCoordinator implements Coordinator {
       wakeAfter(CHECK_INTERVAL);
     }
 
-    /** Owners refuse nothing as late before the deadline: only the client's node does. */
+    /**
+     * A refusal as late is that of the client's node, or of an owner after this node's clock has
+     * stood still. In the second case the client still waits, and its node asks again.
+     */
     @Override
     public void replied(NodeId from, PeerMessage.Reply reply) {
       if (isRefusedAsLate(reply)) {
-        end(WriteOutcomes.UNWANTED);
+        end(FOR_NEXT_LEADER);
       } else if (reply instanceof PeerMessage.GoOn) {
         if (write.key().isPart() && write.untilMillis() != 0) {
           become(new Prolonging()).begin(version);

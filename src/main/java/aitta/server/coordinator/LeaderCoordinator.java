@@ -151,8 +151,12 @@ final class LeaderCoordinator implements Coordinator {
       } else {
         confirmWanted(from, underway);
       }
-    } else if (phase instanceof Asking asking && from.equals(asking.asked)) {
-      asking.refused(reply);
+    } else {
+      shared.peers().close(id); // a question that this refusal has overtaken is void
+      id = 0;
+      if (phase instanceof Asking asking) {
+        asking.refused(reply);
+      }
     }
     return isClosed ? ENDED : this;
   }
@@ -195,7 +199,7 @@ final class LeaderCoordinator implements Coordinator {
       }
     } else {
       shared.peers().tell(by, underway.unwanted());
-      end(WriteOutcomes.UNWANTED);
+      end(mayBeDone ? notMet("were led by " + by + whatWasDone(true)) : WriteOutcomes.UNWANTED);
     }
   }
 

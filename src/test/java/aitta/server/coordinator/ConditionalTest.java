@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,28 @@ class ConditionalTest {
     d.unreachable.clear();
     cluster.pass(Duration.ofMillis(200));
     cluster.network.release();
+    assertThat(cluster.get(write)).isInstanceOf(Outcome.WriteDone.class);
+  }
+
+  /** The leader asks whether to go on, gives the write back, and its question comes last. */
+  @Test
+  void aQuestionThatItsLeaderHasTakenBackIsNotWaitedFor() {
+    FakeReplicas.Node d = cluster.node("d");
+    AtomicReference<Envelope> question = new AtomicReference<>();
+    cluster.network.holdWhere(
+        (to, envelope) ->
+            envelope.message() instanceof PeerMessage.Underway
+                && question.compareAndSet(null, envelope));
+    CompletableFuture<Outcome> write = d.submit(putIf("1", NOTHING_LIVE));
+    cluster.passUntil(() -> question.get() != null);
+    PeerMessage.Underway underway = (PeerMessage.Underway) question.get().message();
+    cluster.network.lose();
+    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.LeaderIs);
+    d.peers.tell(cluster.node("a").id, underway.unwanted()); // as an owner may say, too
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    cluster.network.lose();
+    d.peers.tell(d.id, new PeerMessage.LeaderIs(underway.id(), List.of()));
+    d.peers.received(question.get());
     assertThat(cluster.get(write)).isInstanceOf(Outcome.WriteDone.class);
   }
 
