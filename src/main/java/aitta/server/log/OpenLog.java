@@ -16,7 +16,6 @@ import aitta.server.replica.RowLog;
 import aitta.server.replica.RowsChanged;
 import aitta.server.storage.TableId;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -111,7 +110,7 @@ final class OpenLog {
   /** Begins to vote, and perhaps to lead. */
   void begin(Set<NodeId> reachable) {
     tell(Fact.Signal.TICK);
-    for (NodeId owner : owners()) {
+    for (NodeId owner : shared.members().apply(table.range()).owners()) {
       if (!reachable.contains(owner)) {
         tell(new Fact.PeerGone(owner));
       }
@@ -121,8 +120,16 @@ final class OpenLog {
 
   /** Learns which nodes can be reached, and perhaps of new owners. */
   void reach(Set<NodeId> before, Set<NodeId> nodes) {
-    tell(new Fact.Reconfigured(shared.members().apply(table.range())));
-    for (NodeId owner : owners()) {
+    Members members = shared.members().apply(table.range());
+    tell(new Fact.Reconfigured(members));
+    for (NodeId former : members.before()) { // it may have gone while it was an owner
+      if (!members.owners().contains(former)
+          && !before.contains(former)
+          && nodes.contains(former)) {
+        tell(new Fact.PeerBack(former));
+      }
+    }
+    for (NodeId owner : members.owners()) {
       if (before.contains(owner) != nodes.contains(owner)) {
         tell(nodes.contains(owner) ? new Fact.PeerBack(owner) : new Fact.PeerGone(owner));
       }
@@ -177,10 +184,6 @@ final class OpenLog {
     } else if (message == LogReplica.Due.REST) {
       served.close();
     }
-  }
-
-  private List<NodeId> owners() {
-    return shared.members().apply(table.range()).owners();
   }
 
   private void tell(Fact fact) {
