@@ -215,6 +215,7 @@ public final class PartsRound {
     return new Answer(new PartPage(List.copyOf(parts), end), answered, repairs);
   }
 
+  /** A field goes with its object's row, or it could end by a time to live that was deleted. */
   private Map<NodeId, List<PartPage.Part>> repairs(Map<Key, Siblings> merged) {
     Map<NodeId, List<PartPage.Part>> repairs = new LinkedHashMap<>();
     slots.forEach(
@@ -224,7 +225,8 @@ public final class PartsRound {
               (key, siblings) -> {
                 Siblings all = merged.get(key);
                 if (all != null && stale.size() < MAX_REPAIRS && !siblings.includes(all)) {
-                  stale.add(new PartPage.Part(key, all));
+                  Siblings object = merged.getOrDefault(key.object(), Siblings.EMPTY);
+                  stale.add(new PartPage.Part(key, key.isPart() ? all.withObject(object) : all));
                 }
               });
           if (!stale.isEmpty()) {

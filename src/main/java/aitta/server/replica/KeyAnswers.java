@@ -65,7 +65,9 @@ record KeyAnswers(
     }
     Related fields = parts.toEnd(fetch.key());
     if (stored.isNumber()) { // its totals are needed, not only their dots
-      return new PeerMessage.DataReply(fetch.id(), stored.with(fields), caughtUp);
+      Siblings sent =
+          fetch.key().isPart() ? siblings.withObject(fetch.key(), stored) : stored.with(fields);
+      return new PeerMessage.DataReply(fetch.id(), sent, caughtUp);
     }
     Digest digest = new Digest(stored.context().join(fields.fields()), List.of(), fields.newest());
     return new PeerMessage.DigestReply(fetch.id(), digest, caughtUp);

@@ -47,6 +47,24 @@ class PartsRoundTest {
     assertThat(answer.repairs()).containsOnlyKeys(node("a"));
   }
 
+  @Test
+  void aFieldIsRepairedTogetherWithTheDeleteOfItsObject() {
+    PartRange all = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 100);
+    PartsRound round = new PartsRound(all, nodes("a", "b"), 2, false);
+    round.step();
+    Siblings old = with(Siblings.EMPTY, 1, 5);
+    Siblings delete = Siblings.of(Version.tombstone(new Dot(8, 1), 1, false));
+    PartPage.Part object = new PartPage.Part(MEMBER.object(), delete);
+    PartPage.Part field = new PartPage.Part(MEMBER, with(old, 2, 9));
+    round.replied(node("a"), page(old), true);
+    round.replied(node("b"), new PartPage(List.of(object, field), new byte[0]), true);
+    round.step();
+    PartPage.Part none = new PartPage.Part(MEMBER.object(), Siblings.EMPTY);
+    round.replied(node("a"), new PartPage(List.of(none), new byte[0]), true);
+    assertThat(((PartsRound.Answer) round.step()).repairs().get(node("a")))
+        .contains(new PartPage.Part(MEMBER, field.siblings().withObject(delete)));
+  }
+
   /** The page of A ends early as its values are large, which B has missed. */
   @Test
   void nobodyIsAskedForFieldsBehindTheShortestPage() {

@@ -3,7 +3,6 @@ package aitta.server.handoff.orphan;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.backup.RestoreBatch;
@@ -115,7 +114,9 @@ final class Reimport {
         Key key = RowNames.keyOf(scan.row());
         int leaf = MerkleTree.leafOf(key.token(), ranges, ours.length);
         if (theirs.length != ours.length || ours[leaf] != theirs[leaf]) {
-          take(key, SiblingsFormat.decode(scan.value()));
+          Siblings held = SiblingsFormat.decode(scan.value());
+          byte[] object = key.isPart() ? state.get(replica, RowNames.of(key.object())) : null;
+          take(key, object == null ? held : held.withObject(SiblingsFormat.decode(object)));
         }
       }
     }
@@ -164,7 +165,7 @@ final class Reimport {
       ReimportOffer offer =
           ReimportOffer.of(
               held,
-              one.siblings().with(Related.NOTHING),
+              one.siblings(),
               collections.getOrDefault(range, 0L),
               known.collections(),
               setup.keptSinceMillis().getAsLong());
