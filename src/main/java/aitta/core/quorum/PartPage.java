@@ -18,6 +18,13 @@ public record PartPage(List<Part> parts, byte[] last) {
     parts = List.copyOf(parts);
   }
 
+  /**
+   * @param nowMillis wall clock: decides what has expired
+   */
+  public boolean hasLive(long nowMillis) {
+    return parts.stream().anyMatch(part -> part.siblings().hasLive(nowMillis));
+  }
+
   public boolean hasMore() {
     return last.length > 0;
   }

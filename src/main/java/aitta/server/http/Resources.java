@@ -61,7 +61,7 @@ final class Resources {
     FieldRoutes fields = new FieldRoutes(backend, settings, backendCall, clock);
     ObjectRoutes objects = new ObjectRoutes(backend, settings, bodies, backendCall, fields, clock);
     whenReady(ALL, OBJECT, call -> objects.answer(call, null));
-    TouchRoutes touch = new TouchRoutes(backend, settings, backendCall, clock);
+    TouchRoutes touch = new TouchRoutes(backend, settings, backendCall, fields, clock);
     whenReady("POST", OBJECT + "/touch", touch::answer);
     whenReady("POST", OBJECT + "/add", call -> objects.add(call, null));
     for (PartKind kind : PartKind.values()) {

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
+import aitta.core.quorum.PartPage;
 import aitta.core.quorum.Request;
 import aitta.core.version.Precondition;
+import aitta.core.version.Siblings;
 import aitta.server.settings.BucketSamples;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,19 @@ class TouchTest {
     assertThat(several.text()).contains("/problems/too-many-siblings");
     edge.ask("DELETE " + KEY);
     assertThat(edge.ask(TOUCH + "?ttl=1h").status()).isEqualTo(404);
+  }
+
+  /** One owner has missed that the object has ended, and a quorum has no field of it. */
+  @Test
+  void doesNotBringBackFieldsOfWhichOnlyOneOwnerSpeaks() throws Exception {
+    edge.backend.script =
+        request ->
+            CompletableFuture.completedFuture(
+                request instanceof Request.Read
+                    ? new Outcome.ReadDone(Siblings.EMPTY, 2, 3, true)
+                    : new Outcome.PartsRead(new PartPage(List.of(), new byte[0]), 2, 3));
+    assertThat(edge.ask(TOUCH + "?ttl=1h").status()).isEqualTo(404);
+    assertThat(edge.backend.requests).noneMatch(Request.Write.class::isInstance);
   }
 
   /** A weaker read could miss a key that is there. */

@@ -7,6 +7,8 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.quorum.Outcome;
+import aitta.core.quorum.PartOrder;
+import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientView;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +37,8 @@ record DisputedKeys(
     Function<Request, CompletionStage<Outcome>> submit,
     Supplier<Duration> left,
     long nowMillis) {
+  /** Fields that are read of an object; if it has more, it counts as there. */
+  private static final int FIELDS = 100;
 
   /** Returns the page as a quorum has it. */
   CompletionStage<ListOutcome> settle(ListOutcome.Page page, Set<String> disputed) {
@@ -77,7 +81,29 @@ record DisputedKeys(
     int end = row.indexOf('\0');
     byte[] name = row.substring(end + 1).getBytes(StandardCharsets.ISO_8859_1);
     Key key = new Key(row.substring(0, end), name);
-    return submit.apply(new Request.Read(key, ConsistencyLevel.QUORUM, true, left.get()));
+    return submit
+        .apply(new Request.Read(key, ConsistencyLevel.QUORUM, true, left.get()))
+        .thenCompose(
+            outcome ->
+                outcome instanceof Outcome.ReadDone done && done.hasFields()
+                    ? withFields(key, done)
+                    : CompletableFuture.completedStage(outcome));
+  }
+
+  /** Asks a quorum for the fields, as the owner that speaks of them may have missed their end. */
+  private CompletionStage<Outcome> withFields(Key key, Outcome.ReadDone object) {
+    PartRange first = new PartRange(PartOrder.NAME, new byte[0], new byte[0], FIELDS);
+    return submit
+        .apply(new Request.ReadParts(key, first, ConsistencyLevel.QUORUM, true, left.get()))
+        .thenApply(
+            outcome -> {
+              if (!(outcome instanceof Outcome.PartsRead parts)) {
+                return outcome;
+              }
+              boolean mayHave = parts.page().hasMore() || parts.page().hasLive(nowMillis);
+              return new Outcome.ReadDone(
+                  object.siblings(), object.answered(), object.n(), mayHave);
+            });
   }
 
   /** Returns what is there now; null for nothing. */

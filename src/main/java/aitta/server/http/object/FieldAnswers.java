@@ -35,7 +35,7 @@ final class FieldAnswers {
   static HttpResponse ofObject(
       Outcome.PartsRead read, ObjectAnswers answers, ReadConditions conditions) {
     long now = answers.bucket().expiryMillis(answers.clock().getAsLong());
-    if (!hasLive(read, now)) {
+    if (!read.page().hasLive(now)) {
       return answers.toTouchOfNothing(read, Siblings.EMPTY);
     }
     HttpResponse answer =
@@ -52,7 +52,7 @@ final class FieldAnswers {
   /** Answers a get of a batch that found an object with fields. */
   static BatchAnswer.Result toOperation(Outcome.PartsRead read, ObjectAnswers answers) {
     long now = answers.bucket().expiryMillis(answers.clock().getAsLong());
-    return hasLive(read, now)
+    return read.page().hasLive(now)
         ? BatchAnswer.Result.of(
             show(read.page(), kindOf(read.page(), now), answers.bucket().latest(), now).document(),
             token(read, answers, now))
@@ -86,11 +86,6 @@ final class FieldAnswers {
     }
     Context seen = read.object().context().join(Context.ofDots(dots));
     return answers.tokenIfAccepted(new ClientContext(seen, timestamp, read.object().totals()));
-  }
-
-  /** Whether a page has a live field. */
-  static boolean hasLive(Outcome.PartsRead read, long nowMillis) {
-    return read.page().parts().stream().anyMatch(part -> part.siblings().hasLive(nowMillis));
   }
 
   /**

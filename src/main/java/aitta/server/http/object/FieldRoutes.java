@@ -134,16 +134,13 @@ public record FieldRoutes(
    */
   private CompletionStage<Outcome> readFields(
       Request.Read read, ClientContext object, long endNanos, Caller caller) {
-    PartRange range = new PartRange(PartOrder.NAME, new byte[0], new byte[0], DEFAULT_LIMIT);
-    return read(
-            new Request.ReadParts(read.key(), range, read.r(), read.strict(), until(endNanos)),
-            caller)
+    return firstFields(read, until(endNanos), caller)
         .thenCompose(
             found -> {
               if (!(found instanceof Outcome.PartsRead parts)) {
                 return CompletableFuture.completedFuture(found);
               }
-              return FieldAnswers.hasLive(parts, expiryMillis(read.key()))
+              return parts.page().hasLive(expiryMillis(read.key()))
                   ? CompletableFuture.completedFuture(
                       new Outcome.PartsRead(
                           parts.page(), parts.answered(), parts.n(), object.join(parts.object())))
@@ -151,6 +148,12 @@ public record FieldRoutes(
                       new Request.Read(read.key(), read.r(), read.strict(), until(endNanos)),
                       caller);
             });
+  }
+
+  /** Reads the first page of an object that has a live field, or else its last page. */
+  CompletionStage<Outcome> firstFields(Request.Read read, Duration timeout, Caller caller) {
+    PartRange range = new PartRange(PartOrder.NAME, new byte[0], new byte[0], DEFAULT_LIMIT);
+    return read(new Request.ReadParts(read.key(), range, read.r(), read.strict(), timeout), caller);
   }
 
   private long expiryMillis(Key key) {
@@ -170,7 +173,7 @@ public record FieldRoutes(
             outcome -> {
               if (!(outcome instanceof Outcome.PartsRead parts)
                   || !parts.page().hasMore()
-                  || FieldAnswers.hasLive(parts, expiryMillis(read.key()))) {
+                  || parts.page().hasLive(expiryMillis(read.key()))) {
                 return CompletableFuture.completedFuture(outcome);
               }
               PartRange range = read.range().from(PartOrder.next(parts.page().last()));

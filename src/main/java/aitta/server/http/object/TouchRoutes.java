@@ -42,7 +42,11 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * @param clock wall clock, ms since 1970
  */
 public record TouchRoutes(
-    Backend backend, EdgeSettings settings, BackendCall backendCall, LongSupplier clock) {
+    Backend backend,
+    EdgeSettings settings,
+    BackendCall backendCall,
+    FieldRoutes fields,
+    LongSupplier clock) {
   static final List<String> PARAMETERS = List.of("ttl", "timeout");
 
   /** Limit on retries, each after another write won. */
@@ -100,9 +104,21 @@ public record TouchRoutes(
                 // An owner may speak of fields that the newest value has replaced.
                 boolean hasValue = done.siblings().hasLive(clock.getAsLong());
                 return done.hasFields() && !hasValue
-                    ? touchFields(done.siblings())
+                    ? fields
+                        .firstFields(read, left(), caller)
+                        .thenCompose(found -> touchIfLive(done, found))
                     : follow(outcome, done.siblings(), 1);
               });
+    }
+
+    /** The owner that spoke of fields may have missed their end: a touch would bring them back. */
+    private CompletionStage<HttpResponse> touchIfLive(Outcome.ReadDone object, Outcome found) {
+      if (!(found instanceof Outcome.PartsRead parts)) {
+        return answer(answers.toWrite(found, false, null));
+      }
+      return parts.page().hasLive(clock.getAsLong())
+          ? touchFields(object.siblings())
+          : follow(object, object.siblings(), 1);
     }
 
     private CompletionStage<HttpResponse> touchFields(Siblings object) {

@@ -7,6 +7,7 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.quorum.Outcome;
+import aitta.core.quorum.PartPage;
 import aitta.core.quorum.Request;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
@@ -36,6 +37,13 @@ class DisputedKeysTest {
     return new DisputedKeys(
             request,
             read -> {
+              if (read instanceof Request.ReadParts) {
+                Siblings field = read.key().encodedName().equals("set") ? WRITTEN : DELETED;
+                List<PartPage.Part> fields =
+                    List.of(new PartPage.Part(read.key().inMap("f"), field));
+                return CompletableFuture.completedFuture(
+                    new Outcome.PartsRead(new PartPage(fields, new byte[0]), 2, 3));
+              }
               assertThat(((Request.Read) read).strict()).isTrue();
               return CompletableFuture.completedFuture(reads.get(read.key().encodedName()));
             },
@@ -65,6 +73,12 @@ class DisputedKeysTest {
     assertThat(names.next()).isEqualTo("b\0z");
     ListOutcome.Page values = (ListOutcome.Page) settle(Show.VALUES, reads, "written");
     assertThat(values.entries().get(0).versions()).containsExactly(VALUE);
+  }
+
+  @Test
+  void fieldsOfWhichOnlyOneOwnerSpeaksAreNotListed() {
+    Map<String, Outcome> reads = Map.of("deleted", read(DELETED, true));
+    assertThat(((ListOutcome.Page) settle(Show.KEYS, reads, "deleted")).entries()).isEmpty();
   }
 
   @Test
