@@ -87,7 +87,14 @@ final class FieldScenes {
     return theme >= Plan.FIRST_SEED_WITH_LEASES && theme < Plan.FIRST_SEED_WITH_LIVES;
   }
 
+  static boolean havePages(long seed) {
+    return seed >= Plan.FIRST_SEED_WITH_PAGES && seed < Plan.FIRST_SEED_WITH_LIVES;
+  }
+
   static Plan plan(long seed, SplittableRandom random) {
+    if (havePages(seed)) {
+      return absences(seed, random);
+    }
     if (seed >= Plan.FIRST_SEED_WITH_LEASES) {
       return lives(seed, random);
     }
@@ -136,6 +143,27 @@ final class FieldScenes {
       scenes.after(random.nextLong(random.nextInt(3) == 0 ? 20_000 : 3_000));
     }
     int nodes = isCutOff ? MOST_NODES : 3 + random.nextInt(2);
+    return new Plan(seed, nodes, nodes, 3, List.of(LIFE), scenes.actions());
+  }
+
+  /** Owners take turns at missing how an object begins and ends, and come back in the middle. */
+  private static Plan absences(long seed, SplittableRandom random) {
+    Scenes scenes = new Scenes(random, List.of(LIFE));
+    for (int bursts = 2 + random.nextInt(5); bursts > 0; bursts--) {
+      int writes = 3 + random.nextInt(5);
+      int leavesAfter = random.nextInt(2);
+      int apart = random.nextBoolean() ? 900 : 300;
+      for (int i = 0; i < writes; i++) {
+        scenes.add(Kind.USE_LIFE, 0, Plan.ANY, 0);
+        scenes.after(random.nextLong(apart));
+        if (i == leavesAfter) {
+          Kind fault = random.nextBoolean() ? Kind.CRASH : Kind.ISOLATE;
+          scenes.add(fault, 0, random.nextInt(3), 100 + random.nextLong(apart * writes / 2));
+        }
+      }
+      scenes.after(random.nextLong(4_000));
+    }
+    int nodes = 3 + random.nextInt(2);
     return new Plan(seed, nodes, nodes, 3, List.of(LIFE), scenes.actions());
   }
 

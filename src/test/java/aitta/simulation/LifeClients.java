@@ -7,6 +7,9 @@ import static aitta.simulation.LifeWrites.TIMEOUT;
 import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
+import aitta.core.quorum.PartOrder;
+import aitta.core.quorum.PartPage;
+import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.ClientView;
@@ -17,9 +20,12 @@ import aitta.simulation.LifeWrites.Kind;
 import aitta.simulation.LifeWrites.Sent;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Clients of one object that has fields, a value or nothing, and often a time to live. What they
@@ -30,6 +36,13 @@ final class LifeClients {
   static final Key FIELD = FieldScenes.LIFE.inMap("a");
   static final Key OTHER_FIELD = FieldScenes.LIFE.inMap("b");
   static final Key NUMBER = FieldScenes.LIFE.inMap("n");
+  private static final Request READ_ALL =
+      new Request.ReadParts(
+          FieldScenes.LIFE,
+          new PartRange(PartOrder.NAME, new byte[0], new byte[0], 100),
+          ConsistencyLevel.QUORUM,
+          true,
+          TIMEOUT);
 
   private final SimulatedCluster cluster;
   private final boolean races;
@@ -98,6 +111,47 @@ final class LifeClients {
     } else {
       long expiresAt = ttl == 0 ? 0 : node.clock.millis() + ttl / MILLI;
       submit(sent, request(sent, expiresAt), outcome -> answered(sent, outcome));
+    }
+    if (FieldScenes.havePages(cluster.seed())) {
+      SimulatedNode reader = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+      cluster.timeline().after(random.nextLong(2_000 * MILLI), () -> readAll(reader));
+    }
+  }
+
+  /** Reads all fields from a strict quorum, which repairs the owners that are asked. */
+  private void readAll(SimulatedNode node) {
+    if (!node.isUp()) {
+      return;
+    }
+    long asked = cluster.timeline().now();
+    SimulatedProcess process = node.process();
+    Consumer<Outcome> then =
+        outcome -> {
+          if (outcome instanceof Outcome.PartsRead found) {
+            checkRead(node, found.page(), asked);
+          }
+        };
+    node.run(() -> process.submit(READ_ALL, () -> true, then));
+  }
+
+  private void checkRead(SimulatedNode node, PartPage page, long asked) {
+    Map<Key, Siblings> fields = new HashMap<>();
+    page.parts().forEach(part -> fields.put(part.key(), part.siblings()));
+    Shown shown = shown(key -> fields.getOrDefault(key, Siblings.EMPTY), node.clock.millis());
+    cluster.tell(() -> "client of " + node.id + " reads" + shown);
+    long now = cluster.timeline().now();
+    for (Sent sent : writes.all) {
+      int times = sent.isOfField() ? shown.times(sent) : 0;
+      boolean isWrong =
+          times > 1
+              || times == 1 && sent.kind == Kind.FIELD && !writes.mayBeShown(sent, asked)
+              || times == 0
+                  && sent.isOfField()
+                  && sent.done < asked
+                  && writes.mustBeThere(sent, null, now);
+      if (isWrong) {
+        cluster.wrong(describe(sent) + " is read " + times + " times:" + shown);
+      }
     }
   }
 
@@ -205,21 +259,30 @@ final class LifeClients {
         read,
         outcome -> {
           if (outcome instanceof Outcome.ReadDone found && found.hasFields()) {
-            Request.Write write =
-                new Request.Write(
-                    FieldScenes.LIFE,
-                    Request.Content.present(sent.node.clock.millis() + sent.ttl / MILLI),
-                    new Supersedes.Exactly(ObjectLife.timesToLive(found.siblings())),
-                    null,
-                    ConsistencyLevel.QUORUM,
-                    true,
-                    false,
-                    TIMEOUT);
-            submit(sent, write, written -> answered(sent, written));
+            submit(sent, READ_ALL, fields -> touch(sent, found.siblings(), fields));
           } else {
             sent.isRefused = true;
           }
         });
+  }
+
+  private void touch(Sent sent, Siblings object, Outcome fields) {
+    long millis = sent.node.clock.millis();
+    if (!(fields instanceof Outcome.PartsRead found) || !found.page().hasLive(millis)) {
+      sent.isRefused = true;
+      return;
+    }
+    Request.Write write =
+        new Request.Write(
+            FieldScenes.LIFE,
+            Request.Content.present(millis + sent.ttl / MILLI),
+            new Supersedes.Exactly(ObjectLife.timesToLive(object)),
+            null,
+            ConsistencyLevel.QUORUM,
+            true,
+            false,
+            TIMEOUT);
+    submit(sent, write, written -> answered(sent, written));
   }
 
   private void submit(Sent sent, Request request, Consumer<Outcome> then) {
@@ -288,24 +351,12 @@ final class LifeClients {
     NodeState state = owner.process().state();
     Siblings object = state.held(FieldScenes.LIFE);
     long now = cluster.timeline().now();
-    long millis = owner.clock.millis();
-    String fields =
-        values(state.held(FIELD).withObject(object), millis)
-            + values(state.held(OTHER_FIELD).withObject(object), millis);
-    ClientView number = ClientView.of(state.held(NUMBER).withObject(object), false, millis);
-    BigInteger left =
-        number instanceof ClientView.One one
-            ? new BigInteger(new String(one.version().value(), StandardCharsets.US_ASCII))
-            : BigInteger.ZERO;
+    Shown shown = shown(key -> state.held(key).withObject(object), owner.clock.millis());
     for (Sent sent : writes.all) {
       if (!sent.isOfField()) {
         continue;
       }
-      int times = fields.contains(" " + sent.text + " ") ? 1 : 0;
-      if (sent.kind == Kind.NUMBER) {
-        times = left.mod(BASE).intValue();
-        left = left.divide(BASE);
-      }
+      int times = shown.times(sent);
       boolean isWrong =
           times > 1
               || times == 1 && sent.isDone() && writes.mustBeGone(sent, now)
@@ -316,13 +367,37 @@ final class LifeClients {
             describe(sent)
                 + " is there "
                 + times
-                + " times: "
-                + fields
-                + number
+                + " times:"
+                + shown
                 + " of "
                 + WriteLedger.describe(object));
       }
     }
+  }
+
+  /** What a reader sees of the fields. */
+  private record Shown(String values, BigInteger number) {
+    int times(Sent field) {
+      return field.kind == Kind.NUMBER
+          ? number.divide(new BigInteger(field.text)).mod(BASE).intValue()
+          : values.contains(" " + field.text + " ") ? 1 : 0;
+    }
+
+    @Override
+    public String toString() {
+      return values + number;
+    }
+  }
+
+  /**
+   * @param fields siblings by key, with those of the object
+   */
+  private static Shown shown(Function<Key, Siblings> fields, long millis) {
+    return new Shown(
+        values(fields.apply(FIELD), millis) + values(fields.apply(OTHER_FIELD), millis),
+        ClientView.of(fields.apply(NUMBER), false, millis) instanceof ClientView.One one
+            ? new BigInteger(new String(one.version().value(), StandardCharsets.US_ASCII))
+            : BigInteger.ZERO);
   }
 
   private static String values(Siblings field, long millis) {

@@ -175,12 +175,17 @@ final class LifeWrites {
     return false;
   }
 
+  /** Whether a strict read may show a write of a field. */
+  boolean mayBeShown(Sent field, long asked) {
+    return !field.isDone() || !mustBeGone(field, asked);
+  }
+
   /** Whether a condition may find the field that it is about. */
   boolean mayBeFound(Sent by) {
     return all.stream().anyMatch(one -> one.wasCutOff)
         || all.stream()
             .filter(one -> one != by && one.isOfSameField(by) && !one.isRefused)
-            .anyMatch(one -> !one.isDone() || !mustBeGone(one, by.asked));
+            .anyMatch(one -> mayBeShown(one, by.asked));
   }
 
   /**

@@ -159,6 +159,9 @@ record Plan(
   /** First seed of those whose runs all have conditional writes of fields with times to live. */
   static final long FIRST_SEED_WITH_LEASES = 3_500_000_000L;
 
+  /** First seed of those whose clients also read all fields, while some owner is mostly away. */
+  static final long FIRST_SEED_WITH_PAGES = 3_750_000_000L;
+
   /** First seed whose runs may have times to live of objects with fields. */
   static final long FIRST_SEED_WITH_LIVES = 4_000_000_000L;
 
@@ -186,7 +189,7 @@ record Plan(
   /** First seed whose runs have times to live of strong objects, counted by the log's time. */
   static final long FIRST_SEED_WITH_STRONG_TTLS = 9_500_000_000L;
 
-  /** First seeds of all themes; each has 500 million seeds or more. */
+  /** First seeds of all themes; each has 250 million seeds or more. */
   static final List<Long> FIRST_SEEDS =
       List.of(
           FIRST_SEED_WITH_ALL,
@@ -194,6 +197,7 @@ record Plan(
           FIRST_SEED_WITH_FIELDS,
           FIRST_SEED_WITH_BURSTS,
           FIRST_SEED_WITH_LEASES,
+          FIRST_SEED_WITH_PAGES,
           FIRST_SEED_WITH_LIVES,
           FIRST_SEED_WITH_RACES,
           FIRST_SEED_WITH_STRONG,

@@ -44,6 +44,12 @@ class SimulationTest {
   }
 
   @Test
+  void readersOfAllFieldsSeeNoneThatHasEndedThoughOwnersHaveMissedThat()
+      throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_PAGES, SCHEDULES / 15);
+  }
+
+  @Test
   void ownersOfStrongBucketsMayLoseTheirDisks() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_LOST_LOGS, SCHEDULES / 30);
   }

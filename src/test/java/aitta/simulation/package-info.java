@@ -23,6 +23,9 @@
  *       for versions acknowledged by a quorum.
  *   <li>A strict read returns what a strict quorum acknowledged before, and nothing that was
  *       replaced by it. Deleted values do not return.
+ *   <li>A field is there unless something can have ended it, and is gone if something must have: at
+ *       rest, for conditions, and in strict reads of all fields ({@link
+ *       aitta.simulation.LifeClients}).
  *   <li>No dot is used twice. Of several conditional writes over one version, one wins.
  *   <li>A write whose client has gone, or that was given to another owner, never replaces a later
  *       one.
