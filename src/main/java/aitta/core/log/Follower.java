@@ -53,8 +53,10 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
       append(log, from, append);
     } else if (body instanceof Decided decided) {
       decided(log, from, decided.last());
-    } else if (body == Signal.TAKE_OVER && log.isReluctant()) {
-      log.send(from, Signal.FIND_LEADER); // it shall go on
+    } else if (body == Signal.TAKE_OVER
+        && log.isReluctant()
+        && log.members.owners().contains(from)) {
+      log.send(from, Signal.FIND_LEADER); // it shall go on; a former owner must not, and asks once
     } else if (body == Signal.TAKE_OVER && log.canLead()) {
       Election.stand(log, false);
     }
