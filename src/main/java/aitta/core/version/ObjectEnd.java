@@ -22,7 +22,8 @@ import java.util.function.BinaryOperator;
  *       whose time is to come records since when the object has had one: A sets 10:00 at 9:00, B
  *       makes it 11:00, and C, who has missed that, ends the object at 10:00. The one of B is from
  *       9:00, so what C has not seen lives until 11:00. One that D sets at 10:30, for a new object,
- *       is from 10:30, and brings nothing back.
+ *       is from 10:30, and brings nothing back. The end of C has replaced that of an earlier life,
+ *       say at 8:00; so the time to live of B records that one, too.
  *   <li>Somebody may write down an end though the object was deleted before: A sets 10:00 at 9:00,
  *       B deletes the object at 9:30, and begins another one. C has missed that, and ends the first
  *       one at 10:00. So an end also records since when there was to be one: a write or delete of
@@ -139,8 +140,13 @@ public final class ObjectEnd {
   static Ended ended(List<Version> versions, long nowMillis) {
     Ended last = Ended.NOTHING;
     for (Version version : versions) {
-      boolean isTimeToLive = isTimeToLive(version);
-      if (!isTimeToLive && version.sinceMillis() != 0) {
+      if (isTimeToLive(version)) {
+        Ended before = version.endedBefore();
+        last =
+            before.millis() == 0
+                ? last
+                : later(versions, last, before.millis(), before.sinceMillis());
+      } else if (version.sinceMillis() != 0) {
         last = later(versions, last, version.sinceMillis(), version.endedSinceMillis());
       }
       long expires = expiryBy(versions, version);

@@ -91,7 +91,9 @@ public final class ObjectLife {
         since = Math.max(since, HybridTime.millis(version.timestamp()));
       }
     }
-    return Version.tombstone(dot, timestamp, false).expiringAt(untilMillis).since(since);
+    return Version.tombstone(dot, timestamp, false)
+        .expiringAt(untilMillis)
+        .since(since, ObjectEnd.of(object).ended(0));
   }
 
   /** Context of the times to live that a new one replaces, and of nothing else. */

@@ -21,8 +21,9 @@ import java.util.Objects;
  * @param contentEncoding as given by the client; empty for none
  * @param additions what it knows of additions to the key's number; null for nothing
  * @param value shared; must not be written to
- * @param more begins with {@link #sinceMillis()} and {@link #endedSinceMillis()} if they are not 0;
- *     then what later versions of Aitta say of it, kept for them; must not be written to
+ * @param more begins with {@link #sinceMillis()}, {@link #endedSinceMillis()} and {@link
+ *     #endedBefore()}, as far as they are not 0; then what later versions of Aitta say of it, kept
+ *     for them; must not be written to
  */
 public record Version(
     Dot dot,
@@ -140,26 +141,41 @@ public record Version(
     return millis == expiresAtMillis ? this : with(millis, additions, more);
   }
 
-  /** Copies the version with what {@link #sinceMillis()} returns. */
-  public Version since(long millis) {
-    return since(millis, 0);
+  /** Copies the version with what has ended before it, see {@link ObjectEnd#endedMillis}. */
+  public Version after(ObjectEnd.Ended before) {
+    return withTimes(before.millis(), before.sinceMillis());
   }
 
-  /** Copies the version with what {@link #sinceMillis()} and {@link #endedSinceMillis()} return. */
-  Version since(long millis, long endedSinceMillis) {
-    Output known = new Output(20);
-    if (millis != 0) {
-      known.putVarint(millis);
+  /**
+   * Copies a time to live of fields with what {@link #sinceMillis()} and {@link #endedBefore()}
+   * return.
+   */
+  Version since(long millis, ObjectEnd.Ended before) {
+    return withTimes(millis, 0, before.millis(), before.sinceMillis());
+  }
+
+  /** Zeros at the end are left out. */
+  private Version withTimes(long... millis) {
+    int count = millis.length;
+    while (count > 0 && millis[count - 1] == 0) {
+      count--;
     }
-    if (endedSinceMillis != 0) {
-      known.putVarint(endedSinceMillis);
+    Output known = new Output(10 * count);
+    for (int i = 0; i < count; i++) {
+      known.putVarint(millis[i]);
     }
     return with(expiresAtMillis, additions, known.toBytes());
   }
 
-  /** Copies the version with what has ended before it, see {@link ObjectEnd#endedMillis}. */
-  public Version after(ObjectEnd.Ended before) {
-    return since(before.millis(), before.sinceMillis());
+  private long time(int index) {
+    if (more.length == 0) {
+      return 0;
+    }
+    Input in = new Input(more);
+    for (int i = 0; i < index && in.remaining() > 0; i++) {
+      in.getVarint();
+    }
+    return in.remaining() == 0 ? 0 : in.getVarint();
   }
 
   /**
@@ -167,7 +183,7 @@ public record Version(
    * ObjectEnd}.
    */
   long sinceMillis() {
-    return more.length == 0 ? 0 : new Input(more).getVarint();
+    return time(0);
   }
 
   /**
@@ -175,11 +191,12 @@ public record Version(
    * that is not known.
    */
   long endedSinceMillis() {
-    Input in = new Input(more);
-    if (more.length > 0) {
-      in.getVarint();
-    }
-    return in.remaining() == 0 ? 0 : in.getVarint();
+    return time(1);
+  }
+
+  /** Of a time to live of fields: the last end by expiry that its writer knew. */
+  ObjectEnd.Ended endedBefore() {
+    return new ObjectEnd.Ended(time(2), time(3));
   }
 
   /** Copies the version without its value. */

@@ -148,6 +148,17 @@ class ObjectEndTest {
     assertThat(isShown(a.row.join(d.row), 940, 1600)).isFalse();
   }
 
+  /** The second end is none, and has replaced the record of the first. */
+  @Test
+  void anEndThatIsWrittenDownInErrorBringsNoEarlierLifeBack() {
+    a.live(1000, 900).live(3000, 2000);
+    b.row = a.row;
+    b.live(9000, 2500);
+    a.live(4000, 3100).live(0, 4100);
+    assertThat(isShown(a.row.join(b.row), 2100, 4200)).isTrue();
+    assertThat(isShown(a.row.join(b.row), 950, 4200)).isFalse();
+  }
+
   /** B has deleted the object before its time, and begun another one; A has missed that. */
   @Test
   void anEndThatIsWrittenDownInErrorIsForNothingLater() {
