@@ -142,10 +142,9 @@ public final class ObjectEnd {
     for (Version version : versions) {
       if (isTimeToLive(version)) {
         Ended before = version.endedBefore();
-        last =
-            before.millis() == 0
-                ? last
-                : later(versions, last, before.millis(), before.sinceMillis());
+        if (before.millis() != 0 && !hasLivedPast(versions, before.millis())) {
+          last = later(versions, last, before.millis(), before.sinceMillis());
+        }
       } else if (version.sinceMillis() != 0) {
         last = later(versions, last, version.sinceMillis(), version.endedSinceMillis());
       }
@@ -181,6 +180,16 @@ public final class ObjectEnd {
   /** Whether a version is the tombstone by which the store has written an expiry down. */
   private static boolean isExpiry(Version version) {
     return version.deleted() && HybridTime.millis(version.timestamp()) <= version.sinceMillis();
+  }
+
+  /** Whether a later end was set before this one: what had prolonged the object has expired. */
+  private static boolean hasLivedPast(List<Version> versions, long end) {
+    return versions.stream()
+        .anyMatch(
+            one ->
+                one.endedSinceMillis() != 0
+                    && one.endedSinceMillis() < end
+                    && end < one.sinceMillis());
   }
 
   private static boolean isProlonged(List<Version> versions, long end) {

@@ -159,6 +159,18 @@ class ObjectEndTest {
     assertThat(isShown(a.row.join(b.row), 950, 4200)).isFalse();
   }
 
+  /** A's time to live records an end that was none, as B's shows until it expires itself. */
+  @Test
+  void anEndThatWasNoneStaysNoneOnceWhatShowedThatHasExpired() {
+    a.live(1000, 900);
+    b.row = a.row;
+    b.live(2000, 950);
+    b.row = b.row.join(a.live(1500, 1100).row);
+    a.live(9000, 1400);
+    b.live(0, 2100);
+    assertThat(isShown(a.row.join(b.row), 940, 2200)).isTrue();
+  }
+
   /** B has deleted the object before its time, and begun another one; A has missed that. */
   @Test
   void anEndThatIsWrittenDownInErrorIsForNothingLater() {
