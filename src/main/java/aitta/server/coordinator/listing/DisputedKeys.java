@@ -81,8 +81,7 @@ record DisputedKeys(
     int end = row.indexOf('\0');
     byte[] name = row.substring(end + 1).getBytes(StandardCharsets.ISO_8859_1);
     Key key = new Key(row.substring(0, end), name);
-    return submit
-        .apply(new Request.Read(key, ConsistencyLevel.QUORUM, true, left.get()))
+    return read(key)
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.ReadDone done && done.hasFields()
@@ -90,20 +89,33 @@ record DisputedKeys(
                     : CompletableFuture.completedStage(outcome));
   }
 
-  /** Asks a quorum for the fields, as the owner that speaks of them may have missed their end. */
+  private CompletionStage<Outcome> read(Key key) {
+    return submit.apply(new Request.Read(key, ConsistencyLevel.QUORUM, true, left.get()));
+  }
+
+  /**
+   * Asks a quorum for the fields, as the owner that speaks of them may have missed their end. If
+   * there are none, a value may have replaced them just now.
+   */
   private CompletionStage<Outcome> withFields(Key key, Outcome.ReadDone object) {
     PartRange first = new PartRange(PartOrder.NAME, new byte[0], new byte[0], FIELDS);
     return submit
         .apply(new Request.ReadParts(key, first, ConsistencyLevel.QUORUM, true, left.get()))
-        .thenApply(
+        .thenCompose(
             outcome -> {
               if (!(outcome instanceof Outcome.PartsRead parts)) {
-                return outcome;
+                return CompletableFuture.completedStage(outcome);
               }
-              boolean mayHave = parts.page().hasMore() || parts.page().hasLive(nowMillis);
-              return new Outcome.ReadDone(
-                  object.siblings(), object.answered(), object.n(), mayHave);
+              return parts.page().hasMore() || parts.page().hasLive(nowMillis)
+                  ? CompletableFuture.completedStage(object)
+                  : read(key).thenApply(DisputedKeys::withoutFields);
             });
+  }
+
+  private static Outcome withoutFields(Outcome read) {
+    return read instanceof Outcome.ReadDone done
+        ? new Outcome.ReadDone(done.siblings(), done.answered(), done.n(), false)
+        : read;
   }
 
   /** Returns what is there now; null for nothing. */

@@ -134,7 +134,7 @@ public record FieldRoutes(
    */
   private CompletionStage<Outcome> readFields(
       Request.Read read, ClientContext object, long endNanos, Caller caller) {
-    return firstFields(read, until(endNanos), caller)
+    return firstFields(read, DEFAULT_LIMIT, until(endNanos), caller)
         .thenCompose(
             found -> {
               if (!(found instanceof Outcome.PartsRead parts)) {
@@ -151,8 +151,9 @@ public record FieldRoutes(
   }
 
   /** Reads the first page of an object that has a live field, or else its last page. */
-  CompletionStage<Outcome> firstFields(Request.Read read, Duration timeout, Caller caller) {
-    PartRange range = new PartRange(PartOrder.NAME, new byte[0], new byte[0], DEFAULT_LIMIT);
+  CompletionStage<Outcome> firstFields(
+      Request.Read read, int limit, Duration timeout, Caller caller) {
+    PartRange range = new PartRange(PartOrder.NAME, new byte[0], new byte[0], limit);
     return read(new Request.ReadParts(read.key(), range, read.r(), read.strict(), timeout), caller);
   }
 

@@ -52,6 +52,9 @@ public record TouchRoutes(
   /** Limit on retries, each after another write won. */
   private static final int MAX_ATTEMPTS = 16;
 
+  /** Fields that are read at once to find a live one. */
+  private static final int FIELDS = 100;
+
   /** Answers a touch. */
   public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
     Key key = call.key();
@@ -92,33 +95,45 @@ public record TouchRoutes(
     }
 
     CompletionStage<HttpResponse> begin() {
-      // What a weaker read does not find may be there all the same.
-      Request.Read read = new Request.Read(key, ConsistencyLevel.QUORUM, true, left());
-      return backend
-          .submit(read, caller)
-          .thenCompose(
-              outcome -> {
-                if (!(outcome instanceof Outcome.ReadDone done)) {
-                  return answer(answers.toWrite(outcome, false, null));
-                }
-                // An owner may speak of fields that the newest value has replaced.
-                boolean hasValue = done.siblings().hasLive(clock.getAsLong());
-                return done.hasFields() && !hasValue
-                    ? fields
-                        .firstFields(read, left(), caller)
-                        .thenCompose(found -> touchIfLive(done, found))
-                    : follow(outcome, done.siblings(), 1);
-              });
+      return withObject(
+          done -> {
+            // An owner may speak of fields that the newest value has replaced.
+            boolean hasValue = done.siblings().hasLive(clock.getAsLong());
+            return done.hasFields() && !hasValue
+                ? fields
+                    .firstFields(read(), FIELDS, left(), caller)
+                    .thenCompose(found -> touchIfLive(done.siblings(), found))
+                : follow(done, done.siblings(), 1);
+          });
     }
 
-    /** The owner that spoke of fields may have missed their end: a touch would bring them back. */
-    private CompletionStage<HttpResponse> touchIfLive(Outcome.ReadDone object, Outcome found) {
+    /** What a weaker read does not find may be there all the same. */
+    private Request.Read read() {
+      return new Request.Read(key, ConsistencyLevel.QUORUM, true, left());
+    }
+
+    private CompletionStage<HttpResponse> withObject(
+        Function<Outcome.ReadDone, CompletionStage<HttpResponse>> then) {
+      return backend
+          .submit(read(), caller)
+          .thenCompose(
+              outcome ->
+                  outcome instanceof Outcome.ReadDone done
+                      ? then.apply(done)
+                      : answer(answers.toWrite(outcome, false, null)));
+    }
+
+    /**
+     * The owner that spoke of fields may have missed their end: a touch would bring them back. If
+     * there are none, a value may have replaced them just now.
+     */
+    private CompletionStage<HttpResponse> touchIfLive(Siblings object, Outcome found) {
       if (!(found instanceof Outcome.PartsRead parts)) {
         return answer(answers.toWrite(found, false, null));
       }
       return parts.page().hasLive(clock.getAsLong())
-          ? touchFields(object.siblings())
-          : follow(object, object.siblings(), 1);
+          ? touchFields(object)
+          : withObject(again -> follow(again, again.siblings(), 1));
     }
 
     private CompletionStage<HttpResponse> touchFields(Siblings object) {
