@@ -214,6 +214,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
         return;
       }
     }
+    giveAway(log); // a former owner asks until one takes over: offers may be lost
   }
 
   private void offer(RangeLog log, NodeId id) {

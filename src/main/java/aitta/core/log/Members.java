@@ -35,7 +35,7 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<N
   }
 
   /** All who may vote, owners first. */
-  Set<NodeId> all() {
+  public Set<NodeId> all() {
     Set<NodeId> all = new LinkedHashSet<>(owners);
     all.addAll(before);
     return all;

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -281,6 +282,11 @@ public final class RangeLog {
   }
 
   // ---- what phases do
+
+  /** Forgets who is gone of those who vote no more: nobody would say when they are back. */
+  void forgetStrangers() {
+    gone = gone.stream().filter(this::isOther).collect(Collectors.toUnmodifiableSet());
+  }
 
   /** Sends a message at once: it must say nothing of this owner that is not on disk. */
   void send(NodeId to, Body body) {

@@ -85,12 +85,25 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
     return term >> TERM_BITS < later >> TERM_BITS;
   }
 
+  /**
+   * Asks a leader again that has begun the epoch since it answered: then no owner of the epoch
+   * before is needed, who may have left.
+   */
   @Override
-  public void received(RangeLog log, NodeId from, Message.Body body) {}
+  public void received(RangeLog log, NodeId from, Message.Body body) {
+    Answer answer = told.get(from);
+    if (body.isOfLeader() && answer != null && answer.body().newest().epoch() < log.state.epoch()) {
+      log.send(from, question(log));
+    }
+  }
+
+  private Recall question(RangeLog log) {
+    return new Recall(id, log.state.vote() != null, log.newest());
+  }
 
   @Override
   public void wake(RangeLog log) {
-    Recall recall = new Recall(id, log.state.vote() != null, log.newest());
+    Recall recall = question(log);
     Set<NodeId> sound = sound();
     log.phase = new Recalling(id, told, rounds + 1, isAccepted);
     log.others()

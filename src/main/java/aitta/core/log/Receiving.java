@@ -32,6 +32,8 @@ final class Receiving {
     } else if (log.phase instanceof Recalling recalling) {
       if (body instanceof Recalled recalled) {
         log.phase = recalling.with(from, message.term(), recalled);
+      } else {
+        recalling.received(log, from, body);
       }
     } else if (message.term() < log.state.term()) {
       if (body.isOfLeader() || body.isOfSeeker()) {

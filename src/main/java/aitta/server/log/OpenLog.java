@@ -110,7 +110,7 @@ final class OpenLog {
   /** Begins to vote, and perhaps to lead. */
   void begin(Set<NodeId> reachable) {
     tell(Fact.Signal.TICK);
-    for (NodeId owner : shared.members().apply(table.range()).owners()) {
+    for (NodeId owner : shared.members().apply(table.range()).all()) {
       if (!reachable.contains(owner)) {
         tell(new Fact.PeerGone(owner));
       }
@@ -122,14 +122,7 @@ final class OpenLog {
   void reach(Set<NodeId> before, Set<NodeId> nodes) {
     Members members = shared.members().apply(table.range());
     tell(new Fact.Reconfigured(members));
-    for (NodeId former : members.before()) { // it may have gone while it was an owner
-      if (!members.owners().contains(former)
-          && !before.contains(former)
-          && nodes.contains(former)) {
-        tell(new Fact.PeerBack(former));
-      }
-    }
-    for (NodeId owner : members.owners()) {
+    for (NodeId owner : members.all()) {
       if (before.contains(owner) != nodes.contains(owner)) {
         tell(nodes.contains(owner) ? new Fact.PeerBack(owner) : new Fact.PeerGone(owner));
       }
