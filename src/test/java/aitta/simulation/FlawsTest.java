@@ -74,11 +74,11 @@ class FlawsTest extends SimulationTestBase {
               "the time to live of a conditional field brings back what has expired", 3500000073L),
           Map.entry("an addition brings no time to live", 4000000096L),
           Map.entry("an addition supersedes a time to live that it has not seen", 4000000810L),
-          Map.entry("an addition brings back what has expired", 4000000078L),
+          Map.entry("an addition brings back what has expired", 4000000138L),
           Map.entry("the end of an object is forgotten before its fields", 4000000000L),
           Map.entry(
               "a fallback node deletes an object without the fields that it has taken",
-              4000000564L),
+              4000002463L),
           Map.entry("a total is acknowledged and dropped", 2000000083L),
           Map.entry(
               "a delete of an object replaces only the fields that one owner knows", 2000000092L),

@@ -146,6 +146,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "8105003485, a log never learned that a former owner was back and so never had its entries again",
     "9606004446, a former owner led for good since all owners had full disks when it offered the lead",
     "3750007549, an end that was written down in error replaced an earlier one whose fields came back",
+    "3858002174, a conditional write of a value spared expired fields whose end turned out to be none",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

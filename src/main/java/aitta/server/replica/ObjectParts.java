@@ -85,23 +85,27 @@ final class ObjectParts {
     return new Related(null, context.withoutMarkers(), newest);
   }
 
-  /** Sums up the fields of an object, to judge a condition on all of it. */
+  /**
+   * Sums up the fields of an object, to judge a condition on all of it. Expired ones are in the
+   * context, too: a write has to replace them, as their end may turn out to be none.
+   */
   Related fieldsOf(Key object, long nowMillis) {
+    if (!mayHaveLive(object)) {
+      return Related.NOTHING;
+    }
     Version newest = null;
-    if (mayHaveLive(object)) {
-      byte[] from = RowNames.parts(object, null);
-      try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
-        while (scan.next()) {
-          Siblings field =
-              siblings.withObject(RowNames.keyOf(scan.row()), SiblingsFormat.decode(scan.value()));
-          for (Version version : field.shown(nowMillis).versions()) {
-            boolean isNewest = newest == null || version.isNewerThan(newest);
-            newest = version.isLive(nowMillis) && isNewest ? version : newest;
-          }
+    byte[] from = RowNames.parts(object, null);
+    try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
+      while (scan.next()) {
+        Siblings field =
+            siblings.withObject(RowNames.keyOf(scan.row()), SiblingsFormat.decode(scan.value()));
+        for (Version version : field.shown(nowMillis).versions()) {
+          boolean isNewest = newest == null || version.isNewerThan(newest);
+          newest = version.isLive(nowMillis) && isNewest ? version : newest;
         }
       }
     }
-    return newest == null ? Related.NOTHING : Related.toFields(toEnd(object).fields(), newest);
+    return Related.toFields(toEnd(object).fields(), newest);
   }
 
   /**
