@@ -22,6 +22,7 @@ final class Replicating extends WritePhase {
 
   private final AssignedVersion version;
   private final OverwriteCheck check;
+  private OverwriteCheck nextCheck = OverwriteCheck.passed(); // of the version after this one
   private NewerVersions newer = new NewerVersions();
   private WriteRound round;
   private Next next = Next.NOTHING;
@@ -86,6 +87,9 @@ final class Replicating extends WritePhase {
     if (next == Next.CONTEXT) {
       write.hasReadObject |= lacksObject;
       next = Next.VERSION;
+      // Others stop here: with few owners and many writers they would never be done.
+      boolean goesOn = !isQuorum && write.isOverwrite() && write.isStrictQuorum();
+      nextCheck = goesOn ? OverwriteCheck.ofLatecomers() : OverwriteCheck.passed();
       write.assign((write.isOverwrite() ? context : Context.EMPTY).with(version.dot()), 0);
     }
   }
@@ -94,12 +98,18 @@ final class Replicating extends WritePhase {
   private void replaceNewer(long timestamp) {
     if (write.mayAssign()) {
       next = Next.VERSION;
+      nextCheck = check.ofSameContext();
       write.assign(Context.ofDot(version.dot()), timestamp);
     } else if (write.isStrictQuorum() || write.request.adds()) {
       fail();
     } else {
       answerIfDecided();
     }
+  }
+
+  @Override
+  public void assigned(AssignedVersion another, boolean isStored) {
+    write.become(new Replicating(write, another, nextCheck)).begin(isStored);
   }
 
   @Override
@@ -252,6 +262,11 @@ final class Replicating extends WritePhase {
     /** Returns the check of a version that replaces all that it has to: it has passed. */
     static OverwriteCheck passed() {
       return new OverwriteCheck(0, Set.of(), false);
+    }
+
+    /** Returns, once this has passed, the check of a version that only has a later timestamp. */
+    OverwriteCheck ofSameContext() {
+      return isNeeded && wanted == 0 ? ofLatecomers() : passed();
     }
 
     void replied(WriteRound.Reply reply) {

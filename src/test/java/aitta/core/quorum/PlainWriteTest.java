@@ -52,9 +52,41 @@ class PlainWriteTest {
   }
 
   private static PlainWrite begin(Request.Write write) {
+    return begin(write, true);
+  }
+
+  private static PlainWrite begin(Request.Write write, boolean isCaughtUp) {
     PlainWrite.Times times = new PlainWrite.Times(DEADLINE, DEADLINE, PATIENCE);
     return new PlainWrite(
-        node("a"), write, ClientContext.NOTHING, times, route(1, "a", "b", "c"), true, 0);
+        node("a"), write, ClientContext.NOTHING, times, route(1, "a", "b", "c"), isCaughtUp, 0);
+  }
+
+  /** Sends the first version of a strict delete that has read its context from nobody. */
+  private static PlainWrite deleteWithoutQuorum(boolean latest) {
+    Request.Write request =
+        new Request.Write(
+            KEY,
+            null,
+            Request.Supersedes.AllKnown.INSTANCE,
+            null,
+            ConsistencyLevel.QUORUM,
+            true,
+            latest,
+            Duration.ofSeconds(10));
+    PlainWrite delete = begin(request, false);
+    assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
+    delete.at(0).contextRead(Context.EMPTY, false);
+    send(delete, A1);
+    return delete;
+  }
+
+  /** Has the second version stored at a and at c, which has something beside it. */
+  private static List<WriteStep> meetLatecomer(PlainWrite write) {
+    write.at(0).assigned(A2, true);
+    write.steps();
+    write.at(0).replied(stored("a", false));
+    write.at(0).replied(stored("c", true));
+    return write.steps();
   }
 
   private static WriteRound.Stored stored(String owner, boolean concurrent) {
@@ -100,6 +132,23 @@ class PlainWriteTest {
     overwrite.at(0).replied(stored("a", false));
     overwrite.at(0).replied(stored("b", true)); // something that came since
     assertThat(overwrite.steps()).containsExactly(new WriteStep.Succeed(A2, 2));
+  }
+
+  @Test
+  void aLaterTimestampDoesNotMakeUpForAContextOfTooFewOwners() {
+    PlainWrite delete = deleteWithoutQuorum(true);
+    delete.at(0).replied(new WriteRound.Stored(node("a"), true, false, false, 7));
+    assertThat(delete.steps()).containsExactly(new WriteStep.Assign(Context.ofDot(A1.dot()), 7));
+    assertThat(meetLatecomer(delete)).containsExactly(WriteStep.ReadContext.INSTANCE);
+  }
+
+  @Test
+  void aStrictOverwriteReadsAgainAsLongAsNoQuorumHasTold() {
+    PlainWrite delete = deleteWithoutQuorum(false);
+    delete.at(0).replied(stored("b", true));
+    assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
+    delete.at(0).contextRead(Context.EMPTY, false);
+    assertThat(meetLatecomer(delete)).containsExactly(WriteStep.ReadContext.INSTANCE);
   }
 
   /** Owner a has a value that was deleted while it was away. */
