@@ -308,10 +308,10 @@ final class LifeWrites {
                     && all.stream().noneMatch(end -> hasEnded(end, value, field)));
   }
 
-  /** A value that only fallback nodes took may reach the owners after the delete, and stays. */
+  /** A value that no quorum of owners has confirmed may reach them after the delete, and stays. */
   private boolean hasEnded(Sent end, Sent value, Sent before) {
     return end.kind == Kind.DELETE
-        && !value.wasCutOff
+        && value.isSure()
         && end.isSure()
         && !end.forgotten.contains(value)
         && end.asked > value.latest()

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.Behavior;
@@ -127,9 +129,16 @@ final class LogStorage {
     return lost;
   }
 
-  /** Ranges whose logs begin at the start, though they may have no table. */
-  Set<Integer> missed() {
-    return hasFaults ? directory.lostLogs : Set.of();
+  /** Ranges whose logs begin at the start, though they may have no table: lost and young ones. */
+  SortedSet<Integer> withoutTable() {
+    SortedSet<Integer> ranges = new TreeSet<>(hasFaults ? directory.lostLogs : Set.of());
+    for (int range : cluster.ranges()) {
+      SimulatedDisk.Events events = directory.journal.get(tableOf(disk, range).persistenceId());
+      if (events != null && events.last() > 0) {
+        ranges.add(range);
+      }
+    }
+    return ranges;
   }
 
   private void keepLater(LostLogs lost) {

@@ -57,7 +57,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -238,7 +237,8 @@ final class NodeParts {
   }
 
   /**
-   * Starts the logs that have a table, as production does; the others start when they are needed.
+   * Starts the logs that have a table or events, as production does; the others start when they are
+   * needed.
    */
   private void startLogs(ActorContext<Nothing> context) {
     LogStates states = new LogStates();
@@ -270,8 +270,7 @@ final class NodeParts {
         supervisor.tell(new LogSupervisor.Begin(table.range(), null));
       }
     }
-    new TreeSet<>(storage.missed())
-        .forEach(range -> supervisor.tell(new LogSupervisor.Begin(range, null)));
+    storage.withoutTable().forEach(range -> supervisor.tell(new LogSupervisor.Begin(range, null)));
     logs = new RangeLogs(running, states, supervisor);
     tellReachable();
   }

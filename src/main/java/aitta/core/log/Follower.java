@@ -56,7 +56,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
     } else if (body == Signal.TAKE_OVER
         && log.isReluctant()
         && log.members.owners().contains(from)) {
-      log.send(from, Signal.FIND_LEADER); // it shall go on; a former owner must not, and asks once
+      log.send(from, Signal.FIND_LEADER); // it shall go on, which a former owner must not
     } else if (body == Signal.TAKE_OVER && log.canLead()) {
       Election.stand(log, false);
     }

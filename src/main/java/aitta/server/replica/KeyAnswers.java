@@ -63,7 +63,7 @@ record KeyAnswers(
           : new PeerMessage.DataReply(
               fetch.id(), stored.with(parts.fieldsOf(fetch.key(), now)), caughtUp);
     }
-    Related fields = parts.toEnd(fetch.key());
+    Related fields = fetch.key().isPart() ? Related.NOTHING : parts.toEnd(fetch.key());
     if (stored.isNumber()) { // its totals are needed, not only their dots
       Siblings sent =
           fetch.key().isPart() ? siblings.withObject(fetch.key(), stored) : stored.with(fields);
