@@ -3,6 +3,7 @@ package aitta.core.version;
 import aitta.core.codec.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
 
 /**
  * Translates contexts and versions of one cluster for another one that restores its data.
@@ -34,7 +35,32 @@ public final class ContextTransplant {
 
   /** For an eventual bucket. What was saved from a strong one has a shared writer id, too. */
   public Siblings of(Siblings siblings) {
+    Siblings object = siblings.related().object();
+    return object == null
+        ? renamed(siblings)
+        : renamed(withoutReplaced(siblings, ObjectEnd.of(object))).withObject(renamed(object));
+  }
+
+  private Siblings renamed(Siblings siblings) {
     return siblings.renamed(Dot.CONDITIONAL, writer).renamed(Dot.DECIDED, writer ^ 1);
+  }
+
+  /**
+   * Deletes the conditional write of a field if a later write of its object has ended it. That
+   * holds by their times, and under another writer id it would have to be named in the object's
+   * context.
+   */
+  private Siblings withoutReplaced(Siblings field, ObjectEnd end) {
+    for (Version version : field.versions()) {
+      if (version.dot().writer() == Dot.CONDITIONAL && end.isReplaced(version)) {
+        Dot dot = new Dot(writer ^ 2, version.dot().counter());
+        return field.versions().size() == 1
+            ? field.write(
+                Context.ofDot(version.dot()), Version.tombstone(dot, version.timestamp(), false))
+            : field.join(new Siblings(Context.ofDot(version.dot()), List.of(), Newest.NONE));
+      }
+    }
+    return field;
   }
 
   public Context of(Context context) {

@@ -211,7 +211,7 @@ public final class ObjectEnd {
     return isReplaced(field) || isBefore(field, endedMillis(nowMillis));
   }
 
-  private boolean isReplaced(Version field) {
+  boolean isReplaced(Version field) {
     if (field.dot().writer() != Dot.CONDITIONAL) {
       return object.context().covers(field.dot());
     }

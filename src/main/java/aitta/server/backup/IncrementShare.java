@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A node's share of a continuous backup, as it was at some time. */
 final class IncrementShare implements NodeShare {
@@ -19,6 +20,7 @@ final class IncrementShare implements NodeShare {
   private final List<Increment> path;
   private final Instant savedUntil;
   private final IncrementChain chain;
+  private IncrementChain second; // the same files; null until they are needed twice
 
   private IncrementShare(IncrementFolder folder, List<Increment> path, Instant savedUntil)
       throws IOException {
@@ -101,8 +103,15 @@ final class IncrementShare implements NodeShare {
 
   @Override
   public List<? extends SavedReplica> replicas(int part) throws IOException {
-    SavedReplica replica = chain.replica(part);
-    return replica == null ? List.of() : List.of(replica);
+    return Stream.ofNullable(chain.replica(part)).toList();
+  }
+
+  @Override
+  public List<? extends SavedReplica> replicasAgain(int part) throws IOException {
+    if (second == null) {
+      second = new IncrementChain(folder.path(), path);
+    }
+    return Stream.ofNullable(second.replica(part)).toList();
   }
 
   @Override
@@ -126,6 +135,9 @@ final class IncrementShare implements NodeShare {
   @Override
   public void close() throws IOException {
     chain.close();
+    if (second != null) {
+      second.close();
+    }
   }
 
   @Override

@@ -183,11 +183,14 @@ public final class SavedCluster implements AutoCloseable {
 
   /**
    * Visits each key of a range once: with the merged siblings of all its replicas, or, in strong
-   * buckets, as the newest log of the range has it.
+   * buckets, as the newest log of the range has it. Fields of eventual buckets come with the row of
+   * their object.
    */
   public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
-    List<SavedReplica> replicas = replicas(IncrementHeader.part(range, false));
-    new SavedRange(replicas, warnings).visit(visitor);
+    int part = IncrementHeader.part(range, false);
+    try (ObjectsOfFields objects = new ObjectsOfFields(shares, part)) {
+      new SavedRange(replicas(part), warnings).visit(entry -> visitor.visit(objects.with(entry)));
+    }
     List<SavedReplica> newest =
         replicas(IncrementHeader.part(range, true)).stream()
             .sorted(Comparator.comparingLong(SavedReplica::collections).reversed())

@@ -36,12 +36,7 @@ final class SavedRange {
 
   /** Visits all keys in order, with one key in memory at a time. */
   void visit(SavedCluster.Visitor visitor) throws IOException {
-    List<SavedRows> sources = new ArrayList<>();
-    try {
-      for (SavedReplica replica : replicas) {
-        sources.add(replica.rows());
-      }
-      MergedRows rows = new MergedRows(sources);
+    try (SavedRows rows = rows()) {
       for (byte[] row = rows.next(); row != null; row = rows.next()) {
         Siblings joined = rows.siblings();
         if (!joined.versions().isEmpty()) {
@@ -50,8 +45,20 @@ final class SavedRange {
       }
     } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
       throw new MalformedException("a row whose name is not a key: " + e.getMessage());
-    } finally {
+    }
+  }
+
+  /** Opens the merged rows. */
+  SavedRows rows() throws IOException {
+    List<SavedRows> sources = new ArrayList<>();
+    try {
+      for (SavedReplica replica : replicas) {
+        sources.add(replica.rows());
+      }
+      return new MergedRows(sources);
+    } catch (IOException | RuntimeException e) {
       sources.forEach(SavedRows::close);
+      throw e;
     }
   }
 }

@@ -65,4 +65,25 @@ class ContextTransplantTest {
     String own = new ContextTokens(List.of(HERE, THERE)).encode(KEY, taken.seen());
     assertThat(new ContextTokens(List.of(HERE, THERE)).decode(KEY, own)).isEqualTo(taken.seen());
   }
+
+  /** The delete has not seen the field, and ends it by its time. */
+  @Test
+  void aConditionalFieldThatHasEndedWithItsObjectDoesNotComeBack() {
+    ContextTransplant transplant = ContextTransplant.from(THERE);
+    Siblings deleted = Siblings.of(Version.tombstone(new Dot(-7, 1), 7, false));
+    Siblings field = transplant.of(conditional.withObject(deleted));
+    assertThat(field.hasLive(0)).isFalse();
+    assertThat(field.join(transplant.of(conditional)).hasLive(0)).isFalse();
+
+    Version later = version(-3, 1, 9);
+    Siblings both = conditional.write(Context.EMPTY, later).withObject(deleted);
+    assertThat(transplant.of(both).versions()).containsExactly(later);
+  }
+
+  @Test
+  void theObjectThatComesWithAFieldIsTranslatedToo() {
+    ContextTransplant transplant = ContextTransplant.from(THERE);
+    assertThat(transplant.of(plain.withObject(conditional)))
+        .isEqualTo(plain.withObject(transplant.of(conditional)));
+  }
 }
