@@ -268,11 +268,6 @@ final class Judging {
     LongRun ended = aside;
     aside = null;
     List<Answer> answers = new ArrayList<>();
-    try {
-      AtMostOnce.keep(ended.request().request(), ended.outcome(), ended.objects());
-    } catch (EntryFullException e) {
-      // It is kept: the entry is a few bytes larger than others may be.
-    }
     answers.add(answer(ended.request(), ended.outcome(), ended.objects()));
     // Others get the next entry: the time of this one is long past, and a lock would end too soon.
     waiters.note(ended.objects());

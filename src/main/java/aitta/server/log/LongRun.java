@@ -5,6 +5,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.Transaction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Request that takes long, and so runs in a thread of its own, with the entry for its changes.
@@ -45,12 +46,19 @@ final class LongRun {
         judge.runAside(
             request.request(),
             run.objects,
-            work -> whole.run(request.request(), run.objects, work),
+            work -> whole.run(request.request(), run.objects, () -> run.keepingAnswer(work)),
             outcome -> {
               rows.rest();
               log.accept(new LogReplica.Ran(run, outcome));
             });
     return run;
+  }
+
+  /** Does the work and stores its answer, so that the entry has both or neither. */
+  private Outcome keepingAnswer(Supplier<Outcome> work) {
+    Outcome done = work.get();
+    AtMostOnce.keep(request.request(), done, objects);
+    return done;
   }
 
   LogRequest request() {
