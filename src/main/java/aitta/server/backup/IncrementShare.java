@@ -20,7 +20,7 @@ final class IncrementShare implements NodeShare {
   private final List<Increment> path;
   private final Instant savedUntil;
   private final IncrementChain chain;
-  private IncrementChain second; // the same files; null until they are needed twice
+  private final IncrementChain second; // open from the start, as the node may fold the files
 
   private IncrementShare(IncrementFolder folder, List<Increment> path, Instant savedUntil)
       throws IOException {
@@ -28,6 +28,12 @@ final class IncrementShare implements NodeShare {
     this.path = path;
     this.savedUntil = savedUntil;
     this.chain = new IncrementChain(folder.path(), path);
+    try {
+      this.second = new IncrementChain(folder.path(), path);
+    } catch (IOException | RuntimeException e) {
+      chain.close();
+      throw e;
+    }
   }
 
   /**
@@ -108,9 +114,6 @@ final class IncrementShare implements NodeShare {
 
   @Override
   public List<? extends SavedReplica> replicasAgain(int part) throws IOException {
-    if (second == null) {
-      second = new IncrementChain(folder.path(), path);
-    }
     return Stream.ofNullable(second.replica(part)).toList();
   }
 
@@ -135,9 +138,7 @@ final class IncrementShare implements NodeShare {
   @Override
   public void close() throws IOException {
     chain.close();
-    if (second != null) {
-      second.close();
-    }
+    second.close();
   }
 
   @Override
