@@ -386,7 +386,9 @@ final class Clients {
     askLeaders(nodes)
         .forEach(
             (asked, outcome) -> {
-              if (!(outcome instanceof Outcome.PreconditionFailed)) {
+              boolean isOfValue = // the object of a field may be one
+                  outcome instanceof Outcome.WrongKind && FieldScenes.haveResets(cluster.seed());
+              if (!(outcome instanceof Outcome.PreconditionFailed) && !isOfValue) {
                 cluster.wrong("a conditional write " + asked + " found no leader: " + outcome);
               }
             });

@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Clients that add to a number, and write or delete fields of an object and the object itself. In
- * the end each addition that was acknowledged has counted once, and others at most once; what was
- * acknowledged is there unless something later may have replaced it, and nothing that was replaced.
+ * Clients that add to a number or set it back, and write or delete fields of an object and the
+ * object itself. In the end each addition that was acknowledged has counted once, and others at
+ * most once; what was acknowledged is there unless something later may have replaced it, and
+ * nothing that was replaced.
  */
 final class FieldClients {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -55,8 +56,7 @@ final class FieldClients {
       }
       return;
     }
-    boolean deletes = !key.isPart() || random.nextInt(4) == 0;
-    Sent sent = new Sent(key, deletes ? null : "f" + writes.size(), cluster.timeline().now());
+    Sent sent = new Sent(key, value(random, key), cluster.timeline().now());
     writes.add(sent);
     // An owner that lacks a total can't tell how much of the next one does not count.
     sent.knewAll =
@@ -66,15 +66,33 @@ final class FieldClients {
                 .distinct()
                 .count()
             < 2;
-    boolean isLatest = !key.isPart() && (cluster.seed() & 1) == 1;
+    boolean isLatest = haveResets() ? isLatest() : !key.isPart() && (cluster.seed() & 1) == 1;
     submit(random, write(key, sent.value, Supersedes.AllKnown.INSTANCE, isLatest), sent);
+  }
+
+  private boolean haveResets() {
+    return FieldScenes.haveResets(cluster.seed());
+  }
+
+  private boolean isLatest() {
+    return haveResets() && (cluster.seed() >> 9 & 1) == 1;
+  }
+
+  /** Draws what to write; null for a delete. */
+  private String value(SplittableRandom random, Key key) {
+    if (key.equals(FieldScenes.NUMBER) || key.equals(FieldScenes.COUNT)) {
+      return random.nextBoolean() ? "0" : null;
+    }
+    boolean deletes =
+        key.isPart() ? random.nextInt(4) == 0 : !haveResets() || random.nextInt(3) > 0;
+    return deletes ? null : "f" + writes.size();
   }
 
   private void add(SplittableRandom random, Key key) {
     String number = BASE.pow(additions.size()).toString();
     Sent sent = new Sent(key, number, cluster.timeline().now());
     additions.add(sent);
-    submit(random, write(key, number, Supersedes.OwnTotal.INSTANCE, false), sent);
+    submit(random, write(key, number, Supersedes.OwnTotal.INSTANCE, isLatest()), sent);
   }
 
   private static Request.Write write(
@@ -119,9 +137,9 @@ final class FieldClients {
     NodeState state = cluster.ownersOf(key).get(0).process().state();
     Siblings held = state.held(key);
     if (key.equals(FieldScenes.NUMBER)) {
-      checkNumber(held);
+      checkNumber(key, held);
     } else if (key.equals(FieldScenes.COUNT)) {
-      checkNumber(held.withObject(state.held(key.object())).shown(0));
+      checkNumber(key, held.withObject(state.held(key.object())).shown(0));
     } else if (key.isPart()) {
       checkField(key, held.withObject(state.held(key.object())).shown(0));
     }
@@ -133,17 +151,22 @@ final class FieldClients {
         : BigInteger.ZERO;
   }
 
-  private void checkNumber(Siblings held) {
+  private void checkNumber(Key key, Siblings held) {
     BigInteger left = number(held);
     for (Sent addition : additions) {
       int times = left.mod(BASE).intValue();
       left = left.divide(BASE);
+      if (!addition.key.equals(key)) {
+        continue;
+      }
       boolean mayBeReplaced = false;
       boolean isReplaced = false;
       for (Sent write : writes) {
-        if (write.key.equals(addition.key.object())) {
+        boolean isOfNumber = write.key.equals(key);
+        if (isOfNumber || write.key.equals(key.object())) {
           mayBeReplaced |= write.done == NEVER || write.done >= addition.asked;
-          isReplaced |= write.knewAll && write.done != NEVER && write.asked > addition.done;
+          isReplaced |=
+              (isOfNumber || write.knewAll) && write.done != NEVER && write.asked > addition.done;
         }
       }
       boolean isLost = times == 0 && addition.done != NEVER && !mayBeReplaced;

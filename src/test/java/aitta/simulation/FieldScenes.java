@@ -30,6 +30,8 @@ final class FieldScenes {
           NUMBER);
   private static final List<Key> OF_BURSTS =
       List.of(COUNT, MEMBER, COUNT.object(), MEMBER.object());
+  private static final List<Key> OF_RESETS =
+      List.of(NUMBER, COUNT, MEMBER, COUNT.object(), MEMBER.object());
   private static final long[] THEMES = {
     Plan.FIRST_SEED_WITH_FIELDS,
     Plan.FIRST_SEED_WITH_BURSTS,
@@ -49,6 +51,9 @@ final class FieldScenes {
 
   static List<Key> keys(long seed) {
     long theme = themeOf(seed);
+    if (haveResets(seed)) {
+      return OF_RESETS;
+    }
     return theme >= Plan.FIRST_SEED_WITH_LEASES
         ? List.of(LIFE)
         : theme >= Plan.FIRST_SEED_WITH_BURSTS ? OF_BURSTS : OF_FIELDS;
@@ -78,7 +83,11 @@ final class FieldScenes {
     return seed >= Plan.FIRST_SEED_WITH_BOTH
         || seed >= Plan.FIRST_SEED_WITH_FIELDS
             && seed < Plan.FIRST_SEED_WITH_STRONG
-            && (Math.floorMod(seed, 3) == 1 || haveLeases(seed));
+            && (Math.floorMod(seed, 3) == 1 || haveResets(seed) || haveLeases(seed));
+  }
+
+  static boolean haveResets(long seed) {
+    return seed >= Plan.FIRST_SEED_WITH_RESETS && seed < Plan.FIRST_SEED_WITH_LEASES;
   }
 
   /** Whether conditional writes of fields have times to live. */
@@ -97,6 +106,9 @@ final class FieldScenes {
     }
     if (seed >= Plan.FIRST_SEED_WITH_LEASES) {
       return lives(seed, random);
+    }
+    if (haveResets(seed)) {
+      return resets(seed, random);
     }
     if (seed >= Plan.FIRST_SEED_WITH_BURSTS) {
       return bursts(seed, random);
@@ -165,6 +177,40 @@ final class FieldScenes {
     }
     int nodes = 3 + random.nextInt(2);
     return new Plan(seed, nodes, nodes, 3, List.of(LIFE), scenes.actions());
+  }
+
+  /**
+   * Numbers are set back, and fields replaced, by owners that have missed some writes or have just
+   * started, while others go on adding.
+   */
+  private static Plan resets(long seed, SplittableRandom random) {
+    int replicas = random.nextInt(4) == 0 ? 5 : 3;
+    int founders = replicas == 5 ? 5 : 3 + random.nextInt(2);
+    boolean grows = replicas == 3 && random.nextInt(4) == 0;
+    Scenes scenes = new Scenes(random, OF_RESETS);
+    for (int bursts = 3 + random.nextInt(5); bursts > 0; bursts--) {
+      int key = random.nextInt(3);
+      int apart = random.nextBoolean() ? 10 : 400;
+      for (int faults = random.nextInt(replicas); faults > 0; faults--) {
+        Kind fault = FAULTS[random.nextInt(FAULTS.length)];
+        scenes.add(fault, key, random.nextInt(replicas), 20 + random.nextLong(300 + 3 * apart));
+      }
+      if (grows && bursts == 2) {
+        scenes.add(Kind.JOIN, key, Plan.NEWCOMER, 0);
+      }
+      for (int writes = 3 + random.nextInt(6); writes > 0; writes--) {
+        int dice = random.nextInt(8);
+        if (key > 0 && dice < (key == 1 ? 1 : 4)) {
+          scenes.add(Kind.DELETE_OBJECT, key + 2, Plan.ANY, 0);
+        } else {
+          scenes.add(key == 2 || dice < 3 ? Kind.WRITE_FIELD : Kind.ADD, key, Plan.ANY, 0);
+        }
+        scenes.after(random.nextLong(random.nextInt(4) == 0 ? 400 : apart));
+      }
+      scenes.after(random.nextLong(random.nextBoolean() ? 3_000 : 300));
+    }
+    return new Plan(
+        seed, founders, founders + (grows ? 1 : 0), replicas, OF_RESETS, scenes.actions());
   }
 
   /** Bursts of writes to fields whose objects end meanwhile, while owners come and go. */

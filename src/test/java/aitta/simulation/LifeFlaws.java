@@ -175,7 +175,7 @@ final class LifeFlaws {
                     assigner.assign(
                         (Integer) arguments[0],
                         new RangeReplica.AssignVersion(
-                            asked.epoch(), life, Context.EMPTY, 0, null, true, UNHEARD));
+                            asked.epoch(), life, ClientContext.NOTHING, null, true, UNHEARD));
                   }
                 },
                 "assign");
@@ -302,8 +302,7 @@ final class LifeFlaws {
                         new RangeReplica.AssignVersion(
                             asked.epoch(),
                             change.instead(node, asked.write(), true),
-                            asked.readContext(),
-                            asked.above(),
+                            asked.replaced(),
                             asked.prepared(),
                             asked.storeNow(),
                             asked.waiting());
@@ -312,8 +311,7 @@ final class LifeFlaws {
                         new HintStore.AssignVersion(
                             asked.owners(),
                             change.instead(node, asked.write(), false),
-                            asked.readContext(),
-                            asked.above(),
+                            asked.replaced(),
                             asked.waiting());
                   }
                 },

@@ -156,6 +156,9 @@ record Plan(
   /** First seed whose runs may have bursts of writes to fields, and end their objects. */
   static final long FIRST_SEED_WITH_BURSTS = 3_000_000_000L;
 
+  /** First seed of those whose clients also set numbers and objects, half of them with "latest". */
+  static final long FIRST_SEED_WITH_RESETS = 3_250_000_000L;
+
   /** First seed of those whose runs all have conditional writes of fields with times to live. */
   static final long FIRST_SEED_WITH_LEASES = 3_500_000_000L;
 
@@ -196,6 +199,7 @@ record Plan(
           FIRST_SEED_WITH_BACKUPS,
           FIRST_SEED_WITH_FIELDS,
           FIRST_SEED_WITH_BURSTS,
+          FIRST_SEED_WITH_RESETS,
           FIRST_SEED_WITH_LEASES,
           FIRST_SEED_WITH_PAGES,
           FIRST_SEED_WITH_LIVES,

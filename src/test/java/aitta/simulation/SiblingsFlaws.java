@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
@@ -134,8 +135,7 @@ final class SiblingsFlaws {
     return new RangeReplica.AssignVersion(
         request.epoch(),
         request.write(),
-        Context.EMPTY,
-        request.above(),
+        new ClientContext(Context.EMPTY, request.replaced().timestamp()),
         request.prepared(),
         request.storeNow(),
         request.waiting());

@@ -71,8 +71,7 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
         new RangeReplica.AssignVersion(
             request.epoch(),
             request.write(),
-            request.readContext(),
-            request.above(),
+            request.replaced(),
             request.prepared(),
             request.storeNow(),
             new Watched(request.waiting(), ledger, request.write(), prepares, request.prepared())));
@@ -84,8 +83,7 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
         new HintStore.AssignVersion(
             request.owners(),
             request.write(),
-            request.readContext(),
-            request.above(),
+            request.replaced(),
             new Watched(request.waiting(), ledger, request.write(), false, null)));
   }
 }

@@ -1,7 +1,7 @@
 package aitta.core.quorum;
 
 import aitta.core.model.NodeId;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +22,7 @@ public final class ContextRound {
   private final Set<NodeId> waiting = new HashSet<>();
   private final Set<NodeId> catchingUp = new HashSet<>();
   private boolean ownCaughtUp;
-  private Context context = Context.EMPTY;
+  private ClientContext context = ClientContext.NOTHING;
   private int counted;
 
   /**
@@ -60,7 +60,7 @@ public final class ContextRound {
   /**
    * @param caughtUp whether the owner has caught up; its context is merged in any case
    */
-  public void replied(NodeId from, Context seen, boolean caughtUp) {
+  public void replied(NodeId from, ClientContext seen, boolean caughtUp) {
     if (waiting.remove(from) || catchingUp.remove(from)) {
       context = context.join(seen);
       if (caughtUp) {
@@ -94,7 +94,7 @@ public final class ContextRound {
 
   /** Whether a quorum has answered, or nobody is left to ask. */
   public boolean isDone() {
-    return counted >= wanted() || waiting.isEmpty() && candidates.isEmpty();
+    return isComplete() || waiting.isEmpty() && candidates.isEmpty();
   }
 
   /**
@@ -102,7 +102,12 @@ public final class ContextRound {
    * included.
    */
   public boolean lacksCaughtUp() {
-    return counted < wanted() && (!ownCaughtUp || !catchingUp.isEmpty());
+    return !isComplete() && (!ownCaughtUp || !catchingUp.isEmpty());
+  }
+
+  /** Whether the context has all that a quorum acknowledged before. */
+  public boolean isComplete() {
+    return counted >= wanted();
   }
 
   /** Whether a quorum has answered, the coordinator included, caught up or not. */
@@ -115,7 +120,7 @@ public final class ContextRound {
     return counted + catchingUp.size();
   }
 
-  public Context context() {
+  public ClientContext context() {
     return context;
   }
 }

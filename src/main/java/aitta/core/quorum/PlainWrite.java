@@ -3,7 +3,6 @@ package aitta.core.quorum;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
-import aitta.core.version.Context;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +49,7 @@ public final class PlainWrite {
   private WritePhase phase;
   boolean isSlow; // whether owners have had their usual time
   boolean hasReadObject; // whether a quorum has told of the row of a field's object
+  int rereads; // of the context, since the first version
   private long wakeAt;
   private long now;
   private List<WriteStep> steps = new ArrayList<>();
@@ -74,7 +74,8 @@ public final class PlainWrite {
     this.times = times;
     this.route = route;
     this.now = nanos;
-    become(new Preparing(this)).begin(isCaughtUp);
+    // A version of another owner may have replaced what this one has missed, and so hide it.
+    become(new Preparing(this)).begin(isCaughtUp && made.context().isEmpty());
   }
 
   /** Present phase, to be told something that happens now. */
@@ -120,8 +121,8 @@ public final class PlainWrite {
     steps.addAll(messages);
   }
 
-  void assign(Context replaced, long above) {
-    add(new WriteStep.Assign(replaced.join(made.context()), Math.max(above, made.timestamp())));
+  void assign(ClientContext replaced) {
+    add(new WriteStep.Assign(replaced.join(made)));
     wakeAfterPatience();
   }
 
@@ -187,6 +188,14 @@ public final class PlainWrite {
   }
 
   /**
+   * Whether a further latecomer may have the context read once more. For each other owner once:
+   * with few owners and many writers there is always something beside the newest version.
+   */
+  boolean mayReadAgain() {
+    return request.replacesAll() && isStrictQuorum() && rereads < route.owners().size() - 1;
+  }
+
+  /**
    * Whether this owner may have missed a delete that matters to the write. A and B delete an object
    * that was to live for an hour. C has not heard of that, and takes a field for a minute: it sets
    * no time to live, as the object has a longer one, and the field would never end.
@@ -199,11 +208,12 @@ public final class PlainWrite {
   }
 
   /**
-   * Whether it has to replace all versions that were acknowledged before. In a {@code latest}
-   * bucket its timestamp does that, but not for the fields of an object.
+   * Whether it is an overwrite that mostly has nothing to learn from other owners: in a {@code
+   * latest} bucket its timestamp replaces values. Not so fields and totals, of which owners tell
+   * when they store it. A delete of an object counts on fields.
    */
-  boolean isOverwrite() {
+  boolean isReplacingByTime() {
     boolean deletesFields = request.content() == null && !request.key().isPart();
-    return request.replacesAll() && (!request.latest() || deletesFields);
+    return request.replacesAll() && request.latest() && !deletesFields && made.context().isEmpty();
   }
 }

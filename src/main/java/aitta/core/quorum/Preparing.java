@@ -4,13 +4,13 @@ import aitta.core.model.Key;
 import aitta.core.quorum.Replicating.OverwriteCheck;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import java.util.Set;
 
 /** The first version is being assigned, perhaps once it is known what it has to replace. */
 final class Preparing extends WritePhase {
   private OverwriteCheck check = OverwriteCheck.passed(); // of that version
-  private Context replaced = Context.EMPTY; // by it
+  private ClientContext replaced = ClientContext.NOTHING; // by it
   private Key present; // row of another kind that a quorum was asked for; null for none
   private boolean isReading;
 
@@ -18,27 +18,32 @@ final class Preparing extends WritePhase {
     super(write);
   }
 
-  void begin(boolean isCaughtUp) {
-    if (write.isOverwrite()) {
-      check = OverwriteCheck.of(write.self, write.route, write.w(), isCaughtUp);
+  /**
+   * @param isInformed whether this node's replica may be taken to know what is to be replaced
+   */
+  void begin(boolean isInformed) {
+    if (write.isReplacingByTime()) {
+      check = OverwriteCheck.ofLatecomers();
+    } else if (write.request.replacesAll()) {
+      check = OverwriteCheck.of(write.self, write.route, write.w(), isInformed);
     }
     isReading = check.isFailed();
     if (isReading) {
       write.add(WriteStep.ReadContext.INSTANCE);
     } else {
-      write.assign(replaced, 0);
+      write.assign(replaced);
     }
   }
 
   @Override
-  public void contextRead(Context context, boolean isQuorum) {
+  public void contextRead(ClientContext context, boolean isQuorum) {
     isReading = false;
     if (present == null) {
       check = isQuorum ? OverwriteCheck.passed() : OverwriteCheck.ofLatecomers();
       replaced = context;
     }
     if (present == null || isQuorum) {
-      write.assign(replaced, 0);
+      write.assign(replaced);
     } else {
       fail();
     }

@@ -3,6 +3,7 @@ package aitta.core.quorum;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import java.util.HashSet;
 import java.util.Set;
@@ -26,6 +27,7 @@ final class Replicating extends WritePhase {
   private NewerVersions newer = new NewerVersions();
   private WriteRound round;
   private Next next = Next.NOTHING;
+  private long newerTimestamp; // that the next version has to exceed; 0 for none
   private boolean lacksObject; // as an owner says: then this version is not the last one
 
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
@@ -65,12 +67,15 @@ final class Replicating extends WritePhase {
         (write.request.latest() || write.request.adds())
             && reply instanceof WriteRound.Stored stored
             && newer.isAt(stored, version.timestamp());
+    if (isOutdated) { // kept until the check has passed: this owner is considered only once
+      newerTimestamp = Math.max(newerTimestamp, ((WriteRound.Stored) reply).newestTimestamp());
+    }
     if (!check.isPassed()) {
       if (next == Next.NOTHING && (isOutdated || check.isFailed())) {
         readContext();
       }
-    } else if (isOutdated) {
-      replaceNewer(((WriteRound.Stored) reply).newestTimestamp());
+    } else if (newerTimestamp != 0) {
+      replaceNewer();
     } else {
       answerIfDecided();
     }
@@ -78,33 +83,38 @@ final class Replicating extends WritePhase {
 
   private void readContext() {
     next = Next.CONTEXT;
+    write.rereads++;
     write.add(
         lacksObject ? new WriteStep.ReadRow(write.request.key()) : WriteStep.ReadContext.INSTANCE);
   }
 
   @Override
-  public void contextRead(Context context, boolean isQuorum) {
+  public void contextRead(ClientContext context, boolean isQuorum) {
     if (next == Next.CONTEXT) {
       write.hasReadObject |= lacksObject;
-      next = Next.VERSION;
-      // Others stop here: with few owners and many writers they would never be done.
-      boolean goesOn = !isQuorum && write.isOverwrite() && write.isStrictQuorum();
-      nextCheck = goesOn ? OverwriteCheck.ofLatecomers() : OverwriteCheck.passed();
-      write.assign((write.isOverwrite() ? context : Context.EMPTY).with(version.dot()), 0);
+      nextCheck =
+          !isQuorum && write.mayReadAgain()
+              ? OverwriteCheck.ofLatecomers()
+              : OverwriteCheck.passed();
+      assignAnother(write.request.replacesAll() ? context : ClientContext.NOTHING);
     }
   }
 
   /** Has a later version assigned: those acknowledged before must not win over this write. */
-  private void replaceNewer(long timestamp) {
+  private void replaceNewer() {
     if (write.mayAssign()) {
-      next = Next.VERSION;
       nextCheck = check.ofSameContext();
-      write.assign(Context.ofDot(version.dot()), timestamp);
+      assignAnother(ClientContext.NOTHING);
     } else if (write.isStrictQuorum() || write.request.adds()) {
       fail();
     } else {
       answerIfDecided();
     }
+  }
+
+  private void assignAnother(ClientContext read) {
+    next = Next.VERSION;
+    write.assign(read.join(new ClientContext(Context.ofDot(version.dot()), newerTimestamp)));
   }
 
   @Override

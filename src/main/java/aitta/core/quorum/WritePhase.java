@@ -4,7 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.quorum.Replicating.OverwriteCheck;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 
 /** Phase of a {@link PlainWrite}. It takes facts; those that it does not wait for come too late. */
 public abstract sealed class WritePhase permits Preparing, Replicating, Answered {
@@ -19,7 +19,7 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
    *
    * @param isQuorum whether it comes from a quorum, the coordinator included
    */
-  public void contextRead(Context context, boolean isQuorum) {}
+  public void contextRead(ClientContext context, boolean isQuorum) {}
 
   /**
    * Takes the version that was asked for with {@link WriteStep.Assign}.

@@ -3,7 +3,7 @@ package aitta.core.quorum;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import java.util.Set;
 
 /** What the coordinator of a {@link PlainWrite} does next. */
@@ -30,10 +30,9 @@ public sealed interface WriteStep
   /**
    * Has a version assigned by this node.
    *
-   * @param replaced context that it replaces, beside what this node knows
-   * @param above its timestamp is higher than this
+   * @param replaced what it replaces and is newer than, beside what this node knows
    */
-  record Assign(Context replaced, long above) implements WriteStep {}
+  record Assign(ClientContext replaced) implements WriteStep {}
 
   /**
    * Begins to send a version. Replies about an earlier one are outdated.

@@ -3,7 +3,8 @@ package aitta.core.version;
 import java.util.List;
 
 /**
- * Versions of a key that a client has seen; the content of a context token.
+ * Versions of a key that a client has seen, or a coordinator for it; the content of a context
+ * token.
  *
  * @param context the versions
  * @param timestamp newest hybrid logical time among them; a write that supersedes them is newer
@@ -18,6 +19,21 @@ public record ClientContext(Context context, long timestamp, List<Additions.Repl
 
   public ClientContext(Context context, long timestamp) {
     this(context, timestamp, List.of());
+  }
+
+  /** Context of some dots, with nothing known of their versions. */
+  public static ClientContext of(Context context) {
+    return new ClientContext(context, 0);
+  }
+
+  /**
+   * Adds the totals in those of some versions that this context covers, and those that these have
+   * replaced. Say b1 is a total of 5, and a1 sets the number to 0, and so has noted b1 = 5. If c1
+   * replaces a1, it has to note that too: B may not have heard of either, and go on with b2 = 6.
+   */
+  public ClientContext withTotalsOf(List<Version> versions) {
+    Additions.Replaced all = Numbers.replacedBy(versions, context, totals);
+    return all == null ? this : new ClientContext(context, timestamp, all.totals());
   }
 
   /** Adds what another context covers. */

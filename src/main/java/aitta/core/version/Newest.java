@@ -36,7 +36,7 @@ public record Newest(long timestamp, Dot dot) {
     return other.isNone() || !isNone() && max(other) == this;
   }
 
-  Newest max(Newest other) {
+  public Newest max(Newest other) {
     if (other.isNone() || isNone()) {
       return isNone() ? other : this;
     }

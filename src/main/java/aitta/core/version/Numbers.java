@@ -274,8 +274,9 @@ public final class Numbers {
   }
 
   /** Whether the writer of a total has begun another one since. */
-  static boolean isNextOf(Version version, Total total) {
+  static boolean isNextOf(Version version, Version earlier) {
     return version.additions() instanceof Total next
+        && earlier.additions() instanceof Total total
         && next.since().writer() == total.since().writer()
         && next.since().counter() > total.since().counter();
   }
@@ -286,13 +287,13 @@ public final class Numbers {
   }
 
   /**
-   * Makes a marker: a tombstone with the sum that a total had when its object was replaced. Every
-   * replica makes the same one.
+   * Makes a marker: a tombstone with the sum that a total had when its object was replaced, or with
+   * those that a value had replaced. Every replica makes the same one.
    */
-  static Siblings markerOf(Version total) {
+  static Siblings markerOf(Version ended) {
     return Siblings.of(
-        Version.tombstone(total.dot().ofDerived(), total.timestamp(), false)
-            .with(replacedBy(List.of(total), Context.ofDot(total.dot()), List.of())));
+        Version.tombstone(ended.dot().ofDerived(), ended.timestamp(), false)
+            .with(replacedBy(List.of(ended), Context.ofDot(ended.dot()), List.of())));
   }
 
   /** Joins what two contexts have seen of a number's totals. */

@@ -2,6 +2,7 @@ package aitta.core.version;
 
 import aitta.core.version.Additions.Total;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,13 @@ public final class ObjectEnd {
   public record Ended(long millis, long sinceMillis) {
     static final Ended NOTHING = new Ended(0, 0);
   }
+
+  /**
+   * A writer has one marker: for its total if it has any, as its values need not have noted that.
+   */
+  private static final Comparator<Version> TOTALS_LAST =
+      Comparator.comparing((Version version) -> version.additions() instanceof Total)
+          .thenComparing(Siblings.BY_DOT);
 
   private final Siblings object;
   private final long replacedAt; // timestamp of the last write or delete of the object
@@ -279,7 +287,8 @@ public final class ObjectEnd {
   /**
    * Makes markers of how much of a field's totals has ended with the object. Say A has added 5 to
    * the field, and B deletes the object. A misses that and adds 2, so its total is 7. The marker
-   * says 5, so the field reads 2.
+   * says 5, so the field reads 2. So it does if the number was set to 0 before the delete: the
+   * marker then takes over what that value had noted.
    *
    * @param before siblings of the field before its last change
    * @param earlier totals that it had before that, as far as they are known. They count only where
@@ -294,18 +303,18 @@ public final class ObjectEnd {
     List<Version> goOn = new ArrayList<>();
     Map<Long, Version> lastEnded = new HashMap<>(); // by writer
     for (Version version : all) {
-      if (!(version.additions() instanceof Total)) {
+      if (version.additions() == null || Numbers.isMarker(version)) {
         continue;
       }
       if (isReplaced(version) || isBefore(version, ended)) {
-        lastEnded.merge(version.dot().writer(), version, BinaryOperator.maxBy(Siblings.BY_DOT));
-      } else if (field.has(version.dot())) {
+        lastEnded.merge(version.dot().writer(), version, BinaryOperator.maxBy(TOTALS_LAST));
+      } else if (version.additions() instanceof Total && field.has(version.dot())) {
         goOn.add(version);
       }
     }
     Siblings markers = Siblings.EMPTY;
     for (Version last : goOn.isEmpty() ? List.<Version>of() : lastEnded.values()) {
-      if (goOn.stream().noneMatch(next -> Numbers.isNextOf(next, (Total) last.additions()))) {
+      if (goOn.stream().noneMatch(next -> Numbers.isNextOf(next, last))) {
         markers = markers.join(Numbers.markerOf(last));
       }
     }

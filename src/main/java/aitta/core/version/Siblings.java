@@ -161,6 +161,11 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
     return Numbers.hasTotals(versions);
   }
 
+  /** Whether a version is a total, or has replaced one. */
+  public boolean hasAdditions() {
+    return versions.stream().anyMatch(version -> version.additions() != null);
+  }
+
   /** Copies siblings of a field with those of its object, which say what has ended with it. */
   public Siblings withObject(Siblings object) {
     return with(Related.to(object));
@@ -284,10 +289,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
   }
 
   private ClientContext seen(Context shown, long timestamp) {
-    Additions.Replaced totals = Numbers.replacedBy(versions, shown, List.of());
-    return totals == null
-        ? new ClientContext(shown, timestamp)
-        : new ClientContext(shown, timestamp, totals.totals());
+    return new ClientContext(shown, timestamp).withTotalsOf(versions);
   }
 
   /**

@@ -7,7 +7,7 @@ import aitta.core.quorum.Request;
 import aitta.core.quorum.WriteRound;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
@@ -252,7 +252,7 @@ final class ConditionalCoordinator implements Coordinator {
       running.wakeAt(running.deadlineNanos());
       RangeReplica.AssignVersion request =
           new RangeReplica.AssignVersion(
-              route.epoch(), write, Context.EMPTY, 0, field, false, new Waiting());
+              route.epoch(), write, ClientContext.NOTHING, field, false, new Waiting());
       shared.assigner().assign(route.range(), request);
     }
 

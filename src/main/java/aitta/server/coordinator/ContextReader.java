@@ -5,9 +5,10 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ContextRound;
 import aitta.core.quorum.PlainWrite;
 import aitta.core.ring.Route;
-import aitta.core.version.Context;
-import aitta.core.version.Newest;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Digest;
 import aitta.core.version.Related;
+import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -103,29 +104,26 @@ final class ContextReader {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
     if (reply instanceof PeerMessage.DataReply data) {
-      // For a number: the version that is assigned next tells what it has replaced of each total.
-      shared
-          .peers()
-          .ask(
-              shared.self(),
-              new PeerMessage.Store(0, key, data.siblings(), epoch),
-              shared.budgetMillis(running.deadlineNanos()));
-      Related fields = fetchesSiblings ? Related.NOTHING : data.siblings().related();
-      take(from, data.siblings().context().join(fields.fields()), fields.newest(), data.caughtUp());
+      take(from, data.siblings(), data.caughtUp());
     } else if (reply instanceof PeerMessage.DigestReply digested) {
-      take(from, digested.digest().context(), digested.digest().newest(), digested.caughtUp());
+      Digest digest = digested.digest();
+      ClientContext seen = new ClientContext(digest.context(), digest.newest().timestamp());
+      round.replied(from, seen, digested.caughtUp());
     } else {
       round.failed(from);
     }
     round.asks().forEach(this::ask);
   }
 
-  /**
-   * @param newest of the fields that only a later timestamp ends
-   */
-  private void take(NodeId from, Context context, Newest newest, boolean caughtUp) {
-    shared.clock().observe(newest.timestamp());
-    round.replied(from, context, caughtUp);
+  private void take(NodeId from, Siblings siblings, boolean caughtUp) {
+    Related fields = fetchesSiblings ? Related.NOTHING : siblings.related();
+    if (fetchesSiblings) {
+      PeerMessage.Question store = new PeerMessage.Store(0, key, siblings, epoch);
+      shared.peers().ask(shared.self(), store, shared.budgetMillis(running.deadlineNanos()));
+    }
+    long newest = Math.max(siblings.highestTimestamp(), fields.newest().timestamp());
+    ClientContext seen = new ClientContext(siblings.context().join(fields.fields()), newest);
+    round.replied(from, seen.withTotalsOf(siblings.versions()), caughtUp);
   }
 
   /**
@@ -159,7 +157,7 @@ final class ContextReader {
       untilNanos = now + (latestNanos - now) / 2;
       slow.run();
     }
-    long left = (isStrict && !hasQuorum() ? latestNanos : untilNanos) - now;
+    long left = (isStrict && !round.hasQuorum() ? latestNanos : untilNanos) - now;
     isOver = left <= 0;
     if (isOver) {
       return;
@@ -192,13 +190,16 @@ final class ContextReader {
         && shared.health().mayCatchUpSoon(range, epoch, shared.clock().nanos());
   }
 
-  /** Whether a quorum of owners has answered, caught up or not. */
+  /**
+   * Whether a quorum has answered. For a context only those count that have caught up: what the
+   * others lack may yet be told by an owner that stores the version.
+   */
   boolean hasQuorum() {
-    return round.hasQuorum();
+    return fetchesSiblings ? round.hasQuorum() : round.isComplete();
   }
 
   /** Context of all versions that reachable owners know. */
-  Context context() {
+  ClientContext context() {
     return round.context();
   }
 }

@@ -59,13 +59,13 @@ final class ForwardedWrite extends WriteCoordinator {
 
   /** Has a version prepared. If this node is no owner any more, its replica refuses that. */
   @Override
-  void assign(Context replaced, long above) {
-    if (request.adds() && !replaced.isEmpty()) { // it is done, and only has to be newer
-      assignAsOwner(replaced, above, null, true);
+  void assign(ClientContext replaced) {
+    if (request.adds() && !replaced.context().isEmpty()) { // it is done, and only has to be newer
+      assignAsOwner(replaced, null, true);
       return;
     }
     approved = null;
-    assignAsOwner(replaced, above, null, false);
+    assignAsOwner(replaced, null, false);
   }
 
   /**
@@ -113,9 +113,9 @@ final class ForwardedWrite extends WriteCoordinator {
     }
     // If the key has changed, the replica prepares another version, which is asked for again.
     if (request.adds()) {
-      assignAsOwner(Context.EMPTY, 0, null, true);
+      assignAsOwner(ClientContext.NOTHING, null, true);
     } else {
-      assignAsOwner(approved.superseded(), 0, approved, true);
+      assignAsOwner(ClientContext.of(approved.superseded()), approved, true);
     }
     return this;
   }

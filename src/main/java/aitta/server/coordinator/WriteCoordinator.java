@@ -8,7 +8,7 @@ import aitta.core.quorum.WriteRound;
 import aitta.core.quorum.WriteStep;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import aitta.core.version.NextVersion;
 import aitta.server.hint.HintStore;
 import aitta.server.peer.PeerMessage;
@@ -106,7 +106,7 @@ class WriteCoordinator implements Coordinator {
         waiting = next.isStored() ? waiting : new Waiting();
         replicate(next.version());
       } else if (step instanceof WriteStep.Assign next) {
-        assign(next.replaced(), next.above());
+        assign(next.replaced());
       } else if (step instanceof WriteStep.Succeed done) {
         running.answer(sent.done(done.count()));
       } else if (step instanceof WriteStep.Fail failed) {
@@ -166,22 +166,19 @@ class WriteCoordinator implements Coordinator {
 
   // The new version
 
-  void assign(Context replaced, long above) {
+  void assign(ClientContext replaced) {
     if (isOwner()) {
-      assignAsOwner(replaced, above, null, true);
+      assignAsOwner(replaced, null, true);
     } else {
       waiting = new Waiting();
       shared
           .assigner()
-          .assign(
-              new HintStore.AssignVersion(
-                  write.route().owners(), request, replaced, above, waiting));
+          .assign(new HintStore.AssignVersion(write.route().owners(), request, replaced, waiting));
     }
   }
 
   /** See {@link RangeReplica.AssignVersion}. */
-  final void assignAsOwner(
-      Context replaced, long above, AssignedVersion prepared, boolean storeNow) {
+  final void assignAsOwner(ClientContext replaced, AssignedVersion prepared, boolean storeNow) {
     waiting = new Waiting();
     Route route = write.route();
     shared
@@ -189,7 +186,7 @@ class WriteCoordinator implements Coordinator {
         .assign(
             route.range(),
             new RangeReplica.AssignVersion(
-                route.epoch(), request, replaced, above, prepared, storeNow, waiting));
+                route.epoch(), request, replaced, prepared, storeNow, waiting));
   }
 
   @Override

@@ -3,7 +3,7 @@ package aitta.server.hint;
 import aitta.core.codec.MalformedException;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
 import aitta.server.peer.RangeMessage;
@@ -46,15 +46,10 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
   /**
    * Request to assign a version while no owner is reachable, and to store a hint for each owner.
    *
-   * @param readContext context that the write supersedes beside what the hints here know
-   * @param above the version's timestamp is higher than this
+   * @param replaced what the version supersedes and is newer than, beside what the hints here know
    */
   public record AssignVersion(
-      List<NodeId> owners,
-      Request.Write write,
-      Context readContext,
-      long above,
-      WaitingWrite waiting)
+      List<NodeId> owners, Request.Write write, ClientContext replaced, WaitingWrite waiting)
       implements Command {
     public AssignVersion {
       owners = List.copyOf(owners);

@@ -5,6 +5,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
@@ -143,7 +144,7 @@ final class OpenHints {
     Request.Write write = message.write();
     Key key = write.key();
     WaitingWrite waiting = message.waiting();
-    long above = Math.max(message.above(), setup.clock().hybrid());
+    long above = Math.max(message.replaced().timestamp(), setup.clock().hybrid());
     long now = setup.clock().millis();
     Siblings current = HintLookup.joined(key, message.owners(), lookup::newest);
     if (!waiting.isWanted()) {
@@ -151,10 +152,8 @@ final class OpenHints {
       return;
     }
     boolean endsFields = !key.isPart() && write.replacesAll();
-    Context replaced =
-        message
-            .readContext()
-            .join(endsFields ? lookup.fieldsOf(key, message.owners()) : Context.EMPTY);
+    Context fields = endsFields ? lookup.fieldsOf(key, message.owners()) : Context.EMPTY;
+    ClientContext replaced = message.replaced().join(ClientContext.of(fields));
     HintWriters writers = write.givesTimeToLive() ? state.expiryWriters() : state.writers();
     NextVersion outcome =
         VersionAssignment.withExpiry(

@@ -95,9 +95,19 @@ record ChangeAnswers(
       return changed(key.object(), object, fetch);
     }
     Siblings field = held.withObject(object);
-    return field.shown(now).versions().isEmpty()
+    return field.shown(now).versions().isEmpty() && !hasBeatenOthers(held, object)
         ? null
         : new Changed(key, entry(key, field, fetch, now));
+  }
+
+  /**
+   * Whether a field of a {@code latest} bucket has lost more than the delete of its object told.
+   * The delete replaces a1, and leaves b1, which is shown here until a1 comes and wins by its time.
+   */
+  private static boolean hasBeatenOthers(Siblings field, Siblings object) {
+    return !field.newest().isNone()
+        && object.context().covers(field.newest().dot())
+        && !object.context().covers(field.context().withoutMarkers());
   }
 
   private static String nameOf(Key key) {

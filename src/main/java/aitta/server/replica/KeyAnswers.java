@@ -6,6 +6,7 @@ import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartPage;
 import aitta.core.quorum.PartRange;
 import aitta.core.version.Digest;
+import aitta.core.version.Newest;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Related;
 import aitta.core.version.Siblings;
@@ -64,12 +65,12 @@ record KeyAnswers(
               fetch.id(), stored.with(parts.fieldsOf(fetch.key(), now)), caughtUp);
     }
     Related fields = fetch.key().isPart() ? Related.NOTHING : parts.toEnd(fetch.key());
-    if (stored.isNumber()) { // its totals are needed, not only their dots
-      Siblings sent =
-          fetch.key().isPart() ? siblings.withObject(fetch.key(), stored) : stored.with(fields);
-      return new PeerMessage.DataReply(fetch.id(), sent, caughtUp);
+    if (stored.hasAdditions()) { // the sums of totals are needed, not only their dots
+      return new PeerMessage.DataReply(fetch.id(), stored.with(fields), caughtUp);
     }
-    Digest digest = new Digest(stored.context().join(fields.fields()), List.of(), fields.newest());
+    // What replaces a version of a latest bucket has to be newer: else both would be lost.
+    Newest newest = stored.newest().max(fields.newest());
+    Digest digest = new Digest(stored.context().join(fields.fields()), List.of(), newest);
     return new PeerMessage.DigestReply(fetch.id(), digest, caughtUp);
   }
 

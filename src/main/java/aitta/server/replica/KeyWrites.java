@@ -3,7 +3,7 @@ package aitta.server.replica;
 import aitta.core.model.Key;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
@@ -77,11 +77,12 @@ final class KeyWrites {
     if (key.isPart()) {
       parts.fieldChanged(key, current);
     }
-    boolean hasFields = !key.isPart() && parts.dropReplacedFields(key, shared.clock().millis());
+    boolean hasFields = !key.isPart() && parts.dropReplacedFields(key);
     if (hasFields) {
       besideFields.add(key);
     }
-    boolean isConcurrent = joined.versions().size() > 1 || hasFields;
+    boolean isConcurrent =
+        joined.versions().size() > 1 || hasFields || hasUnseenTotals(current, incoming);
     boolean isObjectLast = !state.isWaiting(key) && state.isWaiting(key.object());
     pending.waitFor(
         isObjectLast ? key.object() : key, // where the field was there before
@@ -92,6 +93,14 @@ final class KeyWrites {
             isConcurrent,
             key.isPart() && hasLostExpiry(key, incoming),
             reply));
+  }
+
+  /**
+   * Whether totals are noted here of which the sender does not know. In a {@code latest} bucket the
+   * value that notes them goes by its time alone, and they would count again once they grow.
+   */
+  private static boolean hasUnseenTotals(Siblings held, Siblings incoming) {
+    return held.hasAdditions() && !incoming.context().covers(held.context());
   }
 
   /**
@@ -121,7 +130,7 @@ final class KeyWrites {
 
   private void dropFieldsIfEnded(Key object, Siblings before, Siblings after) {
     if (!ObjectEnd.of(before).endsSame(ObjectEnd.of(after))) {
-      parts.dropReplacedFields(object, shared.clock().millis());
+      parts.dropReplacedFields(object);
     }
   }
 
@@ -130,15 +139,14 @@ final class KeyWrites {
    * siblings. No write has dropped them, and the object's row cannot be collected while they exist.
    */
   void dropExpiredFields(Key object) {
-    long now = shared.clock().millis();
-    parts.dropEndedFields(object, Math.max(0, now - shared.grace().toMillis()), now);
+    parts.dropEndedFields(object, Math.max(0, shared.clock().millis() - shared.grace().toMillis()));
   }
 
   /** Assigns the next version of a key, if its client still waits. */
   void assign(RangeReplica.AssignVersion message) {
     Request.Write write = message.write();
     Key key = write.key();
-    long above = Math.max(message.above(), shared.clock().hybrid());
+    long above = Math.max(message.replaced().timestamp(), shared.clock().hybrid());
     long now = shared.clock().millis();
     if (!message.waiting().isWanted()) {
       message.waiting().assigned(new WaitingWrite.Refused(Reason.LATE, "range " + range));
@@ -168,7 +176,7 @@ final class KeyWrites {
     if (outcome == null) {
       boolean endsFields = !key.isPart() && write.replacesAll();
       Related fields = endsFields ? parts.toEnd(key) : Related.NOTHING;
-      Context replaced = message.readContext().join(fields.fields());
+      ClientContext replaced = message.replaced().join(ClientContext.of(fields.fields()));
       // The clock has seen them when they came, but not after a restart.
       long floor = Math.max(above, fields.newest().timestamp());
       // An overwrite is sent as it was prepared. Other writes are judged again, and may be refused.

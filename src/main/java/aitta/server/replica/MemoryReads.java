@@ -28,7 +28,7 @@ public record MemoryReads(RowCache cache, NodeClock clock) {
     }
     if (question instanceof PeerMessage.FetchContext fetch && !cache.hasParts(range)) {
       Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
-      return stored == null || stored.isNumber() || fetch.whole()
+      return stored == null || stored.hasAdditions() || fetch.whole()
           ? null
           : new PeerMessage.DigestReply(fetch.id(), stored.digest(), true);
     }

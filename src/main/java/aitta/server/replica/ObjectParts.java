@@ -114,10 +114,11 @@ final class ObjectParts {
    * field with a1 alone is left to tombstone garbage collection, which takes it with the object's
    * tombstone.
    *
-   * @return whether the object has live fields beside its newest versions
+   * @return whether versions of fields are left. Tombstones count: other owners may still have what
+   *     those have deleted
    */
-  boolean dropReplacedFields(Key object, long nowMillis) {
-    return dropEndedFields(object, 0, nowMillis);
+  boolean dropReplacedFields(Key object) {
+    return dropEndedFields(object, 0);
   }
 
   /**
@@ -127,16 +128,16 @@ final class ObjectParts {
    * @param expiredMillis wall clock, ms since 1970, by which they must have expired; 0 to drop no
    *     expired ones
    */
-  boolean dropEndedFields(Key object, long expiredMillis, long nowMillis) {
+  boolean dropEndedFields(Key object, long expiredMillis) {
     if (!has(object)) {
       return false;
     }
     Map<Key, Siblings> pending = new HashMap<>();
     state.pendingParts(object).forEach(part -> pending.put(part, state.pending(part)));
-    boolean hasLive = false;
+    boolean isAnyLeft = false;
     for (Map.Entry<Key, Siblings> field : pending.entrySet()) {
       Siblings held = field.getValue();
-      hasLive |= dropEnded(field.getKey(), held, held, expiredMillis).hasLive(nowMillis);
+      isAnyLeft |= dropEnded(field.getKey(), held, held, expiredMillis).hasMoreThanMarkers();
     }
     byte[] from = RowNames.parts(object, null);
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
@@ -144,11 +145,11 @@ final class ObjectParts {
         Key part = RowNames.keyOf(scan.row());
         if (!pending.containsKey(part)) {
           Siblings held = SiblingsFormat.decode(scan.value());
-          hasLive |= dropEnded(part, held, held, expiredMillis).hasLive(nowMillis);
+          isAnyLeft |= dropEnded(part, held, held, expiredMillis).hasMoreThanMarkers();
         }
       }
     }
-    return hasLive;
+    return isAnyLeft;
   }
 
   /**

@@ -5,7 +5,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.OwnerMessage;
 import aitta.server.peer.PeerMessage;
@@ -53,8 +53,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   /**
    * Request to assign the next version of a key, as the owner that coordinates the write.
    *
-   * @param readContext context that was read from other owners; a plain overwrite supersedes it
-   * @param above the version's timestamp is higher than this
+   * @param replaced what the version supersedes and is newer than, beside what the write names
    * @param prepared version to be stored now if it still can, else another one is prepared; null
    *     for none. That of a conditional write only gets the time to live of its object
    * @param storeNow whether the version is stored at once; else it is only prepared, and stored
@@ -63,8 +62,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   public record AssignVersion(
       int epoch,
       Request.Write write,
-      Context readContext,
-      long above,
+      ClientContext replaced,
       AssignedVersion prepared,
       boolean storeNow,
       WaitingWrite waiting)

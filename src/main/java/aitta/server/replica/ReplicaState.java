@@ -3,7 +3,7 @@ package aitta.server.replica;
 import aitta.core.model.Key;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectLife;
@@ -149,7 +149,7 @@ public final class ReplicaState {
    * @param current newest siblings of the key, pending or stored
    * @param sent the part of them that may be sent: at least what was sent with this writer's last
    *     version
-   * @param readContext context that was read from other owners; a plain overwrite supersedes it
+   * @param read context that was read from other owners; a plain overwrite supersedes it
    * @param above the version's timestamp is higher than this
    * @param nowMillis wall clock
    */
@@ -157,10 +157,10 @@ public final class ReplicaState {
       Siblings current,
       Siblings sent,
       Request.Write write,
-      Context readContext,
+      ClientContext read,
       long above,
       long nowMillis) {
-    return writer.next(current, sent, write, readContext, above, nowMillis);
+    return writer.next(current, sent, write, read, above, nowMillis);
   }
 
   /**
@@ -179,8 +179,11 @@ public final class ReplicaState {
       return null;
     }
     long floor = prepared.timestamp() - 1;
-    NextVersion outcome =
-        VersionAssignment.of(dot, prepared.superseded(), sent, write, floor, 0, limits);
+    ClientContext superseded =
+        VersionAssignment.shownTo(write)
+            .join(ClientContext.of(prepared.superseded()))
+            .withTotalsOf(current.versions());
+    NextVersion outcome = VersionAssignment.of(dot, superseded, sent, write, floor, 0, limits);
     boolean hasEnded =
         outcome instanceof AssignedVersion again && !again.siblings().shown(0).has(dot);
     return hasEnded ? null : outcome;

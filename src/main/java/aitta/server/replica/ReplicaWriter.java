@@ -2,6 +2,7 @@ package aitta.server.replica;
 
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
@@ -56,16 +57,17 @@ final class ReplicaWriter {
       Siblings current,
       Siblings sent,
       Request.Write write,
-      Context readContext,
+      ClientContext read,
       long above,
       long nowMillis) {
     long floor = Math.max(above, current.highestTimestamp());
     NextVersion next;
     if (write.adds()) {
       Dot dot = new Dot(ofFields, counter + 1);
-      next = VersionAssignment.add(dot, sent, write, readContext, floor, nowMillis);
+      next = VersionAssignment.add(dot, sent, write, read.context(), floor, nowMillis);
     } else {
-      Context superseded = VersionAssignment.superseded(current, write, readContext);
+      ClientContext replaced = VersionAssignment.superseded(current, write, read);
+      Context superseded = replaced.context();
       long named = Math.max(superseded.highestOf(ofFields), superseded.highestOf(ofOverwrites));
       named = Math.max(named, superseded.highestOf(ofObjects));
       named = Math.max(named, superseded.highestOf(ofExpiries));
@@ -73,7 +75,7 @@ final class ReplicaWriter {
         return new NextVersion.NeverAssigned(named, counter);
       }
       Dot dot = new Dot(write.replacesAll() ? ofOverwrites : id(write), counter + 1);
-      next = VersionAssignment.of(dot, superseded, sent, write, floor, nowMillis, limits);
+      next = VersionAssignment.of(dot, replaced, sent, write, floor, nowMillis, limits);
     }
     counter += next instanceof AssignedVersion ? 1 : 0;
     return next;

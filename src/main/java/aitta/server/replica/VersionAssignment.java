@@ -3,6 +3,7 @@ package aitta.server.replica;
 import aitta.core.quorum.Request;
 import aitta.core.version.Additions;
 import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
@@ -62,16 +63,16 @@ public final class VersionAssignment {
       long writer,
       Siblings current,
       Request.Write write,
-      Context readContext,
+      ClientContext read,
       long above,
       long nowMillis,
       Limits limits) {
     if (write.adds()) {
       Dot next = new Dot(writer, current.context().highestOf(writer) + 1);
-      return add(next, current, write, readContext, above, nowMillis);
+      return add(next, current, write, read.context(), above, nowMillis);
     }
-    Context superseded = superseded(current, write, readContext);
-    long last = Math.max(current.context().highestOf(writer), superseded.highestOf(writer));
+    ClientContext superseded = superseded(current, write, read);
+    long last = current.context().join(superseded.context()).highestOf(writer);
     return of(new Dot(writer, last + 1), superseded, current, write, above, nowMillis, limits);
   }
 
@@ -106,47 +107,49 @@ public final class VersionAssignment {
   /**
    * Assigns a version with a given dot.
    *
-   * @param superseded context that it replaces
+   * @param superseded context that it replaces, with its totals
    */
   static NextVersion of(
       Dot dot,
-      Context superseded,
+      ClientContext superseded,
       Siblings current,
       Request.Write write,
       long above,
       long nowMillis,
       Limits limits) {
-    long floor = Math.max(above, current.highestTimestamp());
-    if (write.supersedes() instanceof Request.Supersedes.Exactly exactly) {
-      floor = Math.max(floor, exactly.seen().timestamp());
-    }
+    long floor = Math.max(Math.max(above, superseded.timestamp()), current.highestTimestamp());
+    List<Additions.ReplacedTotal> totals = superseded.totals();
     Version version =
         version(dot, current, HybridTime.next(floor, nowMillis), write, write.latest())
-            .with(Numbers.replacedBy(current.versions(), superseded, shownTo(write)));
-    Siblings result = current.write(superseded, version);
+            .with(totals.isEmpty() ? null : new Additions.Replaced(totals));
+    Siblings result = current.write(superseded.context(), version);
     int count = result.versions().size();
     if (count > limits.maxSiblings()
         || count > 1 && result.valueBytes() > limits.maxSiblingsBytes()) {
       return new NextVersion.TooMany(count, result.valueBytes());
     }
-    return new AssignedVersion(result, dot, superseded, version.timestamp());
+    return new AssignedVersion(result, dot, superseded.context(), version.timestamp());
   }
 
-  private static List<Additions.ReplacedTotal> shownTo(Request.Write write) {
-    return write.supersedes() instanceof Request.Supersedes.Exactly exactly
-        ? exactly.seen().totals()
-        : List.of();
-  }
-
-  /** Context that a write replaces. */
-  static Context superseded(Siblings current, Request.Write write, Context readContext) {
+  /**
+   * Context that a write replaces.
+   *
+   * @param held all that this node has of the key
+   * @param read what other nodes have told
+   */
+  static ClientContext superseded(Siblings held, Request.Write write, ClientContext read) {
     Context known =
         write.replacesAll()
-            ? current.context()
-            : write.givesTimeToLive() ? ObjectLife.timesToLive(current).context() : Context.EMPTY;
+            ? held.context()
+            : write.givesTimeToLive() ? ObjectLife.timesToLive(held).context() : Context.EMPTY;
+    return shownTo(write).join(ClientContext.of(known)).join(read).withTotalsOf(held.versions());
+  }
+
+  /** Context that the client of a write has brought. */
+  static ClientContext shownTo(Request.Write write) {
     return write.supersedes() instanceof Request.Supersedes.Exactly exactly
-        ? exactly.seen().context().join(known).join(readContext)
-        : known.join(readContext);
+        ? exactly.seen()
+        : ClientContext.NOTHING;
   }
 
   /**

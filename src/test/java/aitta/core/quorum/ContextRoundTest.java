@@ -18,19 +18,19 @@ class ContextRoundTest {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
     assertThat(round.asks()).containsExactly(node("b"));
     assertThat(round.isDone()).isFalse();
-    round.replied(node("b"), WRITTEN.context(), true);
+    round.replied(node("b"), WRITTEN.seen(), true);
     assertThat(round.isDone()).isTrue();
-    assertThat(round.context().covers(new Dot(101, 1))).isTrue();
+    assertThat(round.context().context().covers(new Dot(101, 1))).isTrue();
   }
 
   @Test
   void aReplyOfAnOwnerThatIsCatchingUpIsUsedButDoesNotCount() {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
     round.asks();
-    round.replied(node("b"), WRITTEN.context(), false);
+    round.replied(node("b"), WRITTEN.seen(), false);
     assertThat(round.isDone()).isFalse();
     assertThat(round.asks()).containsExactly(node("c"));
-    assertThat(round.context().covers(new Dot(101, 1))).isTrue();
+    assertThat(round.context().context().covers(new Dot(101, 1))).isTrue();
   }
 
   @Test
@@ -39,7 +39,7 @@ class ContextRoundTest {
     round.asks();
     round.failed(node("c"));
     assertThat(round.hasQuorum()).isFalse();
-    round.replied(node("b"), WRITTEN.context(), false);
+    round.replied(node("b"), WRITTEN.seen(), false);
     assertThat(round.hasQuorum()).isTrue();
     assertThat(new ContextRound(0, false, List.of()).hasQuorum()).isTrue();
   }
@@ -48,15 +48,15 @@ class ContextRoundTest {
   void ownersThatAreCatchingUpMayBeAskedAgain() {
     ContextRound round = new ContextRound(1, true, nodes("b"));
     round.asks();
-    round.replied(node("b"), Siblings.EMPTY.context(), false);
+    round.replied(node("b"), Siblings.EMPTY.seen(), false);
     assertThat(round.isDone()).isTrue();
     assertThat(round.lacksCaughtUp()).isTrue();
     assertThat(round.catchingUp()).containsExactly(node("b"));
-    round.replied(node("b"), WRITTEN.context(), true);
+    round.replied(node("b"), WRITTEN.seen(), true);
     assertThat(round.lacksCaughtUp()).isFalse();
     assertThat(round.catchingUp()).isEmpty();
     assertThat(round.answers()).isEqualTo(1);
-    assertThat(round.context().covers(new Dot(101, 1))).isTrue();
+    assertThat(round.context().context().covers(new Dot(101, 1))).isTrue();
   }
 
   @Test
@@ -86,7 +86,7 @@ class ContextRoundTest {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
     round.asks();
     assertThat(round.slow()).containsExactly(node("c"));
-    round.replied(node("c"), WRITTEN.context(), true);
+    round.replied(node("c"), WRITTEN.seen(), true);
     assertThat(round.isDone()).isTrue();
   }
 
@@ -94,20 +94,20 @@ class ContextRoundTest {
   void aCoordinatorThatIsCatchingUpDoesNotCountItself() {
     ContextRound round = new ContextRound(1, false, nodes("b", "c"));
     assertThat(round.asks()).containsExactly(node("b"), node("c"));
-    round.replied(node("b"), Siblings.EMPTY.context(), true);
+    round.replied(node("b"), Siblings.EMPTY.seen(), true);
     assertThat(round.isDone()).isFalse();
-    round.replied(node("c"), WRITTEN.context(), true);
+    round.replied(node("c"), WRITTEN.seen(), true);
     assertThat(round.isDone()).isTrue();
-    assertThat(round.context().covers(new Dot(101, 1))).isTrue();
+    assertThat(round.context().context().covers(new Dot(101, 1))).isTrue();
   }
 
   @Test
   void withoutACaughtUpQuorumItUsesWhatReachableOwnersKnow() {
     ContextRound round = new ContextRound(1, false, nodes("b"));
     assertThat(round.asks()).containsExactly(node("b"));
-    round.replied(node("b"), WRITTEN.context(), false);
+    round.replied(node("b"), WRITTEN.seen(), false);
     assertThat(round.isDone()).isTrue();
-    assertThat(round.context().covers(new Dot(101, 1))).isTrue();
+    assertThat(round.context().context().covers(new Dot(101, 1))).isTrue();
     assertThat(new ContextRound(0, false, List.of()).isDone()).isTrue();
   }
 }

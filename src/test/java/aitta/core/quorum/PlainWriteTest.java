@@ -52,30 +52,33 @@ class PlainWriteTest {
   }
 
   private static PlainWrite begin(Request.Write write) {
-    return begin(write, true);
+    return begin(write, ClientContext.NOTHING, route(1, "a", "b", "c"), true);
   }
 
-  private static PlainWrite begin(Request.Write write, boolean isCaughtUp) {
+  private static PlainWrite begin(
+      Request.Write write, ClientContext made, Route route, boolean isCaughtUp) {
     PlainWrite.Times times = new PlainWrite.Times(DEADLINE, DEADLINE, PATIENCE);
-    return new PlainWrite(
-        node("a"), write, ClientContext.NOTHING, times, route(1, "a", "b", "c"), isCaughtUp, 0);
+    return new PlainWrite(node("a"), write, made, times, route, isCaughtUp, 0);
+  }
+
+  private static Request.Write strictDelete(boolean latest) {
+    return new Request.Write(
+        KEY,
+        null,
+        Request.Supersedes.AllKnown.INSTANCE,
+        null,
+        ConsistencyLevel.QUORUM,
+        true,
+        latest,
+        Duration.ofSeconds(10));
   }
 
   /** Sends the first version of a strict delete that has read its context from nobody. */
   private static PlainWrite deleteWithoutQuorum(boolean latest) {
-    Request.Write request =
-        new Request.Write(
-            KEY,
-            null,
-            Request.Supersedes.AllKnown.INSTANCE,
-            null,
-            ConsistencyLevel.QUORUM,
-            true,
-            latest,
-            Duration.ofSeconds(10));
-    PlainWrite delete = begin(request, false);
+    PlainWrite delete =
+        begin(strictDelete(latest), ClientContext.NOTHING, route(1, "a", "b", "c"), false);
     assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
-    delete.at(0).contextRead(Context.EMPTY, false);
+    delete.at(0).contextRead(ClientContext.NOTHING, false);
     send(delete, A1);
     return delete;
   }
@@ -95,7 +98,7 @@ class PlainWriteTest {
 
   /** Has the first version assigned and sent. */
   private static void send(PlainWrite write, AssignedVersion version) {
-    assertThat(write.steps()).containsExactly(new WriteStep.Assign(Context.EMPTY, 0));
+    assertThat(write.steps()).containsExactly(new WriteStep.Assign(ClientContext.NOTHING));
     write.at(0).assigned(version, true);
     assertThat(write.steps())
         .containsExactly(
@@ -125,8 +128,9 @@ class PlainWriteTest {
     overwrite.at(0).replied(stored("c", true));
     assertThat(overwrite.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
     Context b1 = Context.ofDot(new Dot(2, 1));
-    overwrite.at(0).contextRead(b1, true);
-    assertThat(overwrite.steps()).containsExactly(new WriteStep.Assign(b1.with(A1.dot()), 0));
+    overwrite.at(0).contextRead(ClientContext.of(b1), true);
+    assertThat(overwrite.steps())
+        .containsExactly(new WriteStep.Assign(new ClientContext(b1.with(A1.dot()), 0)));
     overwrite.at(0).assigned(A2, true);
     overwrite.steps();
     overwrite.at(0).replied(stored("a", false));
@@ -138,17 +142,20 @@ class PlainWriteTest {
   void aLaterTimestampDoesNotMakeUpForAContextOfTooFewOwners() {
     PlainWrite delete = deleteWithoutQuorum(true);
     delete.at(0).replied(new WriteRound.Stored(node("a"), true, false, false, 7));
-    assertThat(delete.steps()).containsExactly(new WriteStep.Assign(Context.ofDot(A1.dot()), 7));
+    assertThat(delete.steps())
+        .containsExactly(new WriteStep.Assign(new ClientContext(Context.ofDot(A1.dot()), 7)));
     assertThat(meetLatecomer(delete)).containsExactly(WriteStep.ReadContext.INSTANCE);
   }
 
   @Test
-  void aStrictOverwriteReadsAgainAsLongAsNoQuorumHasTold() {
+  void aStrictOverwriteReadsAgainOnceForEachOtherOwnerWhileNoQuorumTells() {
     PlainWrite delete = deleteWithoutQuorum(false);
     delete.at(0).replied(stored("b", true));
     assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
-    delete.at(0).contextRead(Context.EMPTY, false);
+    delete.at(0).contextRead(ClientContext.NOTHING, false);
     assertThat(meetLatecomer(delete)).containsExactly(WriteStep.ReadContext.INSTANCE);
+    delete.at(0).contextRead(ClientContext.NOTHING, false);
+    assertThat(meetLatecomer(delete)).containsExactly(new WriteStep.Succeed(A2, 2));
   }
 
   /** Owner a has a value that was deleted while it was away. */
@@ -158,12 +165,12 @@ class PlainWriteTest {
     overwrite.steps();
     assertThat(overwrite.at(0).isOfOtherKind(value)).isTrue();
     assertThat(overwrite.steps()).containsExactly(new WriteStep.ReadRow(value));
-    overwrite.at(0).contextRead(Context.EMPTY, true);
-    assertThat(overwrite.steps()).containsExactly(new WriteStep.Assign(Context.EMPTY, 0));
+    overwrite.at(0).contextRead(ClientContext.NOTHING, true);
+    assertThat(overwrite.steps()).containsExactly(new WriteStep.Assign(ClientContext.NOTHING));
     assertThat(overwrite.at(0).isOfOtherKind(value)).isFalse();
     assertThat(overwrite.at(0).isOfOtherKind(value.inMap("apples"))).isTrue();
     overwrite.steps();
-    overwrite.at(0).contextRead(Context.EMPTY, false);
+    overwrite.at(0).contextRead(ClientContext.NOTHING, false);
     assertThat(overwrite.steps())
         .containsExactly(new WriteStep.Fail(0, Set.of()), WriteStep.End.INSTANCE);
   }
@@ -191,8 +198,11 @@ class PlainWriteTest {
     assertThat(add.at(0).waitsForOwners()).isTrue(); // they refuse that read for a moment
     add.at(add.wakeAt()).wake(route(1, "a", "b", "c"));
     assertThat(add.steps()).containsExactly(new WriteStep.ReadRow(field));
-    add.at(0).contextRead(Context.ofDot(new Dot(2, 1)), true); // a total that goes on counting
-    assertThat(add.steps()).containsExactly(new WriteStep.Assign(Context.ofDot(A1.dot()), 0));
+    add.at(0)
+        .contextRead(
+            ClientContext.of(Context.ofDot(new Dot(2, 1))), true); // a total that goes on counting
+    assertThat(add.steps())
+        .containsExactly(new WriteStep.Assign(new ClientContext(Context.ofDot(A1.dot()), 0)));
     add.at(0).assigned(A2, true);
     add.steps();
     add.at(0).replied(stored("a", false));
@@ -205,7 +215,48 @@ class PlainWriteTest {
     PlainWrite latest = write(false, true);
     send(latest, A1);
     latest.at(0).replied(new WriteRound.Stored(node("b"), true, false, false, 7));
-    assertThat(latest.steps()).containsExactly(new WriteStep.Assign(Context.ofDot(A1.dot()), 7));
+    assertThat(latest.steps())
+        .containsExactly(new WriteStep.Assign(new ClientContext(Context.ofDot(A1.dot()), 7)));
+  }
+
+  /** Owner b has a field or a total, which no timestamp replaces. */
+  @Test
+  void aWriteToALatestBucketReadsOnlyIfAnOwnerHasSomethingBesideIt() {
+    PlainWrite latest = write(false, true);
+    send(latest, A1);
+    latest.at(0).replied(stored("a", false));
+    latest.at(0).replied(stored("b", true));
+    assertThat(latest.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
+    ClientContext b1 = new ClientContext(Context.ofDot(new Dot(2, 1)), 9);
+    latest.at(0).contextRead(b1, true);
+    assertThat(latest.steps())
+        .containsExactly(new WriteStep.Assign(new ClientContext(b1.context().with(A1.dot()), 9)));
+  }
+
+  /** Of five owners, b says that it has a newer value before c has agreed. */
+  @Test
+  void aNewerVersionIsNotForgottenWhileTheCheckIsOpen() {
+    Route five =
+        new Route(0, nodes("a", "b", "c", "d", "e"), 1, Set.copyOf(nodes("b", "c")), List.of());
+    PlainWrite delete = begin(strictDelete(true), ClientContext.NOTHING, five, true);
+    delete.at(0).assigned(A1, true);
+    delete.steps();
+    delete.at(0).replied(stored("a", false));
+    delete.at(0).replied(new WriteRound.Stored(node("b"), true, false, false, 7));
+    assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
+    delete.at(0).replied(stored("c", false));
+    assertThat(delete.steps())
+        .containsExactly(new WriteStep.Assign(new ClientContext(Context.ofDot(A1.dot()), 7)));
+  }
+
+  /**
+   * At b, b1 has replaced what a has missed: b would find nothing beside a version that names b1.
+   */
+  @Test
+  void theSecondOwnerOfAForwardedOverwriteReadsFirst() {
+    ClientContext b1 = ClientContext.of(Context.ofDot(new Dot(2, 1)));
+    assertThat(begin(strictDelete(false), b1, route(1, "a", "b", "c"), true).steps())
+        .containsExactly(WriteStep.ReadContext.INSTANCE);
   }
 
   @Test

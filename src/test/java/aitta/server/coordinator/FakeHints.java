@@ -82,8 +82,8 @@ final class FakeHints {
             writer,
             known(write.key(), owners),
             write,
-            message.readContext(),
-            Math.max(message.above(), clock.hybrid()),
+            message.replaced(),
+            Math.max(message.replaced().timestamp(), clock.hybrid()),
             clock.millis(),
             new ReplicaState.Limits(100, 16L << 20));
     waiting.assigned(new WaitingWrite.Assigned(outcome));

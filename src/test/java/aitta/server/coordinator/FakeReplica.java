@@ -3,7 +3,7 @@ package aitta.server.coordinator;
 import aitta.core.model.Key;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Related;
@@ -111,13 +111,13 @@ final class FakeReplica {
 
   synchronized void assign(RangeReplica.AssignVersion message) {
     Request.Write write = message.write();
-    Context context = message.readContext();
+    ClientContext context = message.replaced();
     WaitingWrite waiting = message.waiting();
     if (refusal != null) {
       waiting.assigned(new WaitingWrite.Refused(refusal, "fake"));
       return;
     }
-    long floor = Math.max(message.above(), clock.hybrid());
+    long floor = Math.max(message.replaced().timestamp(), clock.hybrid());
     Siblings current = newest(write.key());
     NextVersion outcome = null;
     if (message.prepared() != null) {

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
 import aitta.server.peer.PeerMessage;
@@ -175,7 +175,7 @@ final class HintsUnderTest {
 
   NewVersion assign(Request.Write write, NodeId... owners) {
     NewVersion assign = new NewVersion(() -> true);
-    actor.tell(new HintStore.AssignVersion(List.of(owners), write, Context.EMPTY, 0, assign));
+    actor.tell(new HintStore.AssignVersion(List.of(owners), write, ClientContext.NOTHING, assign));
     return assign;
   }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
-import aitta.core.version.Context;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
@@ -54,7 +54,7 @@ class NumberLawsTest {
     Siblings write(Request.Write write, long now) {
       NextVersion outcome =
           VersionAssignment.onFallback(
-              writer, siblings, write, Context.EMPTY, 0, now, Writes.NO_LIMITS);
+              writer, siblings, write, ClientContext.NOTHING, 0, now, Writes.NO_LIMITS);
       siblings = siblings.join(((AssignedVersion) outcome).siblings());
       return siblings;
     }

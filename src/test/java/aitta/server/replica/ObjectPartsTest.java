@@ -228,6 +228,17 @@ class ObjectPartsTest {
   }
 
   @Test
+  void whatWasSetBackDoesNotCountAgainOnceTheValueHasEndedWithItsObject() {
+    long now = replica.clock.millis();
+    Siblings first = added(Siblings.EMPTY, "5", now);
+    get(replica.store(field("apples"), first));
+    write(Writes.put(field("apples"), "0"));
+    write(Writes.delete(OBJECT));
+    get(replica.store(field("apples"), added(first, "2", now)));
+    assertThat(shown(field("apples"))).isEqualTo("2");
+  }
+
+  @Test
   void aDeleteThatComesLateTakesOffWhatItHasSeenOfATotal() {
     long now = replica.clock.millis();
     Siblings seen = added(Siblings.EMPTY, "5", now);

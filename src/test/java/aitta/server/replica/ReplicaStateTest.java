@@ -74,7 +74,12 @@ class ReplicaStateTest {
   void onlyPlainOverwritesSupersedePreparedOnes() {
     NextVersion outcome =
         state.prepare(
-            Siblings.EMPTY, Siblings.EMPTY, Writes.put(KEY, "prepared"), Context.EMPTY, 0, NOW);
+            Siblings.EMPTY,
+            Siblings.EMPTY,
+            Writes.put(KEY, "prepared"),
+            ClientContext.NOTHING,
+            0,
+            NOW);
     Siblings prepared = ((AssignedVersion) outcome).siblings();
     Siblings beside =
         assigned(Siblings.EMPTY, Writes.add(KEY, "beside"), Context.EMPTY, 0, NOW).siblings();
@@ -248,7 +253,7 @@ class ReplicaStateTest {
   private static AssignedVersion asFallback(Siblings current, Request.Write write) {
     return (AssignedVersion)
         VersionAssignment.onFallback(
-            WRITER, current, write, Context.EMPTY, 0, NOW, Writes.NO_LIMITS);
+            WRITER, current, write, ClientContext.NOTHING, 0, NOW, Writes.NO_LIMITS);
   }
 
   private AssignedVersion assign(Key key, String value) {

@@ -7,7 +7,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.Context;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
 import aitta.server.feed.ChangeSignals;
@@ -239,7 +239,8 @@ final class ReplicaUnderTest {
 
   NewVersion assign(int epoch, Request.Write write, BooleanSupplier isWanted) {
     NewVersion assign = new NewVersion(isWanted);
-    inbox.tell(new RangeReplica.AssignVersion(epoch, write, Context.EMPTY, 0, null, true, assign));
+    inbox.tell(
+        new RangeReplica.AssignVersion(epoch, write, ClientContext.NOTHING, null, true, assign));
     return assign;
   }
 
@@ -253,7 +254,7 @@ final class ReplicaUnderTest {
     int epoch = PeerMessage.OfReplica.ANY_EPOCH;
     inbox.tell(
         new RangeReplica.AssignVersion(
-            epoch, write, Context.EMPTY, 0, prepared, prepared != null, assign));
+            epoch, write, ClientContext.NOTHING, prepared, prepared != null, assign));
     return assign;
   }
 
@@ -262,7 +263,7 @@ final class ReplicaUnderTest {
     NewVersion assign = new NewVersion(() -> true);
     int epoch = PeerMessage.OfReplica.ANY_EPOCH;
     inbox.tell(
-        new RangeReplica.AssignVersion(epoch, write, Context.EMPTY, 0, judged, false, assign));
+        new RangeReplica.AssignVersion(epoch, write, ClientContext.NOTHING, judged, false, assign));
     return assign.outcome();
   }
 

@@ -32,7 +32,8 @@ public final class Writes {
       Context read,
       long above,
       long nowMillis) {
-    NextVersion outcome = state.prepare(current, current, write, read, above, nowMillis);
+    NextVersion outcome =
+        state.prepare(current, current, write, ClientContext.of(read), above, nowMillis);
     if (outcome instanceof AssignedVersion assigned) {
       state.store(write.key(), current, assigned);
     }
