@@ -34,6 +34,7 @@ final class Clients {
   private final SimulatedFaults faults;
   private final ListingClients listings;
   private final FieldClients fields;
+  private final CounterClients counters;
   private final LifeClients lives;
   private final boolean isQuiet;
   private final List<Key> keys;
@@ -50,6 +51,7 @@ final class Clients {
     this.clientsGiveUp = plan.clientsGiveUp();
     this.keys = plan.keys();
     this.fields = new FieldClients(cluster);
+    this.counters = new CounterClients(cluster);
     this.lives = new LifeClients(cluster);
     this.listings = new ListingClients(cluster, keys);
     this.memory = new ClientMemory(cluster.ledger());
@@ -162,7 +164,13 @@ final class Clients {
             strict);
       }
       case ADD, WRITE_FIELD, DELETE_OBJECT -> fields.act(action, random, key);
-      case USE_LIFE -> lives.act(random);
+      case USE_LIFE -> {
+        if (key.equals(FieldScenes.COUNTER)) {
+          counters.act(random);
+        } else {
+          lives.act(random);
+        }
+      }
       case LIST, LIST_STRICTLY, DELETE_ALL -> listings.act(action, random, key.bucket());
       case STRICT_READ -> read(action, random, key, ConsistencyLevel.QUORUM, true);
       default -> throw new IllegalArgumentException(action.kind() + " is not an action of clients");
@@ -432,6 +440,8 @@ final class Clients {
   void checkAtRest(Key key, Siblings held) {
     if (key.equals(FieldScenes.LIFE)) {
       lives.checkAtRest();
+    } else if (key.equals(FieldScenes.COUNTER)) {
+      counters.checkAtRest(held);
     } else if (key.bucket().equals(FieldScenes.BUCKET)) {
       fields.checkAtRest(key);
     }

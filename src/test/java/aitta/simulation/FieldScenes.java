@@ -11,8 +11,9 @@ final class FieldScenes {
   static final String BUCKET = "fields";
   static final Key NUMBER = Key.of(BUCKET, "number");
   static final Key MEMBER = Key.of(BUCKET, "members").part(PartKind.SET, new byte[] {'m'});
-  static final Key COUNT = Key.of(BUCKET, "counts").part(PartKind.MAP, new byte[] {'n'});
+  static final Key COUNT = Key.of(BUCKET, "counts").part(PartKind.RANKING, new byte[] {'n'});
   static final Key LIFE = Key.of(BUCKET, "life");
+  static final Key COUNTER = Key.of(BUCKET, "counter");
 
   /** Nodes of plans whose owners are all cut off from the others, once. */
   static final int MOST_NODES = 5;
@@ -55,7 +56,7 @@ final class FieldScenes {
       return OF_RESETS;
     }
     return theme >= Plan.FIRST_SEED_WITH_LEASES
-        ? List.of(LIFE)
+        ? List.of(haveCounters(seed) ? COUNTER : LIFE)
         : theme >= Plan.FIRST_SEED_WITH_BURSTS ? OF_BURSTS : OF_FIELDS;
   }
 
@@ -83,7 +84,10 @@ final class FieldScenes {
     return seed >= Plan.FIRST_SEED_WITH_BOTH
         || seed >= Plan.FIRST_SEED_WITH_FIELDS
             && seed < Plan.FIRST_SEED_WITH_STRONG
-            && (Math.floorMod(seed, 3) == 1 || haveResets(seed) || haveLeases(seed));
+            && (Math.floorMod(seed, 3) == 1
+                || haveResets(seed)
+                || haveLeases(seed)
+                || haveCounters(seed));
   }
 
   static boolean haveResets(long seed) {
@@ -96,12 +100,16 @@ final class FieldScenes {
     return theme >= Plan.FIRST_SEED_WITH_LEASES && theme < Plan.FIRST_SEED_WITH_LIVES;
   }
 
+  static boolean haveCounters(long seed) {
+    return seed >= Plan.FIRST_SEED_WITH_COUNTERS && seed < Plan.FIRST_SEED_WITH_RACES;
+  }
+
   static boolean havePages(long seed) {
     return seed >= Plan.FIRST_SEED_WITH_PAGES && seed < Plan.FIRST_SEED_WITH_LIVES;
   }
 
   static Plan plan(long seed, SplittableRandom random) {
-    if (havePages(seed)) {
+    if (havePages(seed) || haveCounters(seed) && random.nextBoolean()) {
       return absences(seed, random);
     }
     if (seed >= Plan.FIRST_SEED_WITH_LEASES) {
@@ -137,7 +145,7 @@ final class FieldScenes {
    * An object that begins and ends, often by its time to live, which is longer than most pauses.
    */
   private static Plan lives(long seed, SplittableRandom random) {
-    Scenes scenes = new Scenes(random, List.of(LIFE));
+    Scenes scenes = new Scenes(random, keys(seed));
     boolean isCutOff = random.nextInt(4) == 0;
     for (int bursts = 3 + random.nextInt(8); bursts > 0; bursts--) {
       if (isCutOff && bursts == 2) {
@@ -155,12 +163,12 @@ final class FieldScenes {
       scenes.after(random.nextLong(random.nextInt(3) == 0 ? 20_000 : 3_000));
     }
     int nodes = isCutOff ? MOST_NODES : 3 + random.nextInt(2);
-    return new Plan(seed, nodes, nodes, 3, List.of(LIFE), scenes.actions());
+    return new Plan(seed, nodes, nodes, 3, keys(seed), scenes.actions());
   }
 
   /** Owners take turns at missing how an object begins and ends, and come back in the middle. */
   private static Plan absences(long seed, SplittableRandom random) {
-    Scenes scenes = new Scenes(random, List.of(LIFE));
+    Scenes scenes = new Scenes(random, keys(seed));
     for (int bursts = 2 + random.nextInt(5); bursts > 0; bursts--) {
       int writes = 3 + random.nextInt(5);
       int leavesAfter = random.nextInt(2);
@@ -176,7 +184,7 @@ final class FieldScenes {
       scenes.after(random.nextLong(4_000));
     }
     int nodes = 3 + random.nextInt(2);
-    return new Plan(seed, nodes, nodes, 3, List.of(LIFE), scenes.actions());
+    return new Plan(seed, nodes, nodes, 3, keys(seed), scenes.actions());
   }
 
   /**

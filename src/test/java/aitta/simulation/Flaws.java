@@ -17,6 +17,7 @@ final class Flaws {
     TombstoneFlaws.addTo(all);
     OwnerFlaws.addTo(all);
     FieldFlaws.addTo(all);
+    NumberFlaws.addTo(all);
     LifeFlaws.addTo(all);
     StrongFlaws.addTo(all);
     LostEntryFlaws.addTo(all);
@@ -37,6 +38,10 @@ final class Flaws {
       return Plan.FIRST_SEED_WITH_BACKUPS;
     }
     Map<String, Flaw> some = new TreeMap<>();
+    NumberFlaws.addTo(some);
+    if (some.containsKey(name)) {
+      return name.contains("counter") ? Plan.FIRST_SEED_WITH_COUNTERS : Plan.FIRST_SEED_WITH_RESETS;
+    }
     LifeFlaws.addTo(some);
     if (name.contains("take turns of their own")) {
       return Plan.FIRST_SEED_WITH_RACES;

@@ -168,6 +168,9 @@ record Plan(
   /** First seed whose runs may have times to live of objects with fields. */
   static final long FIRST_SEED_WITH_LIVES = 4_000_000_000L;
 
+  /** First seed of those whose clients count under a key that has times to live. */
+  static final long FIRST_SEED_WITH_COUNTERS = 4_250_000_000L;
+
   /** First seed whose runs often write an object and its field at once, each if it is not there. */
   static final long FIRST_SEED_WITH_RACES = 4_500_000_000L;
 
@@ -203,6 +206,7 @@ record Plan(
           FIRST_SEED_WITH_LEASES,
           FIRST_SEED_WITH_PAGES,
           FIRST_SEED_WITH_LIVES,
+          FIRST_SEED_WITH_COUNTERS,
           FIRST_SEED_WITH_RACES,
           FIRST_SEED_WITH_STRONG,
           FIRST_SEED_WITH_LOST_ENTRIES,

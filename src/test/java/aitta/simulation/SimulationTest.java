@@ -39,6 +39,16 @@ class SimulationTest {
   }
 
   @Test
+  void whatIsSetBackStaysSoWhateverItsOwnerHasMissed() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_RESETS, SCHEDULES / 5);
+  }
+
+  @Test
+  void countersEndInTimeAndNoSooner() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_COUNTERS, SCHEDULES / 5);
+  }
+
+  @Test
   void conditionalFieldsBringTheirTimeToLiveOnlyIfTheyAreWritten() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_LEASES, SCHEDULES / 30);
   }

@@ -25,49 +25,63 @@ public final class Numbers {
   /**
    * Next running total of a writer.
    *
-   * @param since dot of the first addition in it
    * @param replaced the writer's earlier versions that it replaces
    * @param begins whether nothing was live
-   * @param expiresAtMillis of the number that it adds to; 0 for never
    */
-  public record Addition(
-      Dot since, byte[] sum, Context replaced, boolean begins, long expiresAtMillis) {}
+  public record Addition(Version total, Context replaced, boolean begins) {
+    /** Dot of the first addition in the total. */
+    public Dot since() {
+      return ((Total) total.additions()).since();
+    }
+  }
 
   private Numbers() {}
 
   /**
-   * Adds to the running total of a writer.
+   * Adds to the running total of a writer. A total that has ended is not continued: that would
+   * bring it back.
    *
-   * <p>A total that has ended is not continued: that would bring it back.
-   *
-   * @param dot of the addition; the versions have all earlier ones of its writer
+   * @param versions they have all earlier ones of the writer
+   * @param next dot, time and expiry of the addition, and the number; without a value it only makes
+   *     the total newer, so that it counts beside a value of a {@code latest} bucket
+   * @param isOfField whether the number ends with an object, and has no life of its own
    * @return null if there is a value that is no number
    */
-  public static Addition add(List<Version> versions, Dot dot, BigDecimal number, long nowMillis) {
+  public static Addition add(
+      List<Version> versions, Version next, boolean isOfField, long nowMillis) {
     ClientView view =
         ClientView.of(new Siblings(Context.EMPTY, versions, Newest.NONE), true, nowMillis);
-    Version shown = view instanceof ClientView.One one ? one.version() : null;
-    if (shown != null && parse(shown.value()) == null) {
+    if (view instanceof ClientView.One one && parse(one.version().value()) == null) {
       return null;
     }
-    long expires = shown == null ? 0 : shown.expiresAtMillis();
-    long ended = Life.of(versions, newestBase(versions)).endedAt(nowMillis);
-    Version own = null;
+    NumberLife life = new NumberLife(versions);
+    boolean isRenewal = next.value().length == 0;
+    BigDecimal sum = isRenewal ? BigDecimal.ZERO : parse(next.value());
+    Dot since = next.dot();
     Context replaced = Context.EMPTY;
-    for (Version version : versions) {
-      if (version.dot().writer() == dot.writer() && version.additions() instanceof Total) {
-        replaced = replaced.with(version.dot());
-        own = version.timestamp() >= ended ? version : own;
+    for (Version own : versions) {
+      if (own.dot().writer() == next.dot().writer() && own.additions() instanceof Total total) {
+        replaced = replaced.with(own.dot());
+        if (life.isLive(own, nowMillis)
+            || isRenewal && isBeaten(own, versions) && own.isLive(nowMillis)) {
+          since = total.since();
+          sum = sum.add(parse(own.value()));
+        }
       }
     }
-    return own == null
-        ? new Addition(dot, format(number), replaced, shown == null, expires)
-        : new Addition(
-            ((Total) own.additions()).since(),
-            format(parse(own.value()).add(number)),
-            replaced,
-            false,
-            expires);
+    Version total =
+        new Version(
+                next.dot(),
+                next.timestamp(),
+                false,
+                false,
+                next.expiresAtMillis(),
+                TYPE,
+                "",
+                format(sum))
+            .with(new Total(since));
+    boolean begins = since.equals(next.dot()) && !life.goesOn(nowMillis);
+    return new Addition(isOfField ? total : life.carriedBy(total, nowMillis), replaced, begins);
   }
 
   /**
@@ -103,8 +117,14 @@ public final class Numbers {
     return new String(value, StandardCharsets.US_ASCII);
   }
 
-  private static boolean setsValue(Version version) {
-    return version.additions() == null || version.additions() instanceof Replaced;
+  /** Whether a newer version of a {@code latest} bucket hides a value or a total. */
+  static boolean isBeaten(Version version, List<Version> versions) {
+    for (Version other : versions) {
+      if (other.latest() && other.isNewerThan(version)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -134,83 +154,38 @@ public final class Numbers {
    * <p>Where additions meet a value that is no number, the newer of both is shown. A value set in a
    * {@code latest} bucket replaces all additions that are older than it.
    *
+   * @param versions as {@link Siblings#shown} has them
    * @return a version that stands for all of them; null if nothing is live
    */
   static Version sum(List<Version> versions, long nowMillis) {
-    Version base = newestBase(versions);
-    Life life = Life.of(versions, base);
-    long ended = life.endedAt(nowMillis);
-    boolean hasBase = base != null && !base.deleted() && base.timestamp() >= ended;
+    long now = Math.max(NumberLife.GONE, nowMillis);
     List<Version> totals = new ArrayList<>(versions.size());
-    Version newest = null;
+    Version base = null; // the newest value that was set, to which totals are added
+    Version newest = null; // of the totals
     for (Version version : versions) {
-      if (version.additions() instanceof Total
-          && version.timestamp() >= ended
-          && !(base != null && base.latest() && base.isNewerThan(version))) {
+      if (!version.isLive(now) || isBeaten(version, versions)) {
+        continue;
+      }
+      if (version.additions() instanceof Total) {
         totals.add(version);
         newest = newest == null || version.isNewerThan(newest) ? version : newest;
+      } else {
+        base = base == null || version.isNewerThan(base) ? version : base;
       }
     }
-    BigDecimal baseValue = hasBase ? parse(base.value()) : BigDecimal.ZERO;
+    BigDecimal baseValue = base == null ? BigDecimal.ZERO : parse(base.value());
     if (newest == null || baseValue == null && base.isNewerThan(newest)) {
-      return hasBase ? base : null;
+      return base;
     }
     List<ReplacedTotal> replaced = replaced(versions);
     BigDecimal sum = baseValue == null ? BigDecimal.ZERO : baseValue;
     for (Version total : totals) {
       sum = sum.add(addedSince(total, replaced));
     }
-    long expires = life.expiresAtMillis > nowMillis ? life.expiresAtMillis : 0;
+    Version last = base != null && base.isNewerThan(newest) ? base : newest;
+    Dot dot = dotOfSum(versions.stream().filter(one -> one.deleted() || one.isLive(now)).toList());
     return new Version(
-        dotOfSum(versions),
-        Math.max(newest.timestamp(), base == null ? 0 : base.timestamp()),
-        false,
-        false,
-        expires,
-        TYPE,
-        "",
-        format(sum));
-  }
-
-  /**
-   * Lifetime of a number. It expires as a whole: if A gives it a time to live, then what B has
-   * added without knowing that expires, too.
-   *
-   * @param sinceMillis everything from before has ended
-   * @param expiresAtMillis 0 for never
-   */
-  private record Life(long sinceMillis, long expiresAtMillis) {
-    static Life of(List<Version> versions, Version base) {
-      long since = ObjectEnd.ended(versions, 0).millis();
-      long expires = 0;
-      for (Version version : versions) {
-        expires = Math.max(expires, version.expiresAtMillis());
-      }
-      boolean isEndless = base != null && !base.deleted() && base.expiresAtMillis() == 0;
-      return new Life(since, isEndless ? 0 : expires);
-    }
-
-    /** Timestamp before which everything has ended. */
-    long endedAt(long nowMillis) {
-      boolean isOver = expiresAtMillis <= nowMillis;
-      return HybridTime.ofMillis(isOver ? Math.max(sinceMillis, expiresAtMillis) : sinceMillis);
-    }
-  }
-
-  /**
-   * Finds the base, to which totals are added: the newest version that sets a value; null for none.
-   */
-  private static Version newestBase(List<Version> versions) {
-    Version base = null;
-    for (Version version : versions) {
-      base = setsValue(version) && (base == null || isShownOver(version, base)) ? version : base;
-    }
-    return base;
-  }
-
-  /** A delete does not hide a value that it has not seen, however new it is. */
-  private static boolean isShownOver(Version version, Version other) {
-    return version.deleted() == other.deleted() ? version.isNewerThan(other) : other.deleted();
+        dot, last.timestamp(), false, false, last.expiresAtMillis(), TYPE, "", format(sum));
   }
 
   /** Totals that any of the versions has replaced: also where another value is shown. */

@@ -116,6 +116,9 @@ public final class ObjectEnd {
    * for with the time to live that it extends.
    */
   private static long askedMillis(Version version) {
+    if (version.additions() instanceof Total) {
+      return version.askedMillis();
+    }
     long written = HybridTime.millis(version.timestamp());
     boolean isMoment = version.expiresAtMillis() <= written + ObjectLife.MOMENT_MILLIS;
     return isTimeToLive(version) && isMoment ? version.sinceMillis() : written;
@@ -170,7 +173,7 @@ public final class ObjectEnd {
   }
 
   /** End of a life that was to last from one time to another: the first write or delete between. */
-  private static long cutShort(List<Version> versions, long since, long end) {
+  static long cutShort(List<Version> versions, long since, long end) {
     long ended = end;
     for (Version version : versions) {
       long at = HybridTime.millis(version.timestamp());
@@ -239,18 +242,25 @@ public final class ObjectEnd {
 
   /**
    * Gives values the expiry of the fields beside them, if these got it later. Not beside a value
-   * that has an expiry of its own: it may be that one that was prolonged. Numbers keep theirs, as
-   * their parts are of different ages.
+   * that has an expiry of its own: it may be that one that was prolonged. Numbers have a rule of
+   * their own, see {@link NumberLife}.
    */
   static Siblings ofValues(Siblings object) {
     List<Version> versions = object.versions();
-    if (versions.size() < 2 || versions.stream().noneMatch(ObjectEnd::isTimeToLive)) {
+    if (versions.size() < 2) {
       return object; // nearly always
+    }
+    if (object.isNumber()) {
+      return new Siblings(
+          object.context(), NumberLife.shown(versions), object.newest(), object.related());
+    }
+    if (versions.stream().noneMatch(ObjectEnd::isTimeToLive)) {
+      return object;
     }
     boolean isPlain =
         versions.stream()
             .filter(version -> !version.deleted())
-            .allMatch(one -> one.expiresAtMillis() == 0 && !(one.additions() instanceof Total));
+            .allMatch(one -> one.expiresAtMillis() == 0);
     return !isPlain
         ? object
         : new Siblings(
@@ -334,7 +344,8 @@ public final class ObjectEnd {
       if (Numbers.isMarker(version)) {
         kept.add(version); // its totals may go on
       } else if (!isReplaced(version) && !isBefore(version, ended)) {
-        kept.add(version.expiringAt(expiryOf(version)));
+        // A tombstone with an expiry would pass for a time to live.
+        kept.add(version.deleted() ? version : version.expiringAt(expiryOf(version)));
       }
     }
     return new Siblings(field.context(), kept, field.newest());

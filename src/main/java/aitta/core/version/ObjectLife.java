@@ -50,8 +50,8 @@ public final class ObjectLife {
     if (known != object) {
       expires = Math.min(expires, ObjectEnd.of(known.join(row)).expiresAtMillis());
     }
-    if (untilMillis == 0 && expires <= nowMillis) {
-      return row;
+    if (untilMillis == 0 && (expires <= nowMillis || row.hasLive(nowMillis))) {
+      return row; // a total ends with the life that it carries, and needs no moment
     }
     long newest = Math.max(row.highestTimestamp(), known.highestTimestamp());
     long timestamp = HybridTime.next(Math.max(above, newest), nowMillis);

@@ -22,8 +22,9 @@ import java.util.Objects;
  * @param additions what it knows of additions to the key's number; null for nothing
  * @param value shared; must not be written to
  * @param more begins with {@link #sinceMillis()}, {@link #endedSinceMillis()} and {@link
- *     #endedBefore()}, as far as they are not 0; then what later versions of Aitta say of it, kept
- *     for them; must not be written to
+ *     #endedBefore()}, or for the last in a total {@link #askedMillis()} and {@link
+ *     #ownExpiryMillis()}, as far as they are not 0; then what later versions of Aitta say of it,
+ *     kept for them; must not be written to
  */
 public record Version(
     Dot dot,
@@ -152,6 +153,28 @@ public record Version(
    */
   Version since(long millis, ObjectEnd.Ended before) {
     return withTimes(millis, 0, before.millis(), before.sinceMillis());
+  }
+
+  /**
+   * Copies a total with the life of its number, see {@link NumberLife}. The expiry that it has so
+   * far becomes {@link #ownExpiryMillis()}.
+   *
+   * @param untilMillis 0 for no expiry
+   */
+  Version inLife(ObjectEnd.Ended before, long askedMillis, long untilMillis) {
+    return withTimes(before.millis(), before.sinceMillis(), askedMillis, expiresAtMillis)
+        .expiringAt(untilMillis);
+  }
+
+  /** Of a total: since when its number has had this expiry, or none; ms since 1970. */
+  long askedMillis() {
+    long asked = time(2);
+    return asked == 0 ? lastModifiedMillis() : asked;
+  }
+
+  /** Of a total: the expiry that its last addition has asked for, ms since 1970; 0 for none. */
+  long ownExpiryMillis() {
+    return time(3);
   }
 
   /** Zeros at the end are left out. */

@@ -215,7 +215,8 @@ final class BucketSizes {
         hasEndless |=
             sign > 0
                 && end.expiresAtMillis() != 0
-                && shown.versions().stream().anyMatch(version -> version.expiresAtMillis() == 0);
+                && shown.versions().stream()
+                    .anyMatch(one -> !one.deleted() && one.expiresAtMillis() == 0);
       }
     }
 

@@ -1,6 +1,7 @@
 package aitta.server.replica;
 
 import aitta.core.model.Key;
+import aitta.core.model.PartKind;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
@@ -252,6 +253,10 @@ public final class ReplicaState {
    * @param current newest siblings of the key, which are stored
    */
   public void collect(Key key, Siblings current) {
+    if (key.kind() == PartKind.RANKING) { // its number names the rows that list it in order
+      stage(key, current, Siblings.EMPTY);
+      return;
+    }
     List<Version> bare = current.versions().stream().map(Version::withoutValue).toList();
     stage(
         key,

@@ -64,7 +64,7 @@ final class ReplicaWriter {
     NextVersion next;
     if (write.adds()) {
       Dot dot = new Dot(ofFields, counter + 1);
-      next = VersionAssignment.add(dot, sent, write, read.context(), floor, nowMillis);
+      next = VersionAssignment.add(dot, current, sent, write, read.context(), floor, nowMillis);
     } else {
       ClientContext replaced = VersionAssignment.superseded(current, write, read);
       Context superseded = replaced.context();

@@ -14,7 +14,6 @@ import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.replica.ReplicaState.Limits;
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -69,7 +68,7 @@ public final class VersionAssignment {
       Limits limits) {
     if (write.adds()) {
       Dot next = new Dot(writer, current.context().highestOf(writer) + 1);
-      return add(next, current, write, read.context(), above, nowMillis);
+      return add(next, current, current, write, read.context(), above, nowMillis);
     }
     ClientContext superseded = superseded(current, write, read);
     long last = current.context().join(superseded.context()).highestOf(writer);
@@ -79,29 +78,42 @@ public final class VersionAssignment {
   /**
    * Assigns the writer's next running total, which replaces its last one.
    *
+   * @param held all that this node has of the key: it says when the number ends
+   * @param current the part of that on which the version builds
    * @param made version of the same addition that this writer has assigned before; empty for none.
    *     Then nothing is added any more: the total only becomes newer than what others have set
    */
   static NextVersion add(
-      Dot dot, Siblings current, Request.Write write, Context made, long above, long nowMillis) {
+      Dot dot,
+      Siblings held,
+      Siblings current,
+      Request.Write write,
+      Context made,
+      long above,
+      long nowMillis) {
     if (!made.isEmpty() && made.highestOf(dot.writer()) == 0) {
       return new NextVersion.NeverAssigned(dot.counter(), 0); // by a replica that has started anew
     }
-    BigDecimal number = made.isEmpty() ? Numbers.parse(write.content().value()) : BigDecimal.ZERO;
-    Numbers.Addition next = Numbers.add(current.versions(), dot, number, nowMillis);
+    long timestamp = HybridTime.next(Math.max(above, current.highestTimestamp()), nowMillis);
+    byte[] number = made.isEmpty() ? write.content().value() : new byte[0];
+    Version asked =
+        new Version(dot, timestamp, false, false, expiryOf(write), Numbers.TYPE, "", number);
+    boolean isOfField = write.key().isPart();
+    List<Version> known = (isOfField ? current : held.join(current)).versions();
+    Numbers.Addition next = Numbers.add(known, asked, isOfField, nowMillis);
     if (next == null) {
       return NextVersion.NoNumber.INSTANCE;
     }
-    if (!made.isEmpty() && next.begins()) { // it has ended since, and must not come back as 0
+    // It has ended since and must not come back as 0, or a later addition has begun a total without
+    // it.
+    boolean isGone =
+        next.begins()
+            || !next.since().equals(dot) && next.since().counter() > made.highestOf(dot.writer());
+    if (!made.isEmpty() && isGone) {
       return new NextVersion.NeverAssigned(dot.counter(), 0);
     }
-    long timestamp = HybridTime.next(Math.max(above, current.highestTimestamp()), nowMillis);
-    long expires = next.begins() ? expiryOf(write) : next.expiresAtMillis();
-    Version version =
-        new Version(dot, timestamp, false, false, expires, Numbers.TYPE, "", next.sum())
-            .with(new Additions.Total(next.since()));
     return new AssignedVersion(
-        current.write(next.replaced(), version), dot, next.replaced(), timestamp);
+        current.write(next.replaced(), next.total()), dot, next.replaced(), timestamp);
   }
 
   /**
@@ -141,8 +153,22 @@ public final class VersionAssignment {
     Context known =
         write.replacesAll()
             ? held.context()
-            : write.givesTimeToLive() ? ObjectLife.timesToLive(held).context() : Context.EMPTY;
+            : write.givesTimeToLive()
+                ? ObjectLife.timesToLive(held).context()
+                : write.latest() ? beatenBy(held) : Context.EMPTY;
     return shownTo(write).join(ClientContext.of(known)).join(read).withTotalsOf(held.versions());
+  }
+
+  /**
+   * Versions that a new one of a {@code latest} bucket hides by its time, and that a join would not
+   * drop, or drop with the totals that they have noted.
+   */
+  private static Context beatenBy(Siblings held) {
+    return Context.ofDots(
+        held.versions().stream()
+            .filter(one -> one.additions() != null || !one.latest() && !one.deleted())
+            .map(Version::dot)
+            .toList());
   }
 
   /** Context that the client of a write has brought. */

@@ -167,4 +167,17 @@ class BucketSizesTest {
     forget(SET.inSet("m"));
     assertThat(sizeAt(0)).containsExactly(0L, 0L);
   }
+
+  @Test
+  void anObjectStopsCountingAtItsExpiryThoughAFieldHasATombstoneBesideIt() {
+    Dot ofLife = new Dot(-8, 1);
+    Siblings life =
+        ObjectLife.updated(Siblings.EMPTY, Siblings.EMPTY, () -> ofLife, NOW + HOUR, 0, NOW);
+    Version deleted = Version.tombstone(new Dot(-7, 1), HybridTime.ofMillis(NOW), false);
+    state.join(SET, Siblings.EMPTY, life);
+    state.join(
+        SET.inSet("m"), Siblings.EMPTY, Siblings.of(deleted).write(Context.EMPTY, version(0, "x")));
+    assertThat(sizeAt(NOW)).containsExactly(1L, 1L);
+    assertThat(sizeAt(NOW + 3 * HOUR)).containsExactly(0L, 0L);
+  }
 }

@@ -70,7 +70,7 @@ class DeletedExpiryTest {
     Dot first = new Dot(9, 1);
     Siblings ended = new Siblings(Context.ofDot(first), List.of(), Newest.NONE);
     Request.Write five = Writes.addition(APPLES, "5");
-    assertThat(VersionAssignment.add(new Dot(9, 2), ended, five, Context.ofDot(first), 0, 1))
+    assertThat(VersionAssignment.add(new Dot(9, 2), ended, ended, five, Context.ofDot(first), 0, 1))
         .isInstanceOf(NextVersion.NeverAssigned.class);
   }
 

@@ -1,0 +1,173 @@
+package aitta.core.version;
+
+import aitta.core.version.Additions.Total;
+import aitta.core.version.ObjectEnd.Ended;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * When the versions of a key's number end. Each carries the <em>life</em> that its writer knew:
+ * from when a time to live was asked for, to the expiry. One rule makes one number of them: an
+ * expiry that lies within another life is none, and any other ends all that is older.
+ *
+ * <ul>
+ *   <li>A begins a number at 9:00, until 10:00. B has missed that, and begins one at 9:30, until
+ *       10:30: both totals end at 10:30. Had B begun at 10:15, that of A would have ended at 10:00.
+ *   <li>B has missed it, and adds at 9:30 without a time to live: that ends at 10:00, too.
+ *   <li>B sets the number at 9:30, without one. The life of a value without expiry has no end, so
+ *       what A adds meanwhile stays, even if A writes the end down at 10:00.
+ *   <li>B sets it at 9:30, until 9:31. A value never outlives its own expiry; the total of A does.
+ *   <li>B deletes it at 9:30. The life of A is <em>stale</em> then, and ends nothing but the total
+ *       of A. If A adds after 9:30, that begins the next number, with the time to live of this
+ *       addition.
+ * </ul>
+ */
+final class NumberLife {
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /** Expiry of what has ended whatever the clock says. */
+  static final long GONE = 1;
+
+  /** From one time until another, ms since 1970. */
+  private record Life(long since, long until) {
+    boolean has(long millis) {
+      return since < millis && millis < until;
+    }
+  }
+
+  private final List<Version> versions;
+  private final List<Life> lives = new ArrayList<>(); // that are not stale
+  private Ended recorded = Ended.NOTHING; // the last end that a write has recorded
+
+  NumberLife(List<Version> versions) {
+    this.versions = versions;
+    for (Version version : versions) {
+      Life life = lifeOf(version);
+      if (life != null && !lives.contains(life) && !isStale(life)) {
+        lives.add(life);
+      }
+    }
+    for (Version version : versions) {
+      long end = ObjectEnd.isTimeToLive(version) ? 0 : version.sinceMillis();
+      if (end > recorded.millis() && isEnd(end)) {
+        long since = version.endedSinceMillis();
+        long cut = ObjectEnd.cutShort(versions, since, end);
+        recorded = cut > recorded.millis() ? new Ended(cut, since) : recorded;
+      }
+    }
+  }
+
+  /** Finds the life of a version; null if it has none, and follows those of others. */
+  private Life lifeOf(Version version) {
+    if (version.deleted() || Numbers.isBeaten(version, versions)) {
+      return null;
+    }
+    long written = version.lastModifiedMillis();
+    long until = version.expiresAtMillis();
+    if (!(version.additions() instanceof Total)) {
+      return new Life(written, until == 0 ? NEVER : until);
+    }
+    long since = version.askedMillis();
+    if (isDeletedWithin(new Life(since, written))) {
+      since = written;
+      until = version.ownExpiryMillis();
+    }
+    return until == 0 ? null : new Life(since, until);
+  }
+
+  private boolean isDeletedWithin(Life life) {
+    return versions.stream().anyMatch(one -> isDelete(one) && life.has(one.lastModifiedMillis()));
+  }
+
+  private static boolean isDelete(Version version) {
+    return version.deleted() && ObjectEnd.endsLife(version);
+  }
+
+  private boolean isStale(Life life) {
+    return life.until() != NEVER && isDeletedWithin(life);
+  }
+
+  private boolean isEnd(long millis) {
+    return lives.stream().noneMatch(life -> life.has(millis));
+  }
+
+  /** Gives each of the versions of a number the expiry that it has among the others. */
+  static List<Version> shown(List<Version> versions) {
+    if (versions.stream().allMatch(NumberLife::endsNothing)) {
+      return versions; // most numbers
+    }
+    NumberLife life = new NumberLife(versions);
+    return versions.stream()
+        .map(one -> one.deleted() ? one : one.expiringAt(life.expiryOf(one)))
+        .toList();
+  }
+
+  private static boolean endsNothing(Version version) {
+    return !version.deleted()
+        && !version.latest()
+        && version.expiresAtMillis() == 0
+        && version.sinceMillis() == 0;
+  }
+
+  /** When a version ends, ms since 1970; 0 for never. */
+  private long expiryOf(Version version) {
+    Life own = lifeOf(version);
+    // It ends with its life, though its hybrid time may be past that already.
+    long written = Math.min(version.lastModifiedMillis(), own == null ? NEVER : own.until() - 1);
+    if (written < recorded.millis() || Numbers.isBeaten(version, versions)) {
+      return GONE;
+    }
+    boolean isValue = !(version.additions() instanceof Total);
+    long expires = own != null && (isValue || isStale(own)) ? own.until() : NEVER;
+    for (Life life : lives) {
+      if (written < life.until() && life.until() < expires && isEnd(life.until())) {
+        expires = life.until();
+      }
+    }
+    return expires == NEVER ? 0 : expires;
+  }
+
+  boolean isLive(Version version, long nowMillis) {
+    long expires = version.deleted() ? GONE : expiryOf(version);
+    return expires == 0 || expires > Math.max(GONE, nowMillis);
+  }
+
+  /** Whether an addition goes on with a number, and does not begin one. */
+  boolean goesOn(long nowMillis) {
+    return !present(nowMillis).isEmpty();
+  }
+
+  /** The versions that are live, but for those that a delete has left of an earlier number. */
+  private List<Version> present(long nowMillis) {
+    return versions.stream()
+        .filter(one -> isLive(one, nowMillis) && (lifeOf(one) == null || !isStale(lifeOf(one))))
+        .toList();
+  }
+
+  /**
+   * Gives a new total the life of the number, and the last end: the total that it replaces may have
+   * been the only one to tell of them.
+   *
+   * @param total expires as its addition has asked
+   */
+  Version carriedBy(Version total, long nowMillis) {
+    List<Version> present = present(nowMillis);
+    long since = total.lastModifiedMillis();
+    long until = present.isEmpty() ? total.expiresAtMillis() : 0;
+    for (Version version : present) {
+      Life life = lifeOf(version);
+      since = Math.min(since, life == null ? version.lastModifiedMillis() : life.since());
+      until = Math.max(until, life == null ? 0 : life.until());
+    }
+    for (Version version : versions) { // it knows these deletes, whatever they have left
+      since = isDelete(version) ? Math.max(since, version.lastModifiedMillis()) : since;
+    }
+    Ended ended = recorded;
+    for (Life life : lives) {
+      if (ended.millis() < life.until() && life.until() <= nowMillis && isEnd(life.until())) {
+        ended = new Ended(life.until(), life.since());
+      }
+    }
+    return total.inLife(ended, since, until == NEVER ? 0 : until);
+  }
+}
