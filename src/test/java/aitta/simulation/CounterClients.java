@@ -96,14 +96,17 @@ final class CounterClients {
         kind == Kind.ADD ? Supersedes.OwnTotal.INSTANCE : Supersedes.AllKnown.INSTANCE;
     Precondition condition = null;
     if (kind == Kind.TOUCH) { // as the route for it
-      value = ((ClientView.One) view).version().value();
       condition = new Precondition.Matches(Set.of(view.currentEtag()));
     } else if (read != null) {
       supersedes = new Supersedes.Exactly(read.seen());
     }
     long expires = ttl == 0 ? 0 : node.clock.millis() + ttl / MILLI;
     Request.Content content =
-        kind == Kind.DELETE ? null : new Request.Content(value, "text/plain", "", expires);
+        switch (kind) {
+          case DELETE -> null;
+          case TOUCH -> Request.Content.present(expires);
+          default -> new Request.Content(value, "text/plain", "", expires);
+        };
     cluster.tell(() -> "client of " + node.id + ": " + sent);
     submit(
         node,

@@ -160,6 +160,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "4250000010, a counter that was added to in the moment of its end never ended",
     "4250000025, a counter had ended, but one of its totals kept it from being collected",
     "3250000082, a replica failed when it collected a member of a ranking that was added to",
+    "3250050900, a sum got another entity tag when the tombstone of its object was collected",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

@@ -78,6 +78,11 @@ public sealed interface ClientView {
         : new Several(versions.stream().map(version -> version.at(nowMillis)).toList());
   }
 
+  /** Whether the view of an object is that of its fields, whose version has no value. */
+  static boolean isOfFields(Siblings object, long nowMillis) {
+    return fieldsOf(object, nowMillis) != null;
+  }
+
   /** Stands for the live fields of an object; null if there are none, or only older ones. */
   private static Version fieldsOf(Siblings object, long nowMillis) {
     Newest newest = object.related().newest();

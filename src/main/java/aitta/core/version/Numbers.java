@@ -183,7 +183,11 @@ public final class Numbers {
       sum = sum.add(addedSince(total, replaced));
     }
     Version last = base != null && base.isNewerThan(newest) ? base : newest;
-    Dot dot = dotOfSum(versions.stream().filter(one -> one.deleted() || one.isLive(now)).toList());
+    Dot dot =
+        dotOfSum(
+            versions.stream()
+                .filter(one -> one.deleted() || one.isLive(now) && !isBeaten(one, versions))
+                .toList());
     return new Version(
         dot, last.timestamp(), false, false, last.expiresAtMillis(), TYPE, "", format(sum));
   }

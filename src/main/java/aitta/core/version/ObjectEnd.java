@@ -243,7 +243,8 @@ public final class ObjectEnd {
   /**
    * Gives values the expiry of the fields beside them, if these got it later. Not beside a value
    * that has an expiry of its own: it may be that one that was prolonged. Numbers have a rule of
-   * their own, see {@link NumberLife}.
+   * their own, see {@link NumberLife}. Leaves out conditional writes that a newer version of a
+   * {@code latest} bucket hides.
    */
   static Siblings ofValues(Siblings object) {
     List<Version> versions = object.versions();
@@ -253,6 +254,10 @@ public final class ObjectEnd {
     if (object.isNumber()) {
       return new Siblings(
           object.context(), NumberLife.shown(versions), object.newest(), object.related());
+    }
+    List<Version> left = versions.stream().filter(one -> !hasLost(one, versions)).toList();
+    if (left.size() < versions.size()) {
+      return ofValues(new Siblings(object.context(), left, object.newest(), object.related()));
     }
     if (versions.stream().noneMatch(ObjectEnd::isTimeToLive)) {
       return object;
@@ -268,6 +273,11 @@ public final class ObjectEnd {
             versions.stream().map(version -> withFields(version, versions)).toList(),
             object.newest(),
             object.related());
+  }
+
+  /** No join drops a conditional write by its time, as it is not marked {@code latest}. */
+  private static boolean hasLost(Version value, List<Version> beside) {
+    return value.dot().writer() == Dot.CONDITIONAL && Numbers.isBeaten(value, beside);
   }
 
   private static Version withFields(Version value, List<Version> beside) {

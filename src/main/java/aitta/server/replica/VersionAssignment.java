@@ -196,8 +196,13 @@ public final class VersionAssignment {
     }
     Context superseded = current.context().join(current.related().fields());
     Request.Write present = write.over(current, nowMillis);
+    // A touch brings no new value, so it must not win over one that is being written.
+    long timestamp =
+        write.latest() && write.givesTimeToLive()
+            ? current.highestTimestamp() + 1
+            : HybridTime.next(floor, nowMillis);
     Version version =
-        version(dot, current, HybridTime.next(floor, nowMillis), present, false)
+        version(dot, current, timestamp, present, false)
             .with(Numbers.replacedBy(current.versions(), superseded, List.of()));
     Siblings result = current.write(superseded, version);
     return new AssignedVersion(result, dot, superseded, version.timestamp());

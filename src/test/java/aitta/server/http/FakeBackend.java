@@ -221,7 +221,7 @@ public final class FakeBackend implements Backend {
       if (write.precondition() != null && !write.precondition().holds(view)) {
         return new Outcome.PreconditionFailed(now);
       }
-      return written(write, now);
+      return written(write.over(now, System.currentTimeMillis()), now);
     }
     return new Outcome.ReadDone(now, 2, 3, false);
   }

@@ -8,7 +8,9 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.PartPage;
 import aitta.core.quorum.Request;
 import aitta.core.version.Precondition;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
+import aitta.server.replica.Writes;
 import aitta.server.settings.BucketSamples;
 import java.time.Duration;
 import java.time.Instant;
@@ -160,5 +162,25 @@ class TouchTest {
     assertThat(edge.askWithBody("POST /v1/buckets/b/keys/touch", "v").status()).isEqualTo(204);
     assertThat(edge.askWithBody("PUT /v1/buckets/b/keys/k%2Ftouch", "w").status()).isEqualTo(204);
     assertThat(edge.backend.state).containsOnlyKeys(Key.of("b", "touch"), Key.of("b", "k/touch"));
+  }
+
+  /** A value and a field began at once; the leader finds the field newer. */
+  @Test
+  void writesNoValueOverFields() throws Exception {
+    Siblings value = Writes.set(1L << 40, 1, "v");
+    Siblings field = Writes.set(1L << 41, 2, "f");
+    Siblings judged = value.with(Related.toFields(field.context(), field.versions().get(0)));
+    edge.backend.script =
+        request ->
+            CompletableFuture.completedFuture(
+                request instanceof Request.Write write
+                    ? write.precondition() == null
+                        ? edge.backend.done(overwrite("anything"))
+                        : new Outcome.PreconditionFailed(judged)
+                    : new Outcome.ReadDone(value, 2, 3, true));
+    assertThat(edge.ask(TOUCH + "?ttl=1h").status()).isEqualTo(204);
+    Request.Write last = (Request.Write) List.copyOf(edge.backend.requests).get(2);
+    assertThat(last.givesTimeToLive()).isTrue();
+    assertThat(last.replacesAll()).isFalse();
   }
 }

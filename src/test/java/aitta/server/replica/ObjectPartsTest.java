@@ -393,4 +393,15 @@ class ObjectPartsTest {
     assertThat(parts.fieldsOf(OBJECT, now)).isEqualTo(Related.NOTHING);
     assertThat(rows.read()).isLessThan(10);
   }
+
+  @Test
+  void aMemberThatADeleteHasNotSeenKeepsItsPlace() {
+    Key member = OBJECT.part(PartKind.RANKING, new byte[] {'m'});
+    Siblings seven = Writes.set(PEER, 1, "7");
+    Siblings both =
+        seven.write(Context.EMPTY, Version.tombstone(new Dot(PEER + 7, 1), 1L << 40, false));
+    assertThat(PartOrder.HIGHEST.of(member, both))
+        .isEqualTo(PartOrder.HIGHEST.of(member, seven))
+        .isNotNull();
+  }
 }

@@ -172,7 +172,11 @@ public record TouchRoutes(
     }
 
     private CompletionStage<HttpResponse> follow(Outcome outcome, Siblings found, int attempt) {
-      ClientView view = ClientView.of(found, bucket.latest(), clock.getAsLong());
+      long now = clock.getAsLong();
+      if (ClientView.isOfFields(found, now)) { // as the leader says, they are newer than the value
+        return touchFields(found);
+      }
+      ClientView view = ClientView.of(found, bucket.latest(), now);
       if (view instanceof ClientView.Several) {
         return answer(Problems.answer(several()));
       }
@@ -198,8 +202,7 @@ public record TouchRoutes(
       long expires = clock.getAsLong() + ttl.toMillis();
       return new Request.Write(
           key,
-          new Request.Content(
-              version.value(), version.contentType(), version.contentEncoding(), expires),
+          Request.Content.present(expires),
           Request.Supersedes.AllKnown.INSTANCE,
           new Precondition.Matches(Set.of(version.etag())),
           ConsistencyLevel.QUORUM,
