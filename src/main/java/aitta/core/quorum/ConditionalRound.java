@@ -53,6 +53,15 @@ public final class ConditionalRound {
     INSTANCE
   }
 
+  /**
+   * Some owners have live fields of the object, and others none: wait a moment for the rest. A and
+   * B have acknowledged the delete of the last field, which C is still writing. By A and C the
+   * object would be there; by A and B it is not, and these are a quorum, too.
+   */
+  public enum WaitBriefly implements Step {
+    INSTANCE
+  }
+
   /** No action until the next reply. */
   public enum Wait implements Step {
     INSTANCE
@@ -64,6 +73,7 @@ public final class ConditionalRound {
   private final Set<NodeId> catchingUp = new HashSet<>();
   private final Set<NodeId> others = new HashSet<>(); // where the field does not fit its object
   private final Set<NodeId> failed = new HashSet<>();
+  private boolean hasWaited;
 
   public ConditionalRound(List<NodeId> owners) {
     this.owners = owners;
@@ -97,6 +107,16 @@ public final class ConditionalRound {
     failed.add(from);
   }
 
+  /** Owners that have not answered yet. */
+  public List<NodeId> silent() {
+    return owners.stream().filter(one -> !read.containsKey(one) && !failed.contains(one)).toList();
+  }
+
+  /** Records that the moment of {@link WaitBriefly} is over. */
+  public void waited() {
+    hasWaited = true;
+  }
+
   /** Owners that were read. */
   public Set<NodeId> answering() {
     return Set.copyOf(read.keySet());
@@ -117,7 +137,17 @@ public final class ConditionalRound {
     if (read.size() < quorum) {
       return owners.size() - failed.size() < quorum ? GiveUp.INSTANCE : Wait.INSTANCE;
     }
-    Siblings current = read.values().stream().reduce(Siblings.EMPTY, Siblings::join);
+    List<Siblings> withoutFields =
+        read.values().stream().filter(one -> one.related().newest().isNone()).toList();
+    boolean hasNone = withoutFields.size() >= quorum;
+    if (!hasNone
+        && !hasWaited
+        && !withoutFields.isEmpty()
+        && withoutFields.size() + silent().size() >= quorum) {
+      return WaitBriefly.INSTANCE;
+    }
+    Siblings current =
+        (hasNone ? withoutFields : read.values()).stream().reduce(Siblings.EMPTY, Siblings::join);
     if (precondition.holds(ClientView.of(current, latest, nowMillis))) {
       return new Write(current);
     }

@@ -23,8 +23,8 @@ import java.util.Objects;
  * @param value shared; must not be written to
  * @param more begins with {@link #sinceMillis()}, {@link #endedSinceMillis()} and {@link
  *     #endedBefore()}, or for the last in a total {@link #askedMillis()} and {@link
- *     #ownExpiryMillis()}, as far as they are not 0; then what later versions of Aitta say of it,
- *     kept for them; must not be written to
+ *     #ownExpiryMillis()}, in a value {@link #touchedAt}, as far as they are not 0; then what later
+ *     versions of Aitta say of it, kept for them; must not be written to
  */
 public record Version(
     Dot dot,
@@ -246,8 +246,15 @@ public record Version(
     return timestamp != otherTimestamp ? timestamp > otherTimestamp : dot.compareTo(otherDot) > 0;
   }
 
+  /** Copies a value that was touched later than its timestamp says, at a time in ms since 1970. */
+  public Version touchedAt(long millis) {
+    return withTimes(sinceMillis(), endedSinceMillis(), millis);
+  }
+
+  /** When it was written or touched, ms since 1970. */
   public long lastModifiedMillis() {
-    return HybridTime.millis(timestamp);
+    long touched = deleted || additions instanceof Additions.Total ? 0 : time(2);
+    return Math.max(touched, HybridTime.millis(timestamp));
   }
 
   public String etag() {

@@ -35,7 +35,10 @@ final class ConditionalCoordinator implements Coordinator {
   /** Outcome of a write for which nothing was done, and which its node may send again. */
   static final Outcome FOR_NEXT_LEADER = null;
 
-  /** Time between two checks whether the client's node can still say that it goes on. */
+  /**
+   * Time between two checks whether the client's node can still say that it goes on, and for which
+   * a further owner is awaited.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
   private static final String NOTHING_DONE = "; nothing was done";
@@ -127,6 +130,7 @@ final class ConditionalCoordinator implements Coordinator {
   /** The owners are asked what they have, until a strict quorum decides on the precondition. */
   private final class Reading implements Phase {
     private boolean isLed = true; // as far as the owners say
+    private boolean waitsBriefly;
 
     @Override
     public void replied(NodeId from, PeerMessage.Reply reply) {
@@ -166,8 +170,21 @@ final class ConditionalCoordinator implements Coordinator {
         end(new Outcome.PreconditionFailed(fail.current()));
       } else if (step == ConditionalRound.WrongKind.INSTANCE) {
         end(new Outcome.WrongKind("of another kind"));
+      } else if (step == ConditionalRound.WaitBriefly.INSTANCE) {
+        waitBriefly();
       } else if (step == ConditionalRound.GiveUp.INSTANCE) {
         end(isLed ? notMet(NOTHING_DONE) : FOR_NEXT_LEADER);
+      }
+    }
+
+    /** Leaves half of the time to the write, and waits for no owner that is known to be away. */
+    private void waitBriefly() {
+      waitsBriefly = true;
+      if (read.silent().stream().noneMatch(route.reachable()::contains)) {
+        wake();
+      } else {
+        long half = (running.deadlineNanos() - shared.clock().nanos()) / 2;
+        wakeAfter(Duration.ofNanos(Math.min(half, CHECK_INTERVAL.toNanos())));
       }
     }
 
@@ -191,7 +208,12 @@ final class ConditionalCoordinator implements Coordinator {
 
     @Override
     public void wake() {
-      giveUp();
+      if (waitsBriefly && !isLate()) {
+        read.waited();
+        follow();
+      } else {
+        giveUp();
+      }
     }
   }
 

@@ -91,7 +91,10 @@ final class BucketSizes {
     }
     return last == null
         ? Counted.NONE
-        : new Counted(true, bytes, rounded(last.expiresAtMillis(), last.timestamp()));
+        : new Counted(
+            true,
+            bytes,
+            rounded(last.expiresAtMillis(), HybridTime.ofMillis(last.lastModifiedMillis())));
   }
 
   private static boolean isLater(Version version, Version other) {

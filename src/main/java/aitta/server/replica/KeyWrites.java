@@ -9,9 +9,11 @@ import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Related;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -186,7 +188,7 @@ final class KeyWrites {
               storesNow || write.replacesAll(),
               above,
               now,
-              own -> state.prepare(siblings.newest(key), own, write, replaced, floor, now));
+              own -> state.prepare(held(write, now), own, write, replaced, floor, now));
     }
     if (outcome instanceof AssignedVersion assigned) {
       shared.clock().observe(assigned.timestamp());
@@ -195,6 +197,22 @@ final class KeyWrites {
       }
     }
     message.waiting().assigned(new WaitingWrite.Assigned(outcome));
+  }
+
+  /**
+   * Returns the siblings of a key by which a write is made. An addition takes the life of its
+   * number from them. So until the replica has caught up, it leaves out what is so old that it may
+   * have been deleted and collected elsewhere.
+   */
+  private Siblings held(Request.Write write, long now) {
+    Siblings held = siblings.newest(write.key());
+    if (!write.adds() || isCaughtUp.getAsBoolean()) {
+      return held;
+    }
+    long since = now - shared.grace().toMillis();
+    List<Version> young =
+        held.versions().stream().filter(one -> one.lastModifiedMillis() > since).toList();
+    return new Siblings(held.context(), young, held.newest());
   }
 
   /**

@@ -196,14 +196,15 @@ public final class VersionAssignment {
     }
     Context superseded = current.context().join(current.related().fields());
     Request.Write present = write.over(current, nowMillis);
-    // A touch brings no new value, so it must not win over one that is being written.
-    long timestamp =
-        write.latest() && write.givesTimeToLive()
-            ? current.highestTimestamp() + 1
-            : HybridTime.next(floor, nowMillis);
+    long timestamp = HybridTime.next(floor, nowMillis);
     Version version =
         version(dot, current, timestamp, present, false)
             .with(Numbers.replacedBy(current.versions(), superseded, List.of()));
+    if (write.latest() && write.givesTimeToLive() && !version.deleted()) {
+      // A touch brings no new value, so it must not win over one that is being written.
+      version =
+          version.writtenAt(current.highestTimestamp() + 1).touchedAt(HybridTime.millis(timestamp));
+    }
     Siblings result = current.write(superseded, version);
     return new AssignedVersion(result, dot, superseded, version.timestamp());
   }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.NodeId;
 import aitta.core.version.Dot;
 import aitta.core.version.Precondition;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.List;
@@ -39,6 +40,37 @@ class ConditionalRoundTest {
     assertThat(step()).isEqualTo(ConditionalRound.Wait.INSTANCE);
     round.read(node("c"), Siblings.EMPTY, true);
     assertThat(step()).isEqualTo(new ConditionalRound.Write(Siblings.EMPTY));
+  }
+
+  /** Has a read as without fields, and c with one. */
+  private Siblings disagreeOnFields() {
+    Siblings with =
+        Siblings.EMPTY.with(Related.toFields(CURRENT.context(), CURRENT.versions().get(0)));
+    round.read(node("a"), Siblings.EMPTY, true);
+    round.read(node("c"), with, true);
+    assertThat(step()).isEqualTo(ConditionalRound.WaitBriefly.INSTANCE);
+    return with;
+  }
+
+  @Test
+  void aFieldThatAQuorumHasDeletedDoesNotCount() {
+    disagreeOnFields();
+    round.read(node("b"), Siblings.EMPTY, true);
+    assertThat(step()).isEqualTo(new ConditionalRound.Write(Siblings.EMPTY));
+  }
+
+  @Test
+  void aFieldThatOneOwnerLacksCounts() {
+    Siblings with = disagreeOnFields();
+    round.read(node("b"), with, true);
+    assertThat(step()).isEqualTo(new ConditionalRound.Fail(with));
+  }
+
+  @Test
+  void aFieldCountsIfTheOwnerThatCouldTellStaysSilent() {
+    Siblings with = disagreeOnFields();
+    round.waited();
+    assertThat(step()).isEqualTo(new ConditionalRound.Fail(with));
   }
 
   @Test

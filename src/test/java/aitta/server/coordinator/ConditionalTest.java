@@ -14,6 +14,8 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientView;
 import aitta.core.version.Precondition;
+import aitta.core.version.Related;
+import aitta.core.version.Siblings;
 import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
@@ -59,6 +61,18 @@ class ConditionalTest {
     assertThat(cluster.node("a").ask(putIf("z", matches(etagOf(second)))))
         .isInstanceOf(Outcome.PreconditionFailed.class);
     assertThat(cluster.readAt("d")).containsExactly("plain");
+  }
+
+  /** Owner b has missed a field, or a its delete; c could tell. */
+  @Test
+  void ownersThatDisagreeOnFieldsDecideWithoutOneThatStaysSilent() {
+    Siblings field = Writes.set(1L << 40, 1, "f");
+    cluster.node("a").replica.hasFields(Related.toFields(field.context(), field.versions().get(0)));
+    NodeId silent = cluster.node("c").id;
+    cluster.network.holdWhere((to, envelope) -> to.equals(silent));
+    CompletableFuture<Outcome> write = cluster.node("d").submit(putIf("1", NOTHING_LIVE));
+    cluster.passUntil(write::isDone);
+    assertThat(cluster.get(write)).isInstanceOf(Outcome.PreconditionFailed.class);
   }
 
   /** Node d has lost sight of all owners for a moment, and was to ask again. */

@@ -39,6 +39,7 @@ class LatestConditionTest {
   void aTouchDoesNotUndoADeleteThatIsOnItsWay() {
     Siblings touched = conditional(Writes.touch(KEY, 9_000), 201);
     assertThat(Writes.values(touched)).containsExactly("old");
+    assertThat(touched.versions().get(0).lastModifiedMillis()).isEqualTo(201);
     Siblings both = plain(first, Writes.delete(KEY), 200).join(touched);
     assertThat(ClientView.of(both, true, 300)).isEqualTo(ClientView.Nothing.INSTANCE);
   }
