@@ -28,11 +28,20 @@ public final class Numbers {
    * @param replaced the writer's earlier versions that it replaces
    * @param begins whether nothing was live
    */
-  public record Addition(Version total, Context replaced, boolean begins) {
-    /** Dot of the first addition in the total. */
-    public Dot since() {
-      return ((Total) total.additions()).since();
-    }
+  public record Addition(Version total, Context replaced, boolean begins) {}
+
+  /** What has become of an addition that is not acknowledged yet. */
+  public enum Fate {
+    /** It is in its writer's total, or a write has replaced it. */
+    COUNTED,
+    /**
+     * It has to be added. A adds 1 as a1, then learns of a newer value of a {@code latest} bucket,
+     * which hides a1. Another client has A add 2, which begins a total a2 without the 1. The value
+     * may have been acknowledged before a1 was asked for, and then the 1 has to count after it.
+     */
+    MISSING,
+    /** It was part of a number that has expired, and its writer has begun the next one. */
+    ENDED
   }
 
   private Numbers() {}
@@ -82,6 +91,29 @@ public final class Numbers {
             .with(new Total(since));
     boolean begins = since.equals(next.dot()) && !life.goesOn(nowMillis);
     return new Addition(isOfField ? total : life.carriedBy(total, nowMillis), replaced, begins);
+  }
+
+  /**
+   * Finds out whether an addition still counts.
+   *
+   * @param versions they have all that its writer has made
+   */
+  public static Fate fateOf(Dot addition, List<Version> versions) {
+    boolean isLeftOut =
+        versions.stream()
+            .anyMatch(one -> one.additions() instanceof Total t && isAfter(t.since(), addition));
+    boolean isReplaced =
+        replaced(versions).stream()
+            .filter(seen -> seen.since().writer() == addition.writer())
+            .anyMatch(seen -> seen.counter() >= addition.counter());
+    if (!isLeftOut || isReplaced) {
+      return Fate.COUNTED;
+    }
+    return versions.stream().anyMatch(Version::latest) ? Fate.MISSING : Fate.ENDED;
+  }
+
+  private static boolean isAfter(Dot dot, Dot earlier) {
+    return dot.writer() == earlier.writer() && dot.counter() > earlier.counter();
   }
 
   /**
@@ -256,8 +288,7 @@ public final class Numbers {
   static boolean isNextOf(Version version, Version earlier) {
     return version.additions() instanceof Total next
         && earlier.additions() instanceof Total total
-        && next.since().writer() == total.since().writer()
-        && next.since().counter() > total.since().counter();
+        && isAfter(next.since(), total.since());
   }
 
   /** Whether a version is a marker: a tombstone that says which totals were replaced. */

@@ -81,7 +81,8 @@ public final class VersionAssignment {
    * @param held all that this node has of the key: it says when the number ends
    * @param current the part of that on which the version builds
    * @param made version of the same addition that this writer has assigned before; empty for none.
-   *     Then nothing is added any more: the total only becomes newer than what others have set
+   *     Then the total only becomes newer than what others have set, unless it has lost the
+   *     addition
    */
   static NextVersion add(
       Dot dot,
@@ -95,22 +96,21 @@ public final class VersionAssignment {
       return new NextVersion.NeverAssigned(dot.counter(), 0); // by a replica that has started anew
     }
     long timestamp = HybridTime.next(Math.max(above, current.highestTimestamp()), nowMillis);
-    byte[] number = made.isEmpty() ? write.content().value() : new byte[0];
-    Version asked =
-        new Version(dot, timestamp, false, false, expiryOf(write), Numbers.TYPE, "", number);
     boolean isOfField = write.key().isPart();
     List<Version> known = (isOfField ? current : held.join(current)).versions();
+    Numbers.Fate fate =
+        made.isEmpty()
+            ? Numbers.Fate.MISSING
+            : Numbers.fateOf(new Dot(dot.writer(), made.highestOf(dot.writer())), known);
+    byte[] number = fate == Numbers.Fate.MISSING ? write.content().value() : new byte[0];
+    Version asked =
+        new Version(dot, timestamp, false, false, expiryOf(write), Numbers.TYPE, "", number);
     Numbers.Addition next = Numbers.add(known, asked, isOfField, nowMillis);
     if (next == null) {
       return NextVersion.NoNumber.INSTANCE;
     }
-    // It has ended since and must not come back as 0, or a later addition has begun a total without
-    // it.
-    boolean isGone =
-        next.begins()
-            || !next.since().equals(dot) && next.since().counter() > made.highestOf(dot.writer());
-    if (!made.isEmpty() && isGone) {
-      return new NextVersion.NeverAssigned(dot.counter(), 0);
+    if (fate == Numbers.Fate.ENDED || fate == Numbers.Fate.COUNTED && next.begins()) {
+      return new NextVersion.NeverAssigned(dot.counter(), 0); // it must not come back as 0
     }
     return new AssignedVersion(
         current.write(next.replaced(), next.total()), dot, next.replaced(), timestamp);

@@ -187,7 +187,7 @@ class AdditionTest {
   @Test
   void additionsAreAcknowledgedWhileOthersSetTheNumber() {
     cluster.network.disturb(0, 5000);
-    for (int round = 0; round < 20; round++) {
+    for (int round = 0; round < 200; round++) {
       List<CompletableFuture<Outcome>> all = new ArrayList<>();
       for (String node : List.of("a", "b", "c", "d")) {
         all.add(cluster.node(node).submit(FakeReplicas.latest("0")));

@@ -1,0 +1,69 @@
+package aitta.server.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientView;
+import aitta.core.version.Context;
+import aitta.core.version.Dot;
+import aitta.core.version.Numbers;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * An owner has added 1 and waits for the others. Meanwhile the number is set to 100, and the owner
+ * adds 10 for another client. Then it assigns the first addition again.
+ */
+class ReassignedAdditionTest {
+  private static final Key VISITS = Key.of("site", "visits");
+  private static final long OWNER = 9;
+
+  private Siblings held = Siblings.EMPTY;
+  private long counter;
+  private final Context first = add("1", Context.EMPTY);
+
+  private Context add(String number, Context made) {
+    Dot dot = new Dot(OWNER, ++counter);
+    var next = VersionAssignment.add(dot, held, held, Writes.addition(VISITS, number), made, 0, 1);
+    assertThat(next).isInstanceOf(AssignedVersion.class);
+    held = ((AssignedVersion) next).siblings();
+    return Context.ofDot(dot);
+  }
+
+  private void set(Context seen, boolean latest) {
+    byte[] value = "100".getBytes(StandardCharsets.US_ASCII);
+    long timestamp = held.highestTimestamp() + 1;
+    Version version = new Version(new Dot(7, 1), timestamp, latest, false, 0, "", "", value);
+    held = held.write(seen, version.with(Numbers.replacedBy(held.versions(), seen, List.of())));
+  }
+
+  private String sum() {
+    byte[] value = ((ClientView.One) ClientView.of(held, true, 1)).version().value();
+    return new String(value, StandardCharsets.US_ASCII);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatTheValueHasReplacedIsNotAddedAgain(boolean latest) {
+    set(first, latest);
+    add("10", Context.EMPTY);
+    add("1", first);
+    assertThat(sum()).isEqualTo("110");
+  }
+
+  @Test
+  void whatTheValueHasOnlyHiddenCountsOnce() {
+    set(Context.EMPTY, true);
+    add("10", Context.EMPTY);
+    Context second = add("1", first);
+    assertThat(sum()).isEqualTo("111");
+    add("1", second);
+    assertThat(sum()).isEqualTo("111");
+  }
+}
