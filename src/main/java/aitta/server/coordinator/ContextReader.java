@@ -190,12 +190,9 @@ final class ContextReader {
         && shared.health().mayCatchUpSoon(range, epoch, shared.clock().nanos());
   }
 
-  /**
-   * Whether a quorum has answered. For a context only those count that have caught up: what the
-   * others lack may yet be told by an owner that stores the version.
-   */
+  /** Whether a quorum has answered. Only those count that have caught up. */
   boolean hasQuorum() {
-    return fetchesSiblings ? round.hasQuorum() : round.isComplete();
+    return round.isComplete();
   }
 
   /** Context of all versions that reachable owners know. */
