@@ -100,7 +100,7 @@ final class ReplicaFlaws {
                         stored.newestTimestamp(),
                         true,
                         stored.concurrent(),
-                        stored.lostExpiry(),
+                        stored.lacksObject(),
                         stored.incarnation(),
                         stored.seqNr())
                     : reply));

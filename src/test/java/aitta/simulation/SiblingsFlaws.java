@@ -53,7 +53,7 @@ final class SiblingsFlaws {
                         0,
                         stored.caughtUp(),
                         stored.concurrent(),
-                        stored.lostExpiry(),
+                        stored.lacksObject(),
                         stored.incarnation(),
                         stored.seqNr())
                     : reply));

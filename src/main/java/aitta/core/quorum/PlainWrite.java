@@ -201,10 +201,7 @@ public final class PlainWrite {
    * no time to live, as the object has a longer one, and the field would never end.
    */
   boolean mayLackObject() {
-    return request.key().isPart()
-        && request.untilMillis() != 0
-        && route.isOwner(self)
-        && !hasReadObject;
+    return request.key().isPart() && route.isOwner(self) && !hasReadObject;
   }
 
   /**

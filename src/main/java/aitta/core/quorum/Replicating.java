@@ -55,8 +55,11 @@ final class Replicating extends WritePhase {
     if (next == Next.VERSION || lacksObject) {
       return;
     }
-    if (reply instanceof WriteRound.Stored stored && stored.lostExpiry() && write.mayLackObject()) {
+    if (reply instanceof WriteRound.Stored stored
+        && stored.lacksObject()
+        && write.mayLackObject()) {
       lacksObject = true;
+      newerTimestamp = Math.max(newerTimestamp, stored.newestTimestamp());
       readContext();
       return;
     }
@@ -125,6 +128,14 @@ final class Replicating extends WritePhase {
   @Override
   public void notAssigned() {
     fail();
+  }
+
+  @Override
+  public void isReplaced() {
+    next = Next.NOTHING;
+    newerTimestamp = 0;
+    lacksObject = false;
+    answerIfDecided();
   }
 
   @Override

@@ -43,6 +43,9 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
   /** Takes the refusal to assign another version than the first. */
   public void notAssigned() {}
 
+  /** Takes the word that no other version is needed: a delete has seen the one that was sent. */
+  public void isReplaced() {}
+
   /** Takes the word of a node about the version that was sent last. */
   public void replied(WriteRound.Reply reply) {}
 

@@ -66,11 +66,11 @@ public final class WriteRound {
    * An owner has it on disk.
    *
    * @param concurrent whether it has other versions beside it
-   * @param lostExpiry whether it has deleted the time to live that came with a field
+   * @param lacksObject whether it has a write or delete of the object that a field must follow
    * @param newestTimestamp highest timestamp of the key there
    */
   public record Stored(
-      NodeId from, boolean caughtUp, boolean concurrent, boolean lostExpiry, long newestTimestamp)
+      NodeId from, boolean caughtUp, boolean concurrent, boolean lacksObject, long newestTimestamp)
       implements Reply {}
 
   /** A node has a hint for {@code targets} on disk. */

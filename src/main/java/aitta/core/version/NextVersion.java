@@ -24,6 +24,11 @@ public sealed interface NextVersion permits AssignedVersion, NextVersion.Rejecte
     INSTANCE
   }
 
+  /** An addition that was to be assigned again has been deleted by a client that saw it. */
+  enum Replaced implements Rejected {
+    INSTANCE
+  }
+
   /** Its context has dots that this writer has not assigned. */
   record NeverAssigned(long counter, long assigned) implements Rejected {}
 }

@@ -102,14 +102,21 @@ public final class Numbers {
     boolean isLeftOut =
         versions.stream()
             .anyMatch(one -> one.additions() instanceof Total t && isAfter(t.since(), addition));
-    boolean isReplaced =
-        replaced(versions).stream()
-            .filter(seen -> seen.since().writer() == addition.writer())
-            .anyMatch(seen -> seen.counter() >= addition.counter());
-    if (!isLeftOut || isReplaced) {
+    if (!isLeftOut || isReplaced(addition, versions)) {
       return Fate.COUNTED;
     }
     return versions.stream().anyMatch(Version::latest) ? Fate.MISSING : Fate.ENDED;
+  }
+
+  /** Whether a client's write or delete, and no expiry, has replaced an addition. */
+  public static boolean isDeleted(Dot addition, List<Version> versions) {
+    return isReplaced(addition, versions.stream().filter(ObjectEnd::endsLife).toList());
+  }
+
+  private static boolean isReplaced(Dot addition, List<Version> versions) {
+    return replaced(versions).stream()
+        .filter(seen -> seen.since().writer() == addition.writer())
+        .anyMatch(seen -> seen.counter() >= addition.counter());
   }
 
   private static boolean isAfter(Dot dot, Dot earlier) {
@@ -304,6 +311,25 @@ public final class Numbers {
     return Siblings.of(
         Version.tombstone(ended.dot().ofDerived(), ended.timestamp(), false)
             .with(replacedBy(List.of(ended), Context.ofDot(ended.dot()), List.of())));
+  }
+
+  /**
+   * Makes markers of what values have noted that go by their time alone. A has added 5, and B sets
+   * the number to 0. C has seen neither, and sets it to 100. Then A adds 2, so its total is 7: the
+   * 5 must not count again as the value of B is dropped.
+   *
+   * @param kept versions that stay; what they have noted needs no marker
+   */
+  static Siblings markersOf(List<Version> dropped, List<Version> kept) {
+    Siblings markers = Siblings.EMPTY;
+    for (Version value : dropped) {
+      if (value.additions() instanceof Replaced noted
+          && !noted.totals().stream()
+              .allMatch(one -> isReplaced(new Dot(one.since().writer(), one.counter()), kept))) {
+        markers = markers.join(markerOf(value));
+      }
+    }
+    return markers;
   }
 
   /** Joins what two contexts have seen of a number's totals. */

@@ -121,7 +121,10 @@ public final class ObjectEnd {
     }
     long written = HybridTime.millis(version.timestamp());
     boolean isMoment = version.expiresAtMillis() <= written + ObjectLife.MOMENT_MILLIS;
-    return isTimeToLive(version) && isMoment ? version.sinceMillis() : written;
+    if (!isTimeToLive(version)) {
+      return written;
+    }
+    return isMoment ? version.sinceMillis() : Math.max(written - 1, version.sinceMillis());
   }
 
   /** When the object ends or ended, ms since 1970; 0 for never. */
@@ -189,7 +192,7 @@ public final class ObjectEnd {
   }
 
   /** Whether a version is the tombstone by which the store has written an expiry down. */
-  private static boolean isExpiry(Version version) {
+  static boolean isExpiry(Version version) {
     return version.deleted() && HybridTime.millis(version.timestamp()) <= version.sinceMillis();
   }
 
@@ -220,6 +223,24 @@ public final class ObjectEnd {
    */
   public boolean hasEnded(Version field, long nowMillis) {
     return isReplaced(field) || isBefore(field, endedMillis(nowMillis));
+  }
+
+  /**
+   * Whether a field was written without a write or delete of the object that matters to it: that
+   * has ended the time to live which came with the field, or has a later timestamp. An expiry that
+   * it has cut short ends all that is older, so a slow clock would cost the field its life.
+   *
+   * @param sent the field, with what its writer knows of the object
+   */
+  public boolean isMissedBy(Siblings sent, long nowMillis) {
+    Siblings known = sent.related().object();
+    long expires = known == null ? 0 : of(known).expiresAtMillis();
+    boolean isLost = expires > nowMillis && expires > expiresAtMillis;
+    long newest = sent.highestTimestamp();
+    return (isLost || newest < replacedAt)
+        && sent.versions().stream()
+            .filter(one -> one.timestamp() == newest && (isLost || !one.deleted()))
+            .anyMatch(one -> !hasEnded(one, 0));
   }
 
   boolean isReplaced(Version field) {

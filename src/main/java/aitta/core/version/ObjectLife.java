@@ -39,7 +39,7 @@ public final class ObjectLife {
     if (isOver(object, nowMillis)) {
       ObjectEnd.Ended ended = ObjectEnd.of(row).ended(nowMillis);
       // As if it was done in time: others may have begun the next object already.
-      long timestamp = Math.max(row.highestTimestamp() + 1, HybridTime.ofMillis(ended.millis()));
+      long timestamp = Math.max(lastWrite(row) + 1, HybridTime.ofMillis(ended.millis()));
       Version end =
           Version.tombstone(dots.get(), timestamp, false)
               .after(ended)
@@ -53,7 +53,7 @@ public final class ObjectLife {
     if (untilMillis == 0 && (expires <= nowMillis || row.hasLive(nowMillis))) {
       return row; // a total ends with the life that it carries, and needs no moment
     }
-    long newest = Math.max(row.highestTimestamp(), known.highestTimestamp());
+    long newest = Math.max(floor(row, ObjectEnd.of(known).replacedAt()), known.highestTimestamp());
     long timestamp = HybridTime.next(Math.max(above, newest), nowMillis);
     long least = HybridTime.millis(timestamp) + MOMENT_MILLIS;
     if (expires >= Math.max(least, untilMillis - Math.max(0, untilMillis - nowMillis) / 100)) {
@@ -62,6 +62,17 @@ public final class ObjectLife {
     return row.write(
         timesToLive(row).context(),
         timeToLive(row, dots.get(), timestamp, Math.max(least, untilMillis)));
+  }
+
+  /**
+   * Timestamp of the last version that is no expiry. One that is later than the end which is to be
+   * recorded has turned out to be none; a tombstone with its time would pass for a delete.
+   */
+  private static long lastWrite(Siblings object) {
+    return object.versions().stream()
+        .filter(one -> !ObjectEnd.isExpiry(one))
+        .mapToLong(Version::timestamp)
+        .reduce(object.newest().timestamp(), Math::max);
   }
 
   /** Whether nothing of the object's row is live any more, since it has expired. */
@@ -80,8 +91,11 @@ public final class ObjectLife {
    * @param object its siblings; {@link #timesToLive} of them are replaced
    */
   public static Version timeToLive(Siblings object, Dot dot, long timestamp, long untilMillis) {
-    long since = HybridTime.millis(timestamp);
-    if (ObjectEnd.of(object).expiresAtMillis() > since) {
+    long written = HybridTime.millis(timestamp);
+    // A delete in the same millisecond counts as later, unless it is known here: a node whose clock
+    // is behind gives it that time.
+    long since = Math.max(written - 1, ObjectEnd.of(object).endedMillis(written));
+    if (ObjectEnd.of(object).expiresAtMillis() > written) {
       for (Version version : ofLastLife(object)) {
         since = Math.min(since, version.sinceMillis());
       }
@@ -94,6 +108,19 @@ public final class ObjectLife {
     return Version.tombstone(dot, timestamp, false)
         .expiringAt(untilMillis)
         .since(since, ObjectEnd.of(object).ended(0));
+  }
+
+  /**
+   * Timestamp that a new time to live has to exceed. A write that it follows, but that is not among
+   * its siblings, has to lie in an earlier millisecond; see {@link #timeToLive}.
+   *
+   * @param follows timestamp of such a write, or of one of the siblings
+   */
+  public static long floor(Siblings object, long follows) {
+    boolean isHeld =
+        follows == 0 || object.versions().stream().anyMatch(one -> one.timestamp() == follows);
+    long after = isHeld ? 0 : HybridTime.ofMillis(HybridTime.millis(follows) + 1);
+    return Math.max(object.highestTimestamp(), after);
   }
 
   /** Context of the times to live that a new one replaces, and of nothing else. */

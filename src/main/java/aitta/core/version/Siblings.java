@@ -110,15 +110,20 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
 
   private static Siblings normal(
       Context context, List<Version> versions, Newest newest, Related related) {
-    if (!newest.isNone()) {
-      versions.removeIf(
-          v ->
-              v.latest()
-                  && !v.dot().equals(newest.dot())
-                  && !v.isNewerThan(newest.timestamp(), newest.dot()));
+    Siblings markers = EMPTY;
+    if (!newest.isNone() && (versions.size() != 1 || isOlder(versions.get(0), newest))) {
+      List<Version> older = versions.stream().filter(one -> isOlder(one, newest)).toList();
+      versions.removeAll(older);
+      markers = Numbers.markersOf(older, versions);
     }
     versions.sort(BY_DOT);
-    return new Siblings(context, versions, newest, related);
+    return new Siblings(context, versions, newest, related).join(markers);
+  }
+
+  private static boolean isOlder(Version version, Newest newest) {
+    return version.latest()
+        && !version.dot().equals(newest.dot())
+        && !version.isNewerThan(newest.timestamp(), newest.dot());
   }
 
   /**

@@ -81,7 +81,7 @@ final class SentVersion {
           from,
           stored.caughtUp(),
           stored.concurrent(),
-          stored.lostExpiry(),
+          stored.lacksObject(),
           stored.newestTimestamp());
     }
     if (reply instanceof PeerMessage.HintStored hint) {

@@ -51,7 +51,8 @@ class WriteCoordinator implements Coordinator {
   private final long assignUntil;
   private final PlainWrite write;
   private final RoutedWrite task;
-  private Waiting waiting = new Waiting(); // for the newest version
+  private Waiting waiting; // for the version that was asked for last
+  private Waiting storing; // for the version that was sent last; null unless it was stored so
   private SentVersion sent; // the newest one; null before the first
   private ContextReader reader; // null unless the context is being read
 
@@ -103,7 +104,7 @@ class WriteCoordinator implements Coordinator {
       if (step instanceof WriteRound.Send send) {
         sent.send(send);
       } else if (step instanceof WriteStep.Replicate next) {
-        waiting = next.isStored() ? waiting : new Waiting();
+        storing = next.isStored() ? waiting : null;
         replicate(next.version());
       } else if (step instanceof WriteStep.Assign next) {
         assign(next.replaced());
@@ -210,7 +211,11 @@ class WriteCoordinator implements Coordinator {
               : WriteOutcomes.ofRejected(outcome));
       return end();
     }
-    write.at(now()).notAssigned();
+    if (outcome == NextVersion.Replaced.INSTANCE) {
+      write.at(now()).isReplaced();
+    } else {
+      write.at(now()).notAssigned();
+    }
     return follow();
   }
 
@@ -296,7 +301,7 @@ class WriteCoordinator implements Coordinator {
 
   @Override
   public Coordinator onStoredHere(StoredHere message) {
-    if (message.by() != waiting || write.isPreparing()) {
+    if (message.by() != storing) {
       return this;
     }
     trace("on disk of", shared.self());

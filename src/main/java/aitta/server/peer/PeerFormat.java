@@ -114,7 +114,7 @@ public final class PeerFormat {
       }
     } else if (message instanceof PeerMessage.Stored stored) {
       start(out, 67, stored).putLong(stored.newestTimestamp());
-      out.putByte(flags(stored.caughtUp(), stored.concurrent()) | (stored.lostExpiry() ? 4 : 0))
+      out.putByte(flags(stored.caughtUp(), stored.concurrent()) | (stored.lacksObject() ? 4 : 0))
           .putLong(stored.incarnation())
           .putVarint(stored.seqNr());
     } else if (message instanceof PeerMessage.HintStored stored) {

@@ -253,8 +253,8 @@ public sealed interface PeerMessage {
    *     policy {@code latest}; 0 for none
    * @param caughtUp whether the replica had caught up; otherwise it may miss a newer version
    * @param concurrent whether the replica has several versions of the key now
-   * @param lostExpiry whether a field lives on there without the time to live that came with it:
-   *     its writer has missed a write or delete of the object
+   * @param lacksObject whether the writer of a field has missed a write or delete of its object
+   *     that matters to it; {@code newestTimestamp} is then at least the time of that
    * @param incarnation replica incarnation; 0 in replies of hint stores
    * @param seqNr number of the event that made the write durable, or of a later one
    */
@@ -263,7 +263,7 @@ public sealed interface PeerMessage {
       long newestTimestamp,
       boolean caughtUp,
       boolean concurrent,
-      boolean lostExpiry,
+      boolean lacksObject,
       long incarnation,
       long seqNr)
       implements Reply {

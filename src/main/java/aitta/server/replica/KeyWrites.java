@@ -86,14 +86,16 @@ final class KeyWrites {
     boolean isConcurrent =
         joined.versions().size() > 1 || hasFields || hasUnseenTotals(current, incoming);
     boolean isObjectLast = !state.isWaiting(key) && state.isWaiting(key.object());
+    ObjectEnd end = key.isPart() ? ObjectEnd.of(siblings.newest(key.object())) : null;
+    boolean lacksObject = end != null && end.isMissedBy(incoming, shared.clock().millis());
     pending.waitFor(
         isObjectLast ? key.object() : key, // where the field was there before
         new PendingAcknowledgements.Waiter(
             id,
-            joined.timestampToExceed(incoming),
+            Math.max(joined.timestampToExceed(incoming), lacksObject ? end.replacedAt() : 0),
             isCaughtUp.getAsBoolean(),
             isConcurrent,
-            key.isPart() && hasLostExpiry(key, incoming),
+            lacksObject,
             reply));
   }
 
@@ -103,23 +105,6 @@ final class KeyWrites {
    */
   private static boolean hasUnseenTotals(Siblings held, Siblings incoming) {
     return held.hasAdditions() && !incoming.context().covers(held.context());
-  }
-
-  /**
-   * Whether a write or delete of the object has ended the time to live that came with a field, and
-   * not the field's newest version.
-   */
-  private boolean hasLostExpiry(Key field, Siblings incoming) {
-    Siblings sent = incoming.related().object();
-    long expires = sent == null ? 0 : ObjectEnd.of(sent).expiresAtMillis();
-    if (expires == 0 || expires <= shared.clock().millis()) {
-      return false;
-    }
-    ObjectEnd end = ObjectEnd.of(siblings.newest(field.object()));
-    long newest = incoming.highestTimestamp();
-    return end.expiresAtMillis() < expires
-        && incoming.versions().stream()
-            .anyMatch(one -> one.timestamp() == newest && !end.hasEnded(one, 0));
   }
 
   /** Joins siblings of an object that have come with one of its fields. */

@@ -19,14 +19,14 @@ final class PendingAcknowledgements {
    * @param newestTimestamp timestamp in the acknowledgement
    * @param caughtUp whether the replica was caught up when {@code newestTimestamp} was read
    * @param concurrent whether the key had several versions then
-   * @param lostExpiry see {@link PeerMessage.Stored}
+   * @param lacksObject see {@link PeerMessage.Stored}
    */
   record Waiter(
       long id,
       long newestTimestamp,
       boolean caughtUp,
       boolean concurrent,
-      boolean lostExpiry,
+      boolean lacksObject,
       Consumer<PeerMessage.Reply> reply) {
     Waiter(long id, Consumer<PeerMessage.Reply> reply) {
       this(id, 0, false, false, false, reply);
@@ -159,7 +159,7 @@ final class PendingAcknowledgements {
                 waiter.newestTimestamp(),
                 waiter.caughtUp(),
                 waiter.concurrent(),
-                waiter.lostExpiry(),
+                waiter.lacksObject(),
                 incarnation.getAsLong(),
                 seqNr));
   }

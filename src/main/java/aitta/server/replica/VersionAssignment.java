@@ -98,10 +98,8 @@ public final class VersionAssignment {
     long timestamp = HybridTime.next(Math.max(above, current.highestTimestamp()), nowMillis);
     boolean isOfField = write.key().isPart();
     List<Version> known = (isOfField ? current : held.join(current)).versions();
-    Numbers.Fate fate =
-        made.isEmpty()
-            ? Numbers.Fate.MISSING
-            : Numbers.fateOf(new Dot(dot.writer(), made.highestOf(dot.writer())), known);
+    Dot before = made.isEmpty() ? null : new Dot(dot.writer(), made.highestOf(dot.writer()));
+    Numbers.Fate fate = before == null ? Numbers.Fate.MISSING : Numbers.fateOf(before, known);
     byte[] number = fate == Numbers.Fate.MISSING ? write.content().value() : new byte[0];
     Version asked =
         new Version(dot, timestamp, false, false, expiryOf(write), Numbers.TYPE, "", number);
@@ -110,7 +108,10 @@ public final class VersionAssignment {
       return NextVersion.NoNumber.INSTANCE;
     }
     if (fate == Numbers.Fate.ENDED || fate == Numbers.Fate.COUNTED && next.begins()) {
-      return new NextVersion.NeverAssigned(dot.counter(), 0); // it must not come back as 0
+      Siblings object = current.related().object(); // it must not come back as 0
+      return Numbers.isDeleted(before, known) || object != null && object.context().covers(before)
+          ? NextVersion.Replaced.INSTANCE
+          : new NextVersion.NeverAssigned(dot.counter(), 0);
     }
     return new AssignedVersion(
         current.write(next.replaced(), next.total()), dot, next.replaced(), timestamp);
@@ -130,6 +131,9 @@ public final class VersionAssignment {
       long nowMillis,
       Limits limits) {
     long floor = Math.max(Math.max(above, superseded.timestamp()), current.highestTimestamp());
+    if (write.givesTimeToLive()) {
+      floor = Math.max(floor, ObjectLife.floor(current, superseded.timestamp()));
+    }
     List<Additions.ReplacedTotal> totals = superseded.totals();
     Version version =
         version(dot, current, HybridTime.next(floor, nowMillis), write, write.latest())

@@ -66,6 +66,32 @@ class ObjectEndTest {
     assertThat(isShown(a.row, 1000, 5000)).isTrue();
   }
 
+  /** The clock of B is behind, so its delete gets the millisecond of the time to live. */
+  @Test
+  void aDeleteInTheMillisecondOfATimeToLiveCutsItShort() {
+    b.row = a.live(1000, 900).row;
+    b.delete(880);
+    a.live(0, 1100);
+    assertThat(isShown(a.row.join(b.row), 950, 1200)).isTrue();
+  }
+
+  @Test
+  void aDeleteThatATimeToLiveFollowsInItsMillisecondDoesNot() {
+    b.row = a.delete(900).row;
+    b.live(1000, 880).live(0, 1100);
+    assertThat(isShown(a.row.join(b.row), 950, 1200)).isFalse();
+  }
+
+  /** A writes down an end that B has prevented, then that of the next life, which was earlier. */
+  @Test
+  void anExpiryAfterOneThatWasNoneIsNoDelete() {
+    b.row = a.live(2000, 900).row;
+    a.live(0, 2100);
+    a.row = a.row.join(b.delete(1000).live(1200, 1100).row);
+    a.live(0, 2200);
+    assertThat(a.row.versions()).noneMatch(ObjectEnd::endsLife);
+  }
+
   /** Else a row that has missed the end would bring back what arrives late. */
   @Test
   void anEndIsKnownHoweverOftenTheObjectBeginsAnew() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
 import aitta.core.version.ClientView;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
@@ -192,6 +193,22 @@ class AdditionTest {
       for (String node : List.of("a", "b", "c", "d")) {
         all.add(cluster.node(node).submit(FakeReplicas.latest("0")));
         all.add(cluster.node(node).submit(add(1)));
+      }
+      all.forEach(one -> assertThat(cluster.get(one)).isInstanceOf(Outcome.WriteDone.class));
+    }
+  }
+
+  @Test
+  void additionsAreAcknowledgedWhileOthersDeleteTheNumber() {
+    cluster.network.disturb(0, 5000);
+    var known = Request.Supersedes.AllKnown.INSTANCE;
+    Request.Write delete =
+        FakeReplicas.write(null, known, null, ConsistencyLevel.QUORUM, false, true);
+    for (int round = 0; round < 200; round++) {
+      List<CompletableFuture<Outcome>> all = new ArrayList<>();
+      for (String node : List.of("a", "b", "c", "d")) {
+        all.add(cluster.node(node).submit(add(1)));
+        all.add(cluster.node(node).submit(delete));
       }
       all.forEach(one -> assertThat(cluster.get(one)).isInstanceOf(Outcome.WriteDone.class));
     }

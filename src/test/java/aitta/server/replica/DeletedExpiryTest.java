@@ -46,10 +46,23 @@ class DeletedExpiryTest {
       Siblings cart = deletedCart(replica);
       Siblings pears = Writes.set(8, 1, "2").withObject(cart);
       PeerMessage.Reply reply = get(replica.store(CART.inMap("pears"), pears));
-      assertThat(((PeerMessage.Stored) reply).lostExpiry()).isTrue();
+      assertThat(((PeerMessage.Stored) reply).lacksObject()).isTrue();
       Siblings ended = replica.fetch(APPLES).withObject(cart); // the delete has seen it
       reply = get(replica.store(APPLES, ended));
-      assertThat(((PeerMessage.Stored) reply).lostExpiry()).isFalse();
+      assertThat(((PeerMessage.Stored) reply).lacksObject()).isFalse();
+    }
+  }
+
+  /** Another owner may yet write down the old expiry, which then ends all before the delete. */
+  @Test
+  void anOwnerObjectsToAFieldThatSeemsOlderThanTheDelete(@TempDir Path dir) {
+    try (TestSystem system = TestSystem.real(dir)) {
+      ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+      deletedCart(replica);
+      var reply =
+          (PeerMessage.Stored) get(replica.store(CART.inMap("pears"), Writes.set(8, 1, "2")));
+      assertThat(reply.lacksObject()).isTrue();
+      assertThat(reply.newestTimestamp()).isEqualTo(replica.fetch(CART).highestTimestamp());
     }
   }
 

@@ -190,7 +190,7 @@ class NumberLifeTest {
 
   /** The clock of b is ahead; a has to make its addition newer before it answers. */
   @Test
-  void anAdditionThatWasHiddenCountsOnceItIsNewerOrFails() {
+  void anAdditionThatWasHiddenCountsOnceItIsNewer() {
     b.write(Writes.latest(Writes.put(KEY, "100")), 900);
     Dot first = a.add(1, 100, 0);
     exchange();
@@ -201,8 +201,8 @@ class NumberLifeTest {
     Dot second = a.add(1, 200, 0);
     exchange();
     a.add(10, 201, 0);
-    assertThat(a.write(Writes.addition(KEY, "1"), Context.ofDot(second), 202))
-        .isInstanceOf(NextVersion.NeverAssigned.class);
+    a.write(Writes.addition(KEY, "1"), Context.ofDot(second), 202);
+    assertThat(read(203)).isEqualTo("211 until 0");
   }
 
   @Test

@@ -7,6 +7,7 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
+import aitta.core.version.NextVersion;
 import aitta.core.version.Numbers;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
@@ -65,5 +66,14 @@ class ReassignedAdditionTest {
     assertThat(sum()).isEqualTo("111");
     add("1", second);
     assertThat(sum()).isEqualTo("111");
+  }
+
+  @Test
+  void whatADeleteHasSeenNeedsNoOtherVersion() {
+    Version delete = Version.tombstone(new Dot(7, 1), held.highestTimestamp() + 1, false);
+    held = held.write(first, delete.with(Numbers.replacedBy(held.versions(), first, List.of())));
+    var one = Writes.addition(VISITS, "1");
+    assertThat(VersionAssignment.add(new Dot(OWNER, 2), held, held, one, first, 0, 1))
+        .isEqualTo(NextVersion.Replaced.INSTANCE);
   }
 }
