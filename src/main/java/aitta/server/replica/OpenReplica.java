@@ -99,6 +99,7 @@ final class OpenReplica {
         new RangeRequests(epoch, tracker, metadata, collections, writes, answers, changes, events);
     this.feed = new ChangeAnswers(table, shared.store(), shared.clock(), siblings, parts, changes);
     if (!isNew) { // a new replica is published with its first event
+      flushIfNew(ready.seqNr());
       keyIndex.read(table, shared.store());
       publish();
     }
@@ -293,10 +294,7 @@ final class OpenReplica {
   }
 
   void written(long seqNr) {
-    if (seqNr == 1 && !isCaughtUp()) {
-      // The new table must be on disk, or a restart would use the old one.
-      shared.store().flush();
-    }
+    flushIfNew(seqNr);
     Map<Key, StoredSiblings> written = events.written();
     siblings.written(written);
     writes.written(written.keySet());
@@ -305,6 +303,16 @@ final class OpenReplica {
     publish();
     pending.acknowledgeWritten();
     events.next();
+  }
+
+  /**
+   * Puts a new table on disk with its first event, written or replayed. Else a restart would not
+   * find it, and use an older table or an empty one.
+   */
+  private void flushIfNew(long seqNr) {
+    if (seqNr == 1 && tracker.recovery() == RecoveryState.CATCHING_UP) {
+      shared.store().flush();
+    }
   }
 
   private void publish() {

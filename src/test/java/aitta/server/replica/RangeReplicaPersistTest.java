@@ -81,6 +81,14 @@ class RangeReplicaPersistTest {
         .hasSize(2); // the first made the replica; the repeated write made none
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aNewTableIsOnDiskBeforeItIsUsedThoughItsFirstPersistHasFailed(TestJournal.Break how) {
+    journal.failNext(how);
+    ReplicaUnderTest.lost(system);
+    assertThat(system.store().flushedSeqNr(ReplicaUnderTest.TABLE)).isPositive();
+  }
+
   @Test
   void writesDuringAPersistBecomeOneEvent() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
