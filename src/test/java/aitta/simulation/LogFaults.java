@@ -133,11 +133,16 @@ final class LogFaults {
     }
   }
 
-  /** Makes room. Damage stays until it is found. */
+  /** Makes room. Damage stays until it is found, but in an only copy: nobody could fill that. */
   void heal() {
     for (SimulatedNode node : cluster.nodes()) {
       leave(node, LogDisk.Room.ENOUGH);
-      node.disk().logFaults.atStep = () -> {};
+      LogDisk.Faults faults = node.disk().logFaults;
+      faults.atStep = () -> {};
+      faults
+          .damaged
+          .keySet()
+          .removeIf(table -> cluster.ownersOf(table.range()).equals(List.of(node)));
     }
   }
 }
