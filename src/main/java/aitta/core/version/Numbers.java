@@ -194,17 +194,21 @@ public final class Numbers {
    * {@code latest} bucket replaces all additions that are older than it.
    *
    * @param versions as {@link Siblings#shown} has them
-   * @return a version that stands for all of them; null if nothing is live
+   * @return a version that stands for all of them, and expires with the last; null if nothing is
+   *     live
    */
   static Version sum(List<Version> versions, long nowMillis) {
     long now = Math.max(NumberLife.GONE, nowMillis);
     List<Version> totals = new ArrayList<>(versions.size());
     Version base = null; // the newest value that was set, to which totals are added
     Version newest = null; // of the totals
+    long expires = NumberLife.GONE;
     for (Version version : versions) {
       if (!version.isLive(now) || isBeaten(version, versions)) {
         continue;
       }
+      long own = version.expiresAtMillis();
+      expires = expires == 0 || own == 0 ? 0 : Math.max(expires, own);
       if (version.additions() instanceof Total) {
         totals.add(version);
         newest = newest == null || version.isNewerThan(newest) ? version : newest;
@@ -214,7 +218,7 @@ public final class Numbers {
     }
     BigDecimal baseValue = base == null ? BigDecimal.ZERO : parse(base.value());
     if (newest == null || baseValue == null && base.isNewerThan(newest)) {
-      return base;
+      return base == null ? null : base.expiringAt(expires);
     }
     List<ReplacedTotal> replaced = replaced(versions);
     BigDecimal sum = baseValue == null ? BigDecimal.ZERO : baseValue;
@@ -227,8 +231,7 @@ public final class Numbers {
             versions.stream()
                 .filter(one -> one.deleted() || one.isLive(now) && !isBeaten(one, versions))
                 .toList());
-    return new Version(
-        dot, last.timestamp(), false, false, last.expiresAtMillis(), TYPE, "", format(sum));
+    return new Version(dot, last.timestamp(), false, false, expires, TYPE, "", format(sum));
   }
 
   /** Totals that any of the versions has replaced: also where another value is shown. */

@@ -2,6 +2,7 @@ package aitta.core.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +47,27 @@ class ClientViewTest {
     assertThat(after.versions()).extracting(Version::deleted).containsExactly(false, true, true);
     assertThat(after.versions().get(2).value()).as("of what has expired").isEmpty();
     assertThat(after.etag()).as("a version has expired").isNotEqualTo(before.etag());
+  }
+
+  @Test
+  void aSumExpiresWithItsLastPart_notWithItsNewest() {
+    Version total =
+        number(1, NOW - 2, 0, "1")
+            .with(new Additions.Total(dotOf(1)))
+            .inLife(ObjectEnd.Ended.NOTHING, NOW - 2, NOW + 900);
+    Siblings both = siblings(total, number(2, NOW - 1, NOW + 100, "2"));
+    Version sum = ((ClientView.One) ClientView.of(both, false, NOW)).version();
+    Version rest = ((ClientView.One) ClientView.of(both, false, NOW + 100)).version();
+    assertThat(sum.value()).asString().isEqualTo("3");
+    assertThat(rest.value()).asString().isEqualTo("1");
+    assertThat(sum.expiresAtMillis()).isEqualTo(NOW + 900);
+    assertThat(ClientView.of(both, false, NOW + 900)).isEqualTo(ClientView.Nothing.INSTANCE);
+  }
+
+  private static Version number(long writer, long millis, long expires, String value) {
+    byte[] bytes = value.getBytes(StandardCharsets.US_ASCII);
+    return new Version(
+        dotOf(writer), HybridTime.ofMillis(millis), false, false, expires, "text/plain", "", bytes);
   }
 
   private static List<Dot> dots(Siblings siblings) {
