@@ -254,6 +254,9 @@ final class FeedReaders {
               known.remove(field);
               told.remove(field);
             }
+            if (told.containsKey(key) && isEarlierSum(owner, key, known.get(key))) {
+              known.put(key, told.get(key));
+            }
           }
           boolean hasEnded = // a time to live, between the two reads
               reader.isStrong && known.equals(readAll(owner, reader, Cursor.BEGINNING));
@@ -296,6 +299,23 @@ final class FeedReaders {
               }
             });
     return fields;
+  }
+
+  /**
+   * Whether a reader knows the sum of just the versions that an owner has, from before one of them
+   * expired. It has missed no change then: an expiry is none.
+   */
+  private static boolean isEarlierSum(SimulatedNode owner, Key key, List<Dot> known) {
+    Siblings held = owner.process().state().held(key);
+    return held.isNumber()
+        && held.shown(0).versions().stream()
+            .map(version -> version.expiresAtMillis())
+            .filter(end -> end != 0 && end <= owner.clock.millis())
+            .map(end -> ClientView.of(held, isLatest(key.bucket()), end - 1))
+            .anyMatch(
+                view ->
+                    view instanceof ClientView.One one
+                        && List.of(one.version().dot()).equals(known));
   }
 
   private boolean isUnknown(Key key, Dot dot) {
