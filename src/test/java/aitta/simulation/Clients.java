@@ -94,7 +94,7 @@ final class Clients {
   /** Sends a write. Some clients close their connection soon, and write something newer. */
   private void send(Plan.Action action, SplittableRandom random, Request.Write write) {
     long asked = cluster.timeline().now();
-    long deliveries = cluster.deliveries();
+    List<Long> deliveries = cluster.deliveries();
     Open open =
         submit(
             action,
@@ -262,7 +262,7 @@ final class Clients {
     return (write.strict() ? "strict " : "") + write.w() + " " + what + " of " + write.key() + with;
   }
 
-  private void done(Request.Write write, long asked, long deliveries, Outcome outcome) {
+  private void done(Request.Write write, long asked, List<Long> deliveries, Outcome outcome) {
     if (outcome instanceof Outcome.WriteDone done) {
       long now = cluster.timeline().now();
       boolean quorate = write.strict() && write.w().of(done.n()) > done.n() / 2;
@@ -287,7 +287,7 @@ final class Clients {
   }
 
   /** Checks that as many nodes as promised have the version on disk when the client is answered. */
-  private void requireDurable(Request.Write write, Outcome.WriteDone done, long deliveries) {
+  private void requireDurable(Request.Write write, Outcome.WriteDone done, List<Long> deliveries) {
     int holders = faults.hasLostDisk() ? 1 : 0;
     // A former owner may have dropped its replica since.
     int wanted = Math.min(write.w().of(done.n()), cluster.ownersOf(write.key()).size());
@@ -298,7 +298,7 @@ final class Clients {
           !known || node.process().state().holds(write.key(), done.dot(), write.strict()) ? 1 : 0;
     }
     // Two hints for one owner become one version in its replica.
-    boolean hintsMayBeDelivered = !write.strict() && cluster.deliveries() != deliveries;
+    boolean hintsMayBeDelivered = !write.strict() && !cluster.deliveries().equals(deliveries);
     if (holders < wanted && !hintsMayBeDelivered) {
       cluster.wrong(
           done.dot()

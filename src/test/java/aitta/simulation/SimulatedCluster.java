@@ -300,9 +300,9 @@ final class SimulatedCluster {
     return owners;
   }
 
-  /** Number that changes with each delivered hint, and when a node starts or stops. */
-  long deliveries() {
-    return nodes.stream().mapToLong(node -> node.isUp() ? node.process().deliveries() : -1).sum();
+  /** Numbers that change with each delivered hint, and while a node is down. */
+  List<Long> deliveries() {
+    return nodes.stream().map(SimulatedNode::deliveries).toList();
   }
 
   boolean clocksAgree() {

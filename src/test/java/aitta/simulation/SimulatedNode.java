@@ -43,6 +43,7 @@ final class SimulatedNode {
   private ClusterView view;
   private int incarnations = 1;
   private int starts;
+  private long earlierDeliveries; // by processes that have ended
   private long frozenNanos; // when it was frozen
   private long missedNanos; // time for which its monotonic clock stood still
   private long goneSince;
@@ -79,6 +80,11 @@ final class SimulatedNode {
 
   int starts() {
     return starts;
+  }
+
+  /** Hints that it has delivered in the whole run; -1 while it is down. */
+  long deliveries() {
+    return isUp() ? earlierDeliveries + process.deliveries() : -1;
   }
 
   boolean isFrozen() {
@@ -186,6 +192,7 @@ final class SimulatedNode {
   void crash() {
     if (process != null) {
       SimulatedProcess killed = process;
+      earlierDeliveries += killed.deliveries();
       process = null;
       killed.kill(random);
       machine.open(null, null);
