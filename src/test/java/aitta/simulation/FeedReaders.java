@@ -323,21 +323,25 @@ final class FeedReaders {
         .noneMatch(owner -> owner.process().state().held(key).context().covers(dot));
   }
 
-  /** Asks the owners in turn until one leads: also at rest a better one may take over. */
+  /**
+   * Asks the owners in turn until one leads, then all at once: also at rest a better one may take
+   * over, each time just before or after its turn.
+   */
   private void askLeader(Reader reader) {
     List<SimulatedNode> owners = cluster.ownersOf(reader.range);
     for (int i = 0; i < 2 * owners.size(); i++, leader++) {
-      if (ask(owners.get(leader % owners.size()), reader)) {
+      SimulatedNode next = owners.get(leader % owners.size());
+      if (ask(i < owners.size() ? List.of(next) : owners, reader)) {
         return;
       }
     }
     cluster.wrong("nobody answers a " + reader);
   }
 
-  /** Asks an owner, and says whether it has answered. */
-  private boolean ask(SimulatedNode owner, Reader reader) {
+  /** Asks owners, and says whether one has answered. */
+  private boolean ask(List<SimulatedNode> owners, Reader reader) {
     Cursor[] answered = new Cursor[1];
-    ask(owner, reader, ALL, next -> answered[0] = next);
+    owners.forEach(owner -> ask(owner, reader, ALL, next -> answered[0] = next));
     cluster.timeline().drain();
     for (int i = 0; reader.isStrong && answered[0] == null && i < 20; i++) { // it has to lead
       cluster.timeline().runUntil(cluster.timeline().now() + 50_000_000);
@@ -360,7 +364,7 @@ final class FeedReaders {
       if (reader.isStrong) {
         askLeader(copy);
       } else {
-        ask(owner, copy);
+        ask(List.of(owner), copy);
       }
     }
     Map<Key, List<Dot>> known = new TreeMap<>();
@@ -397,7 +401,7 @@ final class FeedReaders {
     for (Reader reader : readers) {
       for (SimulatedNode owner :
           reader.isStrong ? List.<SimulatedNode>of() : cluster.ownersOf(reader.range)) {
-        if (!ask(owner, new Reader(reader.range, reader.bucket))) {
+        if (!ask(List.of(owner), new Reader(reader.range, reader.bucket))) {
           return reader + " cannot follow " + owner.id;
         }
         String wrong =
