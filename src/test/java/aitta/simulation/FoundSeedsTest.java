@@ -173,6 +173,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "4360041664, a part of a sum expired, and a reader was expected to know without a change",
     "1610044147, a delivered hint went unnoticed since a restart reset the count of another node",
     "9610046286, the lead moved so that a reader who asked the owners in turn never met it",
+    "4361003524, a number was expected to outlive an addition that had missed a short-lived value",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",
