@@ -174,6 +174,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "1610044147, a delivered hint went unnoticed since a restart reset the count of another node",
     "9610046286, the lead moved so that a reader who asked the owners in turn never met it",
     "4361003524, a number was expected to outlive an addition that had missed a short-lived value",
+    "3361005210, an addition that a delete had only hidden was taken for expired, and deleted",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

@@ -1,5 +1,6 @@
 package aitta.core.quorum;
 
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
@@ -52,6 +53,9 @@ final class Replicating extends WritePhase {
   @Override
   public void replied(WriteRound.Reply reply) {
     write.send(round.replied(reply));
+    if (!reply.from().equals(write.self)) {
+      check.replied(reply);
+    }
     if (next == Next.VERSION || lacksObject) {
       return;
     }
@@ -62,9 +66,6 @@ final class Replicating extends WritePhase {
       newerTimestamp = Math.max(newerTimestamp, stored.newestTimestamp());
       readContext();
       return;
-    }
-    if (!reply.from().equals(write.self)) {
-      check.replied(reply);
     }
     boolean isOutdated =
         (write.request.latest() || write.request.adds())
@@ -128,6 +129,16 @@ final class Replicating extends WritePhase {
   @Override
   public void notAssigned() {
     fail();
+  }
+
+  /** The write that this field has missed is a value: they have begun at once, and both stay. */
+  @Override
+  public boolean isOfOtherKind(Key present) {
+    boolean isMissed = lacksObject;
+    if (isMissed) {
+      isReplaced();
+    }
+    return isMissed;
   }
 
   @Override

@@ -34,7 +34,7 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
    * Takes the word of this node alone that the object is of another kind.
    *
    * @param present row that says so; a delete of it may have been missed here
-   * @return whether a quorum is asked; else it is true
+   * @return whether the write goes on; else it is refused
    */
   public boolean isOfOtherKind(Key present) {
     return false;

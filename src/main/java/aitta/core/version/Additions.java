@@ -19,8 +19,14 @@ public sealed interface Additions {
    * The version is a running total; its value is the sum of what its writer has added.
    *
    * @param since dot of the first addition in it, which identifies the total
+   * @param renews if the version adds nothing and only has a later time, the counter of the last
+   *     one that has added; else 0
    */
-  record Total(Dot since) implements Additions {}
+  record Total(Dot since, long renews) implements Additions {
+    public Total(Dot since) {
+      this(since, 0);
+    }
+  }
 
   /**
    * The version has set the value, and replaced totals. What was added to these later still counts.
@@ -42,16 +48,18 @@ public sealed interface Additions {
   default int sizeBound() {
     return this instanceof Replaced replaced
         ? 8 + replaced.totals().stream().mapToInt(seen -> 32 + seen.sum().length()).sum()
-        : 40;
+        : 52;
   }
 
   default void writeTo(Output out) {
     if (this instanceof Total total) {
       total.since().writeTo(out.putByte(1));
+      long renews = total.renews(); // in the room at the end of the record
+      out.putBytes(renews == 0 ? Version.NOTHING : new Output(10).putVarint(renews).toBytes());
     } else {
       writeTotals(((Replaced) this).totals(), out.putByte(2));
+      out.endRecord();
     }
-    out.endRecord();
   }
 
   /** Writes the number of totals, then each of them. */
@@ -76,15 +84,14 @@ public sealed interface Additions {
    * @throws MalformedException unless the bytes are what {@link #writeTo} makes
    */
   static Additions readFrom(Input in) {
-    Additions additions = readKind(in.getByte(), in);
-    in.endRecord();
-    return additions;
-  }
-
-  private static Additions readKind(int kind, Input in) {
+    int kind = in.getByte();
     return switch (kind) {
-      case 1 -> new Total(Dot.readFrom(in));
-      case 2 -> new Replaced(readTotals(in));
+      case 1 -> new Total(Dot.readFrom(in), new Input(in.getBytes()).optional().getVarint());
+      case 2 -> {
+        Replaced replaced = new Replaced(readTotals(in));
+        in.endRecord();
+        yield replaced;
+      }
       default -> throw new MalformedException("additions of unknown kind " + kind);
     };
   }

@@ -67,6 +67,7 @@ public final class Numbers {
     boolean isRenewal = next.value().length == 0;
     BigDecimal sum = isRenewal ? BigDecimal.ZERO : parse(next.value());
     Dot since = next.dot();
+    long renews = 0;
     Context replaced = Context.EMPTY;
     for (Version own : versions) {
       if (own.dot().writer() == next.dot().writer() && own.additions() instanceof Total total) {
@@ -74,6 +75,7 @@ public final class Numbers {
         if (life.isLive(own, nowMillis)
             || isRenewal && isBeaten(own, versions) && own.isLive(nowMillis)) {
           since = total.since();
+          renews = isRenewal ? lastAdditionOf(own).counter() : 0;
           sum = sum.add(parse(own.value()));
         }
       }
@@ -88,9 +90,19 @@ public final class Numbers {
                 TYPE,
                 "",
                 format(sum))
-            .with(new Total(since));
+            .with(new Total(since, renews));
     boolean begins = since.equals(next.dot()) && !life.goesOn(nowMillis);
     return new Addition(isOfField ? total : life.carriedBy(total, nowMillis), replaced, begins);
+  }
+
+  /**
+   * Dot of a version, or of the one that it renews: a write that has seen that one has seen all
+   * that the total has added, and must not leave it there as 0.
+   */
+  static Dot lastAdditionOf(Version version) {
+    return version.additions() instanceof Total total && total.renews() != 0
+        ? new Dot(version.dot().writer(), total.renews())
+        : version.dot();
   }
 
   /**
@@ -311,8 +323,9 @@ public final class Numbers {
    * those that a value had replaced. Every replica makes the same one.
    */
   static Siblings markerOf(Version ended) {
+    long timestamp = ended.timestamp() - (ended.latest() ? 1 : 0); // it must not win a tie
     return Siblings.of(
-        Version.tombstone(ended.dot().ofDerived(), ended.timestamp(), false)
+        Version.tombstone(ended.dot().ofDerived(), timestamp, false)
             .with(replacedBy(List.of(ended), Context.ofDot(ended.dot()), List.of())));
   }
 

@@ -245,7 +245,7 @@ public final class ObjectEnd {
 
   boolean isReplaced(Version field) {
     if (field.dot().writer() != Dot.CONDITIONAL) {
-      return object.context().covers(field.dot());
+      return object.context().covers(Numbers.lastAdditionOf(field));
     }
     long replaced = object.newest().timestamp();
     for (Version version : object.versions()) {

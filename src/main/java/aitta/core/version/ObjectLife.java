@@ -44,7 +44,7 @@ public final class ObjectLife {
           Version.tombstone(dots.get(), timestamp, false)
               .after(ended)
               .with(Numbers.replacedBy(row.versions(), row.context(), List.of()));
-      row = row.write(row.context(), end);
+      row = row.write(allButLastDelete(row), end);
     }
     long expires = ObjectEnd.of(row).expiresAtMillis();
     if (known != object) {
@@ -65,6 +65,20 @@ public final class ObjectLife {
   }
 
   /**
+   * Dots that an expiry replaces. The last delete stays: an owner that has missed it may yet write
+   * down the expiry of the life before, and nothing else would cut that short.
+   */
+  private static Context allButLastDelete(Siblings object) {
+    Version delete =
+        object.versions().stream()
+            .filter(one -> one.deleted() && ObjectEnd.endsLife(one))
+            .reduce((one, other) -> one.isNewerThan(other) ? one : other)
+            .orElse(null);
+    return Context.ofDots(
+        object.versions().stream().filter(one -> one != delete).map(Version::dot).toList());
+  }
+
+  /**
    * Timestamp of the last version that is no expiry. One that is later than the end which is to be
    * recorded has turned out to be none; a tombstone with its time would pass for a delete.
    */
@@ -78,8 +92,10 @@ public final class ObjectLife {
   /** Whether nothing of the object's row is live any more, since it has expired. */
   private static boolean isOver(Siblings object, long nowMillis) {
     long expires = ObjectEnd.of(object).expiresAtMillis();
+    List<Version> versions = object.versions();
     boolean hasStaleValue = // it has expired, too, though a delete has missed it
-        object.versions().stream().anyMatch(one -> !one.deleted()) && !object.hasLive(nowMillis);
+        versions.stream().anyMatch(one -> !one.deleted() && !Numbers.isBeaten(one, versions))
+            && !object.hasLive(nowMillis);
     return (expires != 0 || hasStaleValue)
         && expires <= nowMillis
         && ClientView.of(object, true, nowMillis) == ClientView.Nothing.INSTANCE;

@@ -298,4 +298,29 @@ class PlainWriteTest {
     overwrite.at(DEADLINE).wake(route(1, "a", "b", "c"));
     assertThat(overwrite.steps()).isEqualTo(List.of(new WriteStep.Fail(1, Set.of())));
   }
+
+  @Test
+  void aFieldThatMeetsALaterValueIsAcknowledgedAsItWasSent() {
+    Key field = KEY.inMap("apples");
+    PlainWrite write =
+        begin(
+            new Request.Write(
+                field,
+                new Request.Content(new byte[1], "text/plain", "", 0),
+                Request.Supersedes.AllKnown.INSTANCE,
+                null,
+                ConsistencyLevel.QUORUM,
+                false,
+                false,
+                Duration.ofSeconds(10)));
+    send(write, A1);
+    write.at(0).replied(stored("a", false));
+    write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 7));
+    assertThat(write.steps()).containsExactly(new WriteStep.ReadRow(field));
+    write.at(0).contextRead(ClientContext.NOTHING, true);
+    assertThat(write.steps())
+        .containsExactly(new WriteStep.Assign(new ClientContext(Context.ofDot(A1.dot()), 7)));
+    assertThat(write.at(0).isOfOtherKind(KEY)).isTrue();
+    assertThat(write.steps()).contains(new WriteStep.Succeed(A1, 2));
+  }
 }

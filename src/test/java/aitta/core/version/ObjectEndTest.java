@@ -89,7 +89,16 @@ class ObjectEndTest {
     a.live(0, 2100);
     a.row = a.row.join(b.delete(1000).live(1200, 1100).row);
     a.live(0, 2200);
-    assertThat(a.row.versions()).noneMatch(ObjectEnd::endsLife);
+    assertThat(ObjectEnd.of(a.row).replacedAt()).isEqualTo(HybridTime.ofMillis(1200));
+  }
+
+  /** A has missed the delete, and all of the short life after it. */
+  @Test
+  void aDeleteCutsAnExpiryShortThoughTheNextLifeHasExpired() {
+    b.row = a.live(2000, 900).row;
+    b.delete(1000).live(1200, 1100).live(0, 1300);
+    a.live(0, 2100);
+    assertThat(isShown(a.row.join(b.row), 1300, 2200)).isTrue();
   }
 
   /** Else a row that has missed the end would bring back what arrives late. */

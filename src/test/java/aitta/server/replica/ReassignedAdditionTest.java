@@ -10,6 +10,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Numbers;
 import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -75,5 +76,13 @@ class ReassignedAdditionTest {
     var one = Writes.addition(VISITS, "1");
     assertThat(VersionAssignment.add(new Dot(OWNER, 2), held, held, one, first, 0, 1))
         .isEqualTo(NextVersion.Replaced.INSTANCE);
+  }
+
+  @Test
+  void aDeleteOfItsObjectThatHasSeenItEndsTheNewerVersionToo() {
+    add("1", first);
+    Siblings stored = SiblingsFormat.decode(SiblingsFormat.encode(held));
+    Siblings object = Siblings.EMPTY.write(first, Version.tombstone(new Dot(7, 1), 1, false));
+    assertThat(stored.withObject(object).hasLive(1)).isFalse();
   }
 }
