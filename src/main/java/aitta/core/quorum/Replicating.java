@@ -30,6 +30,7 @@ final class Replicating extends WritePhase {
   private Next next = Next.NOTHING;
   private long newerTimestamp; // that the next version has to exceed; 0 for none
   private boolean lacksObject; // as an owner says: then this version is not the last one
+  private boolean isReplaced; // by a later write: then it needs no later time
 
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
     super(write);
@@ -69,6 +70,7 @@ final class Replicating extends WritePhase {
     }
     boolean isOutdated =
         (write.request.latest() || write.request.adds())
+            && !isReplaced
             && reply instanceof WriteRound.Stored stored
             && newer.isAt(stored, version.timestamp());
     if (isOutdated) { // kept until the check has passed: this owner is considered only once
@@ -131,21 +133,25 @@ final class Replicating extends WritePhase {
     fail();
   }
 
-  /** The write that this field has missed is a value: they have begun at once, and both stay. */
+  /**
+   * The write that this field has missed is a value: they have begun at once, and both stay. Not so
+   * a field whose time to live is still to be set.
+   */
   @Override
   public boolean isOfOtherKind(Key present) {
-    boolean isMissed = lacksObject;
+    boolean isMissed = lacksObject && write.request.untilMillis() == 0;
     if (isMissed) {
-      isReplaced();
+      replaced();
     }
     return isMissed;
   }
 
   @Override
-  public void isReplaced() {
+  public void replaced() {
     next = Next.NOTHING;
     newerTimestamp = 0;
     lacksObject = false;
+    isReplaced = true;
     answerIfDecided();
   }
 

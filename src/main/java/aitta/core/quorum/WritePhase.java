@@ -44,7 +44,7 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
   public void notAssigned() {}
 
   /** Takes the word that no other version is needed: a delete has seen the one that was sent. */
-  public void isReplaced() {}
+  public void replaced() {}
 
   /** Takes the word of a node about the version that was sent last. */
   public void replied(WriteRound.Reply reply) {}

@@ -212,7 +212,7 @@ class WriteCoordinator implements Coordinator {
       return end();
     }
     if (outcome == NextVersion.Replaced.INSTANCE) {
-      write.at(now()).isReplaced();
+      write.at(now()).replaced();
     } else {
       write.at(now()).notAssigned();
     }
