@@ -64,6 +64,7 @@ class GrowingFormatsTest {
           Map.entry("core.strong.RankCounts", "reads the beginning: a count"),
           Map.entry("core.strong.RecentAnswers", "GrowingMessagesTest: as many as there are"),
           Map.entry("core.strong.StoredObject", "needs its key; ends with a StoredValue"),
+          Map.entry("core.version.Additions", "reads the beginning of what a total has got since"),
           Map.entry("core.version.ContextTokens", "has a checksum: ContextTokensTest"),
           Map.entry("core.version.Version", "reads the beginning of what is known"),
           Map.entry("server.backup.ChecksummedBytes", "has a checksum: FormatsTest"),

@@ -68,7 +68,7 @@ class FlawsTest extends SimulationTestBase {
               "conditional writes of an object and its field take turns of their own", 4500000049L),
           Map.entry(
               "a field is refused for a value that one owner has not seen deleted", 4000004737L),
-          Map.entry("a time to live outlives the delete of its object", 4000003456L),
+          Map.entry("a time to live outlives the delete of its object", 4000000840L),
           Map.entry("a conditional field sets its time to live though it is refused", 3500000033L),
           Map.entry(
               "the time to live of a conditional field brings back what has expired", 3500000073L),
