@@ -96,7 +96,7 @@ final class FakeReplica {
     } else if (question instanceof PeerMessage.FetchContext fetch) {
       Siblings found = stored(fetch.key());
       reply.accept(
-          fetch.whole() || fields != Related.NOTHING
+          fetch.whole() || fields != Related.NOTHING || found.hasAdditions()
               ? new PeerMessage.DataReply(fetch.id(), found.with(fields), caughtUp)
               : new PeerMessage.DigestReply(fetch.id(), found.digest(), caughtUp));
     } else {
