@@ -95,7 +95,10 @@ record HintLookup(RowStore store, TableId table, HintState state) {
         .anyMatch(from -> rows.walk(from, RowNames.endOf(from), untilLive) != null);
   }
 
-  /** Finds which of the keys have a hint, for any target. */
+  /**
+   * Finds which of the keys have a hint, for any target. One of its object counts for a field: it
+   * may prolong the life with which the field seems to have ended.
+   */
   RangeMessage.HeldHints about(RangeMessage.HintsAbout question) {
     Collection<NodeId> targets = state.targets();
     List<Key> keys = question.keys();
@@ -106,15 +109,18 @@ record HintLookup(RowStore store, TableId table, HintState state) {
 
   private boolean isHeld(Key key, Collection<NodeId> targets) {
     for (NodeId target : targets) {
-      HintId id = new HintId(target, key);
-      Hint hint = newest(id);
-      // A deleted hint counts until its deletion is on disk.
-      if (hint != null && !hint.isDeleted()
-          || stored(id) != null
+      if (isHeld(new HintId(target, key))
+          || key.isPart() && isHeld(new HintId(target, key.object()))
           || !key.isPart() && !fieldsOf(target, key).isEmpty()) { // the object has ended them
         return true;
       }
     }
     return false;
+  }
+
+  /** A deleted hint counts until its deletion is on disk. */
+  private boolean isHeld(HintId id) {
+    Hint hint = newest(id);
+    return hint != null && !hint.isDeleted() || stored(id) != null;
   }
 }

@@ -1,5 +1,6 @@
 package aitta.server.replica;
 
+import aitta.core.model.BoundedMap;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Request;
@@ -14,21 +15,29 @@ import aitta.core.version.Version;
 import aitta.server.storage.RowScan;
 import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** Reads all parts of an object at once. Used by the replica's thread. */
 final class ObjectParts {
+  /** Objects of a node that are noted as having ended fields; a few MB with usual names. */
+  private static final int MAX_NOTED = 1 << 15;
+
   private final TableId table;
   private final RowStore store;
   private final ReplicaState state;
   private final ReplicaSiblings siblings;
   private final RecentTotals recent;
+  private final Set<Key> withEnded;
   private boolean hasRows;
 
   ObjectParts(
       TableId table, RowStore store, ReplicaState state, ReplicaSiblings siblings, int ranges) {
     this.recent = new RecentTotals(ranges);
+    this.withEnded =
+        Collections.newSetFromMap(BoundedMap.ofLastAdded(Math.max(1, MAX_NOTED / ranges)));
     this.table = table;
     this.store = store;
     this.state = state;
@@ -43,6 +52,15 @@ final class ObjectParts {
   boolean exist() {
     hasRows |= state.hasParts();
     return hasRows;
+  }
+
+  /**
+   * Objects of which fields were last seen to have ended; tombstone garbage collection removes
+   * those that it is done with. In memory only: an object that is forgotten here is noted again at
+   * its next end, or found once its own row is dead.
+   */
+  Set<Key> withEndedFields() {
+    return withEnded;
   }
 
   /** Whether an object has parts, written or not. */
@@ -111,8 +129,7 @@ final class ObjectParts {
   /**
    * Drops versions of fields that a write or delete of their object has replaced, if the field has
    * other versions. Say a field has a1 and b1, and the delete has seen a1 alone: a1 goes now. A
-   * field with a1 alone is left to tombstone garbage collection, which takes it with the object's
-   * tombstone.
+   * field with a1 alone is left to tombstone garbage collection.
    *
    * @return whether versions of fields are left. Tombstones count: other owners may still have what
    *     those have deleted
@@ -170,7 +187,9 @@ final class ObjectParts {
   private Siblings dropEnded(Key part, Siblings before, Siblings held, long expiredMillis) {
     Siblings object = siblings.newest(part.object());
     Siblings left = held.withObject(object).shown(expiredMillis);
-    if (left.hasMoreThanMarkers() && !object.isEmpty()) {
+    if (!left.hasMoreThanMarkers()) {
+      withEnded.add(part.object());
+    } else if (!object.isEmpty()) {
       Siblings markers =
           held.isNumber()
               ? ObjectEnd.of(object).endedTotals(held, before, recent.of(part))

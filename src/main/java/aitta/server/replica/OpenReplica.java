@@ -265,7 +265,7 @@ final class OpenReplica {
 
   /** Lists keys that have been dead for the grace period. */
   List<DeadKey> deadKeys(int max) {
-    return collections.deadKeys(max);
+    return collections.deadKeys(max, parts.withEndedFields());
   }
 
   /** Joins siblings that were readable in a damaged table. */

@@ -20,14 +20,17 @@ import aitta.server.storage.TableId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Answers requests about a whole range from the replica's Merkle tree and table. Changes nothing.
+ * Answers requests about a whole range from the replica's Merkle tree and table. Changes no row.
  * Each answer reads at most a page.
  *
  * @param newest newest siblings of a key, written or not
@@ -197,7 +200,9 @@ record RangeAnswers(
   }
 
   /**
-   * Returns when the last version of a key died; of a field also with its object.
+   * Returns when the last version of a key died. What has ended with its object counts from the
+   * last write of the field: the object's row is its tombstone, and stays, but that of a key in use
+   * never gets old.
    *
    * @param before what the object's expiry ends later is not dead
    */
@@ -210,7 +215,7 @@ record RangeAnswers(
     long from = KeyIndex.deadFrom(left);
     return from == KeyIndex.NEVER || left.versions().size() == held.versions().size()
         ? from
-        : Math.max(from, HybridTime.millis(ObjectEnd.of(object).replacedAt()));
+        : Math.max(from, HybridTime.millis(held.highestTimestamp()));
   }
 
   /**
@@ -278,12 +283,15 @@ record RangeAnswers(
   /**
    * Lists keys that have been dead since {@code before} or longer, longest first: at least one, and
    * no more than fit into a message and can be read at once.
+   *
+   * @param objects whose ended fields are listed though their own rows are not dead; those without
+   *     any to list are removed
    */
-  List<DeadKey> deadKeys(long before, int max) {
-    List<DeadKey> dead = new ArrayList<>();
+  List<DeadKey> deadKeys(long before, int max, Set<Key> objects) {
     if (before < 0) {
-      return dead;
+      return List.of();
     }
+    Set<DeadKey> dead = new LinkedHashSet<>();
     long readBytes = 0;
     long keyBytes = 0;
     try (RowScan scan = store.scan(table, RowNames.deadKeys(), RowNames.dead(before, NONE))) {
@@ -303,6 +311,15 @@ record RangeAnswers(
         keyBytes += row.length + bytes - held.valueBytes(); // a digest is shorter than its siblings
       }
     }
-    return dead;
+    Iterator<Key> next = objects.iterator();
+    while (dead.size() < max && keyBytes < MAX_DEAD_KEY_BYTES && next.hasNext()) {
+      List<DeadKey> ended = endedWith(next.next(), before, max - dead.size());
+      dead.addAll(ended);
+      keyBytes += ended.size() * 100L;
+      if (ended.isEmpty()) {
+        next.remove();
+      }
+    }
+    return List.copyOf(dead);
   }
 }

@@ -67,6 +67,13 @@ class HintStoreTest {
   }
 
   @Test
+  void aHintOfAnObjectCountsForItsFields() {
+    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+    get(hints.store(KEY, Writes.set(PEER, 1, "value"), A));
+    assertThat(hints.held(Key.of("bucket", "other").inMap("f"), KEY.inMap("f"))).containsExactly(1);
+  }
+
+  @Test
   void liveVersionsAreFoundByTheirBucketUntilTheyAreDelivered() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Siblings value = Writes.set(PEER, 1, "value");

@@ -18,6 +18,7 @@ import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.storage.RowChange;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,7 +80,8 @@ class DeadKeysTest {
 
   private List<DeadKey> dead() {
     KeyIndex keyIndex = new KeyIndex(128);
-    return new RangeAnswers(TABLE, system.store(), keyIndex, key -> null).deadKeys(1L << 40, MAX);
+    return new RangeAnswers(TABLE, system.store(), keyIndex, key -> null)
+        .deadKeys(1L << 40, MAX, Set.of());
   }
 
   private void expired(long atMillis, String name, int bytes) {
