@@ -12,12 +12,16 @@ import java.util.List;
  * <p>Under the conflict policy {@code siblings}: nothing if no version is live, the version if it
  * is the only one, else all of them, tombstones and expired ones as deleted. Under {@code latest}:
  * the newest version, whatever policy it was written under. A number that was added to: the sum,
- * under both. An object that is judged with its fields, and has live ones: a version without a
- * value, named after the newest.
+ * under both. An object that is judged with its fields, and has live ones: {@link Fields}.
  */
 public sealed interface ClientView {
   /** No version is live. */
   enum Nothing implements ClientView {
+    INSTANCE
+  }
+
+  /** An object with live fields. It has no entity tag: none would change with each of them. */
+  enum Fields implements ClientView {
     INSTANCE
   }
 
@@ -51,9 +55,8 @@ public sealed interface ClientView {
    * @param nowMillis wall clock, only for times to live
    */
   static ClientView of(Siblings siblings, boolean latest, long nowMillis) {
-    Version fields = fieldsOf(siblings, nowMillis);
-    if (fields != null) {
-      return new One(fields);
+    if (isOfFields(siblings, nowMillis)) {
+      return Fields.INSTANCE;
     }
     List<Version> versions = siblings.shown(nowMillis).versions();
     if (versions.size() > 1) { // a time to live of fields is nothing beside them
@@ -78,16 +81,11 @@ public sealed interface ClientView {
         : new Several(versions.stream().map(version -> version.at(nowMillis)).toList());
   }
 
-  /** Whether the view of an object is that of its fields, whose version has no value. */
-  static boolean isOfFields(Siblings object, long nowMillis) {
-    return fieldsOf(object, nowMillis) != null;
-  }
-
-  /** Stands for the live fields of an object; null if there are none, or only older ones. */
-  private static Version fieldsOf(Siblings object, long nowMillis) {
+  /** Whether an object has live fields, and no live value that is newer. */
+  private static boolean isOfFields(Siblings object, long nowMillis) {
     Newest newest = object.related().newest();
     if (newest.isNone()) {
-      return null;
+      return false;
     }
     Version fields =
         new Version(
@@ -102,10 +100,10 @@ public sealed interface ClientView {
     boolean isOlder =
         object.versions().stream()
             .anyMatch(one -> one.isLive(nowMillis) && one.isNewerThan(fields));
-    return isOlder || ObjectEnd.of(object).hasEnded(fields, nowMillis) ? null : fields;
+    return !isOlder && !ObjectEnd.of(object).hasEnded(fields, nowMillis);
   }
 
-  /** Entity tag, without quotes; null if there is nothing. */
+  /** Entity tag, without quotes; null if there is nothing, or only fields. */
   default String currentEtag() {
     if (this instanceof One one) {
       return one.version().etag();

@@ -42,6 +42,6 @@ public sealed interface Precondition {
     if (this instanceof MatchesNone none) {
       return etag == null || !none.etags().contains(etag);
     }
-    return this == NothingLive.INSTANCE ? etag == null : etag != null;
+    return (this == NothingLive.INSTANCE) == (present == ClientView.Nothing.INSTANCE);
   }
 }

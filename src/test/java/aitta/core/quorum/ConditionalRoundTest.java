@@ -60,6 +60,18 @@ class ConditionalRoundTest {
   }
 
   @Test
+  void anObjectWithFieldsIsThereButHasNoEntityTag() {
+    Siblings with = disagreeOnFields();
+    round.read(node("b"), with, true);
+    Set<String> ofField = Set.of(CURRENT.versions().get(0).etag());
+    assertThat(step(new Precondition.Matches(ofField))).isInstanceOf(ConditionalRound.Fail.class);
+    assertThat(step(new Precondition.MatchesNone(ofField)))
+        .isInstanceOf(ConditionalRound.Write.class);
+    assertThat(step(Precondition.SomethingLive.INSTANCE))
+        .isInstanceOf(ConditionalRound.Write.class);
+  }
+
+  @Test
   void aFieldThatOneOwnerLacksCounts() {
     Siblings with = disagreeOnFields();
     round.read(node("b"), with, true);

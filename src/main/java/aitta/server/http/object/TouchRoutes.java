@@ -172,11 +172,10 @@ public record TouchRoutes(
     }
 
     private CompletionStage<HttpResponse> follow(Outcome outcome, Siblings found, int attempt) {
-      long now = clock.getAsLong();
-      if (ClientView.isOfFields(found, now)) { // as the leader says, they are newer than the value
+      ClientView view = ClientView.of(found, bucket.latest(), clock.getAsLong());
+      if (view == ClientView.Fields.INSTANCE) { // as the leader says, they are newer than the value
         return touchFields(found);
       }
-      ClientView view = ClientView.of(found, bucket.latest(), now);
       if (view instanceof ClientView.Several) {
         return answer(Problems.answer(several()));
       }
