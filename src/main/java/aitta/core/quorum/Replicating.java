@@ -134,12 +134,12 @@ final class Replicating extends WritePhase {
   }
 
   /**
-   * The write that this field has missed is a value: they have begun at once, and both stay. Not so
-   * a field whose time to live is still to be set.
+   * The write that this field has missed is a later value: they have begun at once, and both stay.
+   * The value is shown, and the time to live that came with the field is not for it.
    */
   @Override
   public boolean isOfOtherKind(Key present) {
-    boolean isMissed = lacksObject && write.request.untilMillis() == 0;
+    boolean isMissed = lacksObject;
     if (isMissed) {
       replaced();
     }

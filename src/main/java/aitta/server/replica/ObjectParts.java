@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Reads all parts of an object at once. Used by the replica's thread. */
 final class ObjectParts {
@@ -238,26 +239,28 @@ final class ObjectParts {
     return fits ? null : conflict(write.key(), nowMillis);
   }
 
-  /** Finds a live row of an object that a new field, or an addition to the object, does not fit. */
+  /**
+   * Finds a live row of an object, written or not, that a new field or an addition to the object
+   * does not fit. Of a value and fields, only what is shown counts.
+   */
   Key conflict(Key key, long nowMillis) {
     Key object = key.object();
-    if (key.isPart()) {
-      Siblings value = siblings.newest(object);
-      if (value.hasLive(nowMillis) && !showsFields(object, value, nowMillis)) {
-        return object;
-      }
+    Siblings value = siblings.newest(object);
+    if (value.hasLive(nowMillis)
+        && liveField(object, null, ObjectEnd.of(value).replacedAt(), nowMillis) == null) {
+      return key.isPart() ? object : null;
     }
     return has(object) ? fieldOfOther(object, key.kind(), nowMillis) : null;
   }
 
   /** Finds a live field of another kind; null if there is none, or one of this kind, too. */
   private Key fieldOfOther(Key object, PartKind kind, long nowMillis) {
-    if (kind != null && (hasOnly(object, kind) || liveField(object, kind, nowMillis) != null)) {
+    if (kind != null && (hasOnly(object, kind) || liveField(object, kind, 0, nowMillis) != null)) {
       return null; // nearly always
     }
     Key found = null;
     for (PartKind other : PartKind.values()) {
-      found = found == null && other.isField() ? liveField(object, other, nowMillis) : found;
+      found = found == null && other.isField() ? liveField(object, other, 0, nowMillis) : found;
     }
     return found;
   }
@@ -277,22 +280,31 @@ final class ObjectParts {
     }
   }
 
-  /** Finds a live field of a kind, written or not; null for none. */
-  private Key liveField(Key object, PartKind kind, long nowMillis) {
+  /**
+   * Finds a live field, written or not; null for none.
+   *
+   * @param kind of the field; null for any
+   * @param above its timestamp is higher than this
+   */
+  private Key liveField(Key object, PartKind kind, long above, long nowMillis) {
+    if (!mayHaveLive(object) && !state.hasPendingParts(object)) {
+      return null;
+    }
     Siblings newest = siblings.newest(object);
+    Predicate<Siblings> isLive =
+        field -> field.highestTimestamp() > above && field.withObject(newest).hasLive(nowMillis);
     byte[] from = RowNames.parts(object, kind);
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
       while (scan.next()) {
         Key part = RowNames.keyOf(scan.row());
         Siblings pending = state.pending(part);
-        Siblings field = pending == null ? SiblingsFormat.decode(scan.value()) : pending;
-        if (field.withObject(newest).hasLive(nowMillis)) {
+        if (isLive.test(pending == null ? SiblingsFormat.decode(scan.value()) : pending)) {
           return part;
         }
       }
     }
     for (Key part : state.pendingParts(object)) {
-      if (part.kind() == kind && siblings.newestWithObject(part).hasLive(nowMillis)) {
+      if ((kind == null || part.kind() == kind) && isLive.test(state.pending(part))) {
         return part;
       }
     }

@@ -94,12 +94,6 @@ final class ReplicaSiblings {
     return key.isPart() ? stored.withObject(stored(key.object())) : stored;
   }
 
-  /** Returns the newest siblings of a key, written or not; of a field with those of its object. */
-  Siblings newestWithObject(Key key) {
-    Siblings newest = newest(key);
-    return key.isPart() ? newest.withObject(newest(key.object())) : newest;
-  }
-
   /** Removes a key from the cache. */
   void forget(Key key) {
     cache.put(key, StoredSiblings.NONE);

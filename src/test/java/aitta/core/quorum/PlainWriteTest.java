@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes at owner a, with the other owners b and c, and with d, which may keep hints. */
 class PlainWriteTest {
@@ -299,14 +301,15 @@ class PlainWriteTest {
     assertThat(overwrite.steps()).isEqualTo(List.of(new WriteStep.Fail(1, Set.of())));
   }
 
-  @Test
-  void aFieldThatMeetsALaterValueIsAcknowledgedAsItWasSent() {
+  @ParameterizedTest
+  @ValueSource(longs = {0, 60_000})
+  void aFieldThatMeetsALaterValueIsAcknowledgedAsItWasSent(long untilMillis) {
     Key field = KEY.inMap("apples");
     PlainWrite write =
         begin(
             new Request.Write(
                 field,
-                new Request.Content(new byte[1], "text/plain", "", 0),
+                new Request.Content(new byte[1], "text/plain", "", untilMillis),
                 Request.Supersedes.AllKnown.INSTANCE,
                 null,
                 ConsistencyLevel.QUORUM,
