@@ -120,7 +120,7 @@ final class Replicating extends WritePhase {
 
   private void assignAnother(ClientContext read) {
     next = Next.VERSION;
-    write.assign(read.join(new ClientContext(Context.ofDot(version.dot()), newerTimestamp)));
+    write.assign(read.join(new ClientContext(Context.ofDot(version.lastChange()), newerTimestamp)));
   }
 
   @Override

@@ -8,4 +8,10 @@ package aitta.core.version;
  * @param timestamp of the version: the node's clock must not fall behind it
  */
 public record AssignedVersion(Siblings siblings, Dot dot, Context superseded, long timestamp)
-    implements NextVersion {}
+    implements NextVersion {
+  /** Its dot; if it only gives an addition a later time, that of the version which has added. */
+  public Dot lastChange() {
+    Version version = siblings.find(dot);
+    return version == null ? dot : Numbers.lastAdditionOf(version);
+  }
+}

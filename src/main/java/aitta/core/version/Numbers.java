@@ -168,14 +168,23 @@ public final class Numbers {
     return new String(value, StandardCharsets.US_ASCII);
   }
 
-  /** Whether a newer version of a {@code latest} bucket hides a value or a total. */
+  /** Whether a total only renews an addition that was replaced: it must not be shown as 0. */
+  static boolean renewsReplaced(Version version, List<Version> versions) {
+    Dot added = lastAdditionOf(version);
+    return !added.equals(version.dot()) && isReplaced(added, versions);
+  }
+
+  /**
+   * Whether a value or a total is hidden: by a newer version of a {@code latest} bucket, or by one
+   * that has replaced all that it has added.
+   */
   static boolean isBeaten(Version version, List<Version> versions) {
     for (Version other : versions) {
       if (other.latest() && other.isNewerThan(version)) {
         return true;
       }
     }
-    return false;
+    return renewsReplaced(version, versions);
   }
 
   /**

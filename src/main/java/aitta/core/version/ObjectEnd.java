@@ -372,9 +372,10 @@ public final class ObjectEnd {
     long ended = endedMillis(nowMillis);
     List<Version> kept = new ArrayList<>(field.versions().size());
     for (Version version : field.versions()) {
+      boolean hasEnded = isReplaced(version) || isBefore(version, ended);
       if (Numbers.isMarker(version)) {
         kept.add(version); // its totals may go on
-      } else if (!isReplaced(version) && !isBefore(version, ended)) {
+      } else if (!hasEnded && !Numbers.renewsReplaced(version, field.versions())) {
         // A tombstone with an expiry would pass for a time to live.
         kept.add(version.deleted() ? version : version.expiringAt(expiryOf(version)));
       }

@@ -99,6 +99,12 @@ public final class VersionAssignment {
     boolean isOfField = write.key().isPart();
     List<Version> known = (isOfField ? current : held.join(current)).versions();
     Dot before = made.isEmpty() ? null : new Dot(dot.writer(), made.highestOf(dot.writer()));
+    Siblings object = current.related().object();
+    if (before != null
+        && (Numbers.isDeleted(before, known)
+            || object != null && object.context().covers(before))) {
+      return NextVersion.Replaced.INSTANCE;
+    }
     Numbers.Fate fate = before == null ? Numbers.Fate.MISSING : Numbers.fateOf(before, known);
     byte[] number = fate == Numbers.Fate.MISSING ? write.content().value() : new byte[0];
     Version asked =
@@ -108,10 +114,7 @@ public final class VersionAssignment {
       return NextVersion.NoNumber.INSTANCE;
     }
     if (fate == Numbers.Fate.ENDED || fate == Numbers.Fate.COUNTED && next.begins()) {
-      Siblings object = current.related().object(); // it must not come back as 0
-      return Numbers.isDeleted(before, known) || object != null && object.context().covers(before)
-          ? NextVersion.Replaced.INSTANCE
-          : new NextVersion.NeverAssigned(dot.counter(), 0);
+      return new NextVersion.NeverAssigned(dot.counter(), 0); // it must not come back as 0
     }
     return new AssignedVersion(
         current.write(next.replaced(), next.total()), dot, next.replaced(), timestamp);

@@ -9,11 +9,14 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.WriteRound.SendHint;
 import aitta.core.quorum.WriteRound.SendStore;
 import aitta.core.ring.Route;
+import aitta.core.version.Additions;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.replica.Writes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -138,6 +141,24 @@ class PlainWriteTest {
     overwrite.at(0).replied(stored("a", false));
     overwrite.at(0).replied(stored("b", true)); // something that came since
     assertThat(overwrite.steps()).containsExactly(new WriteStep.Succeed(A2, 2));
+  }
+
+  /** A delete that has seen a1 does not name a2, and has ended the addition all the same. */
+  @Test
+  void anAdditionThatIsAssignedAThirdTimeIsNamedByTheVersionThatAdded() {
+    PlainWrite addition = begin(Writes.addition(KEY, "1"));
+    send(addition, A1);
+    addition.at(0).replied(new WriteRound.Stored(node("b"), true, false, false, 7));
+    Version renewal =
+        new Version(A2.dot(), 8, false, false, 0, "", "", new byte[] {'1'})
+            .with(new Additions.Total(A1.dot(), A1.dot().counter()));
+    addition
+        .at(0)
+        .assigned(new AssignedVersion(Siblings.of(renewal), A2.dot(), Context.EMPTY, 8), true);
+    addition.steps();
+    addition.at(0).replied(new WriteRound.Stored(node("c"), true, false, false, 9));
+    assertThat(addition.steps())
+        .containsExactly(new WriteStep.Assign(new ClientContext(Context.ofDot(A1.dot()), 9)));
   }
 
   @Test

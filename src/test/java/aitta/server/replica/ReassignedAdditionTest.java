@@ -38,6 +38,17 @@ class ReassignedAdditionTest {
     return Context.ofDot(dot);
   }
 
+  private NextVersion again(Context made) {
+    Dot dot = new Dot(OWNER, counter + 1);
+    return VersionAssignment.add(dot, held, held, Writes.addition(VISITS, "1"), made, 0, 1);
+  }
+
+  /** Returns what is held, deleted by a client that has seen all of it. */
+  private Siblings deleted() {
+    Version delete = Version.tombstone(new Dot(7, 1), held.highestTimestamp() + 1, false);
+    return held.write(first, delete.with(Numbers.replacedBy(held.versions(), first, List.of())));
+  }
+
   private void set(Context seen, boolean latest) {
     byte[] value = "100".getBytes(StandardCharsets.US_ASCII);
     long timestamp = held.highestTimestamp() + 1;
@@ -55,7 +66,7 @@ class ReassignedAdditionTest {
   void whatTheValueHasReplacedIsNotAddedAgain(boolean latest) {
     set(first, latest);
     add("10", Context.EMPTY);
-    add("1", first);
+    assertThat(again(first)).isEqualTo(NextVersion.Replaced.INSTANCE);
     assertThat(sum()).isEqualTo("110");
   }
 
@@ -71,11 +82,29 @@ class ReassignedAdditionTest {
 
   @Test
   void whatADeleteHasSeenNeedsNoOtherVersion() {
-    Version delete = Version.tombstone(new Dot(7, 1), held.highestTimestamp() + 1, false);
-    held = held.write(first, delete.with(Numbers.replacedBy(held.versions(), first, List.of())));
-    var one = Writes.addition(VISITS, "1");
-    assertThat(VersionAssignment.add(new Dot(OWNER, 2), held, held, one, first, 0, 1))
-        .isEqualTo(NextVersion.Replaced.INSTANCE);
+    held = deleted();
+    assertThat(again(first)).isEqualTo(NextVersion.Replaced.INSTANCE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeleteThatHasSeenItEndsTheNewerVersionToo(boolean isField) {
+    Siblings deleted = deleted();
+    add("1", first);
+    Siblings both = held.join(deleted);
+    both =
+        isField ? both.withObject(Siblings.of(Version.tombstone(new Dot(8, 1), 1, false))) : both;
+    assertThat(ClientView.of(both, false, 1)).isEqualTo(ClientView.Nothing.INSTANCE);
+    assertThat(both.hasLive(1)).isFalse();
+  }
+
+  @Test
+  void whatIsAddedAfterThatDeleteCountsAlone() {
+    Siblings deleted = deleted();
+    add("1", first);
+    held = held.join(deleted);
+    add("10", Context.EMPTY);
+    assertThat(sum()).isEqualTo("10");
   }
 
   @Test
