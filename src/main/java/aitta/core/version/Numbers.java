@@ -122,7 +122,7 @@ public final class Numbers {
 
   /** Whether a client's write or delete, and no expiry, has replaced an addition. */
   public static boolean isDeleted(Dot addition, List<Version> versions) {
-    return isReplaced(addition, versions.stream().filter(ObjectEnd::endsLife).toList());
+    return isReplaced(addition, versions.stream().filter(one -> !ObjectEnd.isExpiry(one)).toList());
   }
 
   private static boolean isReplaced(Dot addition, List<Version> versions) {
@@ -322,9 +322,14 @@ public final class Numbers {
         && isAfter(next.since(), total.since());
   }
 
-  /** Whether a version is a marker: a tombstone that says which totals were replaced. */
+  /** Whether a version is a marker, or a delete that also says which totals were replaced. */
   static boolean isMarker(Version version) {
     return version.deleted() && version.additions() instanceof Replaced;
+  }
+
+  /** Whether the store has made a version as a marker: no client's delete has a media type. */
+  static boolean isOnlyMarker(Version version) {
+    return isMarker(version) && version.contentType().equals(TYPE);
   }
 
   /**
@@ -334,7 +339,7 @@ public final class Numbers {
   static Siblings markerOf(Version ended) {
     long timestamp = ended.timestamp() - (ended.latest() ? 1 : 0); // it must not win a tie
     return Siblings.of(
-        Version.tombstone(ended.dot().ofDerived(), timestamp, false)
+        new Version(ended.dot().ofDerived(), timestamp, false, true, 0, TYPE, "", Version.NOTHING)
             .with(replacedBy(List.of(ended), Context.ofDot(ended.dot()), List.of())));
   }
 

@@ -188,7 +188,8 @@ public final class ObjectEnd {
 
   /** Whether a version is a client's write or delete of the object. */
   static boolean endsLife(Version version) {
-    return !isTimeToLive(version) && !isExpiry(version) && !(version.additions() instanceof Total);
+    boolean isOfNumber = version.additions() instanceof Total || Numbers.isOnlyMarker(version);
+    return !isTimeToLive(version) && !isExpiry(version) && !isOfNumber;
   }
 
   /** Whether a version is the tombstone by which the store has written an expiry down. */

@@ -217,4 +217,17 @@ class NumberLifeTest {
     assertThat(ClientView.of(field.withObject(object), true, 10))
         .isEqualTo(ClientView.Nothing.INSTANCE);
   }
+
+  /** The value of b has replaced a total, so it leaves a marker as that of c wins. */
+  @Test
+  void aValueThatHasLostInALatestBucketIsNoDelete() {
+    Owner c = new Owner(1L << 42);
+    a.add(5, 100, 1_000);
+    exchange();
+    b.write(Writes.latest(Writes.put(KEY, "0")), 200);
+    c.write(Writes.latest(Writes.until(Writes.put(KEY, "100"), 500)), 300);
+    a.add(1, 400, 0);
+    b.held = b.held.join(c.held);
+    assertThat(read(600)).isEqualTo("1 until 1000");
+  }
 }
