@@ -66,6 +66,9 @@ public sealed interface ClientView {
       Version sum = Numbers.sum(versions, nowMillis);
       return sum == null ? Nothing.INSTANCE : new One(sum);
     }
+    if (versions.size() > 1) { // markers are no siblings
+      versions = versions.stream().filter(one -> !Numbers.isOnlyMarker(one)).toList();
+    }
     if (latest && versions.size() > 1) {
       Version winner = versions.get(0);
       for (Version version : versions) {

@@ -6,6 +6,7 @@ import aitta.core.version.Additions.Total;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -247,12 +248,12 @@ public final class Numbers {
       sum = sum.add(addedSince(total, replaced));
     }
     Version last = base != null && base.isNewerThan(newest) ? base : newest;
+    byte[] value = format(sum);
     Dot dot =
         dotOfSum(
-            versions.stream()
-                .filter(one -> one.deleted() || one.isLive(now) && !isBeaten(one, versions))
-                .toList());
-    return new Version(dot, last.timestamp(), false, false, expires, TYPE, "", format(sum));
+            versions.stream().filter(one -> one.isLive(now) && !isBeaten(one, versions)).toList(),
+            value);
+    return new Version(dot, last.timestamp(), false, false, expires, TYPE, "", value);
   }
 
   /** Totals that any of the versions has replaced: also where another value is shown. */
@@ -281,9 +282,9 @@ public final class Numbers {
     return null;
   }
 
-  /** Dot that names a sum: another one after each change of the versions in it. */
-  private static Dot dotOfSum(List<Version> versions) {
-    long hash = 0;
+  /** Dot that names a sum: another one after each change of it, or of its live versions. */
+  private static Dot dotOfSum(List<Version> versions, byte[] sum) {
+    long hash = Arrays.hashCode(sum);
     for (Version version : versions) {
       hash = 31 * (31 * hash + version.dot().writer()) + version.dot().counter();
       hash = (hash ^ hash >>> 31) * 0xbf58476d1ce4e5b9L;

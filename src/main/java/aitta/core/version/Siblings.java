@@ -41,6 +41,9 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
    * Merges both states: a version stays unless the other side has seen and dropped it. A has a1; B
    * has replaced a1 with b1; C has written c1, having seen neither. Joined, b1 and c1 are siblings.
    * Preguiça et al., 2012, section 5: {@code sync}.
+   *
+   * <p>Associative up to markers, see {@link Numbers#markersOf}: one may be made that another order
+   * does not need. Clients see none, and the next exchange makes the rows equal.
    */
   public Siblings join(Siblings other) {
     if (this == other || other.isEmpty() && other.related == Related.NOTHING) {

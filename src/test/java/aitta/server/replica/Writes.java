@@ -89,7 +89,7 @@ public final class Writes {
   }
 
   /** The same write to a bucket where the latest version wins. */
-  static Request.Write latest(Request.Write write) {
+  public static Request.Write latest(Request.Write write) {
     return new Request.Write(
         write.key(),
         write.content(),
