@@ -42,7 +42,10 @@ public final class ContextTransplant {
   }
 
   private Siblings renamed(Siblings siblings) {
-    return siblings.renamed(Dot.CONDITIONAL, writer).renamed(Dot.DECIDED, writer ^ 1);
+    return siblings
+        .renamed(Dot.CONDITIONAL, writer)
+        .renamed(Dot.derivedFrom(Dot.CONDITIONAL), Dot.derivedFrom(writer))
+        .renamed(Dot.DECIDED, writer ^ 1);
   }
 
   /**
@@ -64,6 +67,8 @@ public final class ContextTransplant {
   }
 
   public Context of(Context context) {
-    return context.renamed(Dot.CONDITIONAL, writer);
+    return context
+        .renamed(Dot.CONDITIONAL, writer)
+        .renamed(Dot.derivedFrom(Dot.CONDITIONAL), Dot.derivedFrom(writer));
   }
 }

@@ -86,4 +86,14 @@ class ContextTransplantTest {
     assertThat(transplant.of(plain.withObject(conditional)))
         .isEqualTo(plain.withObject(transplant.of(conditional)));
   }
+
+  /** Else it would cover those of this cluster, whose conditional writes have lower numbers. */
+  @Test
+  void theMarkerOfAConditionalWriteIsTranslatedWithIt() {
+    var totals =
+        new Additions.Replaced(List.of(new Additions.ReplacedTotal(new Dot(-9, 3), 3, "5")));
+    Siblings there = Numbers.markerOf(version(Dot.CONDITIONAL, 1L << 50, 6).with(totals));
+    Siblings here = Numbers.markerOf(version(Dot.CONDITIONAL, 1, 7).with(totals));
+    assertThat(ContextTransplant.from(THERE).of(there).join(here).versions()).hasSize(2);
+  }
 }
