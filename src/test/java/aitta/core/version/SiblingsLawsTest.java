@@ -139,7 +139,7 @@ class SiblingsLawsTest {
 
   private static void forNumbers(Law law) {
     int dependOnOrder = 0;
-    for (long seed = 1; seed <= HISTORIES; seed++) {
+    for (long seed = 1; seed <= 10 * HISTORIES; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Siblings> states = NumberHistory.states(random);
       for (int i = 0; i < 200; i++) {
