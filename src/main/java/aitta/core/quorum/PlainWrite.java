@@ -196,9 +196,15 @@ public final class PlainWrite {
   }
 
   /**
-   * Whether this owner may have missed a delete that matters to the write. A and B delete an object
-   * that was to live for an hour. C has not heard of that, and takes a field for a minute: it sets
-   * no time to live, as the object has a longer one, and the field would never end.
+   * Whether this owner may have missed a write or delete of the object that matters to a field. A
+   * and B delete an object that was to live for an hour, and C has not heard of that.
+   *
+   * <ul>
+   *   <li>C takes a field for a minute. It sets no time to live, as the object has a longer one,
+   *       and the field would never end.
+   *   <li>The clock of C is behind, so its field seems older than the delete. It would end once
+   *       somebody writes down the expiry that the delete has cut short.
+   * </ul>
    */
   boolean mayLackObject() {
     return request.key().isPart() && route.isOwner(self) && !hasReadObject;

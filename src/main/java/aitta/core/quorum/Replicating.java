@@ -30,7 +30,7 @@ final class Replicating extends WritePhase {
   private Next next = Next.NOTHING;
   private long newerTimestamp; // that the next version has to exceed; 0 for none
   private boolean lacksObject; // as an owner says: then this version is not the last one
-  private boolean isReplaced; // by a later write: then it needs no later time
+  private boolean needsNoLaterTime; // see notNeeded
 
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
     super(write);
@@ -70,7 +70,7 @@ final class Replicating extends WritePhase {
     }
     boolean isOutdated =
         (write.request.latest() || write.request.adds())
-            && !isReplaced
+            && !needsNoLaterTime
             && reply instanceof WriteRound.Stored stored
             && newer.isAt(stored, version.timestamp());
     if (isOutdated) { // kept until the check has passed: this owner is considered only once
@@ -141,17 +141,17 @@ final class Replicating extends WritePhase {
   public boolean isOfOtherKind(Key present) {
     boolean isMissed = lacksObject;
     if (isMissed) {
-      replaced();
+      notNeeded();
     }
     return isMissed;
   }
 
   @Override
-  public void replaced() {
+  public void notNeeded() {
     next = Next.NOTHING;
     newerTimestamp = 0;
     lacksObject = false;
-    isReplaced = true;
+    needsNoLaterTime = true;
     answerIfDecided();
   }
 

@@ -43,8 +43,11 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
   /** Takes the refusal to assign another version than the first. */
   public void notAssigned() {}
 
-  /** Takes the word that no other version is needed: a delete has seen the one that was sent. */
-  public void replaced() {}
+  /**
+   * Takes the word that no other version is needed: a write has replaced the one that was sent, or
+   * it is a field that stays beside a value.
+   */
+  public void notNeeded() {}
 
   /** Takes the word of a node about the version that was sent last. */
   public void replied(WriteRound.Reply reply) {}

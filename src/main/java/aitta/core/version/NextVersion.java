@@ -24,8 +24,16 @@ public sealed interface NextVersion permits AssignedVersion, NextVersion.Rejecte
     INSTANCE
   }
 
-  /** An addition that was to be assigned again has been deleted by a client that saw it. */
-  enum Replaced implements Rejected {
+  /** An addition that was to be assigned again needs no later time: a write has replaced it. */
+  enum NotNeeded implements Rejected {
+    INSTANCE
+  }
+
+  /**
+   * An addition that was to be assigned again has no total to renew: its number has expired, or its
+   * writer has started anew.
+   */
+  enum NoTotal implements Rejected {
     INSTANCE
   }
 

@@ -211,8 +211,8 @@ class WriteCoordinator implements Coordinator {
               : WriteOutcomes.ofRejected(outcome));
       return end();
     }
-    if (outcome == NextVersion.Replaced.INSTANCE) {
-      write.at(now()).replaced();
+    if (outcome == NextVersion.NotNeeded.INSTANCE) {
+      write.at(now()).notNeeded();
     } else {
       write.at(now()).notAssigned();
     }

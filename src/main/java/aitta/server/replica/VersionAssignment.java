@@ -93,7 +93,7 @@ public final class VersionAssignment {
       long above,
       long nowMillis) {
     if (!made.isEmpty() && made.highestOf(dot.writer()) == 0) {
-      return new NextVersion.NeverAssigned(dot.counter(), 0); // by a replica that has started anew
+      return NextVersion.NoTotal.INSTANCE; // by a replica that has started anew
     }
     long timestamp = HybridTime.next(Math.max(above, current.highestTimestamp()), nowMillis);
     boolean isOfField = write.key().isPart();
@@ -103,7 +103,7 @@ public final class VersionAssignment {
     if (before != null
         && (Numbers.isDeleted(before, known)
             || object != null && object.context().covers(before))) {
-      return NextVersion.Replaced.INSTANCE;
+      return NextVersion.NotNeeded.INSTANCE;
     }
     Numbers.Fate fate = before == null ? Numbers.Fate.MISSING : Numbers.fateOf(before, known);
     byte[] number = fate == Numbers.Fate.MISSING ? write.content().value() : new byte[0];
@@ -114,7 +114,7 @@ public final class VersionAssignment {
       return NextVersion.NoNumber.INSTANCE;
     }
     if (fate == Numbers.Fate.ENDED || fate == Numbers.Fate.COUNTED && next.begins()) {
-      return new NextVersion.NeverAssigned(dot.counter(), 0); // it must not come back as 0
+      return NextVersion.NoTotal.INSTANCE; // it must not come back as 0
     }
     return new AssignedVersion(
         current.write(next.replaced(), next.total()), dot, next.replaced(), timestamp);

@@ -84,7 +84,7 @@ class DeletedExpiryTest {
     Siblings ended = new Siblings(Context.ofDot(first), List.of(), Newest.NONE);
     Request.Write five = Writes.addition(APPLES, "5");
     assertThat(VersionAssignment.add(new Dot(9, 2), ended, ended, five, Context.ofDot(first), 0, 1))
-        .isInstanceOf(NextVersion.NeverAssigned.class);
+        .isEqualTo(NextVersion.NoTotal.INSTANCE);
   }
 
   /** It has the delete from its disk, and its clock is behind that one's. */

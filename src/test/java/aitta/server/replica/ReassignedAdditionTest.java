@@ -66,7 +66,7 @@ class ReassignedAdditionTest {
   void whatTheValueHasReplacedIsNotAddedAgain(boolean latest) {
     set(first, latest);
     add("10", Context.EMPTY);
-    assertThat(again(first)).isEqualTo(NextVersion.Replaced.INSTANCE);
+    assertThat(again(first)).isEqualTo(NextVersion.NotNeeded.INSTANCE);
     assertThat(sum()).isEqualTo("110");
   }
 
@@ -83,7 +83,7 @@ class ReassignedAdditionTest {
   @Test
   void whatADeleteHasSeenNeedsNoOtherVersion() {
     held = deleted();
-    assertThat(again(first)).isEqualTo(NextVersion.Replaced.INSTANCE);
+    assertThat(again(first)).isEqualTo(NextVersion.NotNeeded.INSTANCE);
   }
 
   @ParameterizedTest
