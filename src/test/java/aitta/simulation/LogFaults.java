@@ -133,16 +133,23 @@ final class LogFaults {
     }
   }
 
-  /** Makes room. Damage stays until it is found, but in an only copy: nobody could fill that. */
+  /**
+   * Makes room. Damage stays until it is found, but in an only copy: the checks excuse no lost
+   * object. Its log waits for an operator all the same, and has to salvage everything.
+   */
   void heal() {
     for (SimulatedNode node : cluster.nodes()) {
       leave(node, LogDisk.Room.ENOUGH);
       LogDisk.Faults faults = node.disk().logFaults;
       faults.atStep = () -> {};
-      faults
-          .damaged
-          .keySet()
-          .removeIf(table -> cluster.ownersOf(table.range()).equals(List.of(node)));
+      boolean hadOnlyCopy =
+          faults
+              .damaged
+              .keySet()
+              .removeIf(table -> cluster.ownersOf(table.range()).equals(List.of(node)));
+      if (hadOnlyCopy && node.isUp()) {
+        node.process().acceptLostLogs();
+      }
     }
   }
 }

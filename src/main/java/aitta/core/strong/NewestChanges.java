@@ -130,6 +130,11 @@ public final class NewestChanges {
     entry.putAnyway(Layout.PLACES, places.encode());
   }
 
+  /** Returns the row that makes all readers from before a change begin again. */
+  public static Row forgetBefore(long change) {
+    return new Row(Layout.PLACES, UNCHANGED.forgotten(change - 1).encode());
+  }
+
   /** What is known of readers' places, the same at every owner. */
   public static KnownPlaces places(Rows rows) {
     byte[] row = rows.get(Layout.PLACES);

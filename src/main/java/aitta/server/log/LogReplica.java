@@ -128,12 +128,16 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   /** Time for which requests wait for it: a new log needs no more. */
   private static final Duration REPLAY = Duration.ofMillis(200);
 
+  private static final String DAMAGED =
+      "the only copy of range %d is damaged; restore a backup, or repair with accept-loss=true";
+
   private final LogSetup shared;
   private final TimerScheduler<Command> timers;
   private final RowLog events;
   private TableId table;
   private Set<NodeId> reachable;
   private OpenLog log; // null while the events are replayed
+  private LogSalvage salvage; // null for none
   private final List<Command> early = new ArrayList<>(); // what has come meanwhile
 
   private LogReplica(
@@ -144,12 +148,13 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       RowLog events) {
     super(context);
     context.setLoggerName(LogReplica.class);
-    this.table = table;
+    // A salvage that has begun is not taken back.
+    this.table = shared.store().mark(table.next()).isPresent() ? table.next() : table;
     this.shared = shared;
     this.timers = timers;
     this.events = events;
     reachable = shared.states().reachable();
-    events.start(table, this);
+    events.start(this.table, this);
   }
 
   public static Behavior<Command> create(TableId table, LogSetup shared) {
@@ -185,9 +190,12 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
         log.goOn();
       }
     } catch (CorruptionException e) {
-      if (!startsAnew(e)) {
+      if (startsAnew(e)) {
+        return this;
+      } else if (!isDamaged()) {
         throw e;
       }
+      stop();
     }
     return this;
   }
@@ -209,14 +217,29 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       startsAnew(damaged.why());
     } else if (message == Due.START) {
       events.start(table, this);
+    } else if (message == Order.ACCEPT_LOSS && isDamaged() && isOnlyOwner()) {
+      getContext().getLog().warn("{}: an operator has accepted the loss of what is damaged", table);
+      stop();
+      shared.states().noteDamage(table.range(), false);
+      table = table.next();
+      salvage = new LogSalvage(table, shared);
+      events.start(table, this);
     } else if (message instanceof Reach reach) {
       Set<NodeId> before = reachable;
       reachable = reach.nodes();
       if (log != null) {
         log.reach(before, reachable);
       }
+      if (isDamaged() && !isOnlyOwner()) {
+        shared.states().noteDamage(table.range(), false);
+        if (log == null) {
+          events.start(table, this);
+        }
+      }
     } else if (log != null) {
       log.take(message);
+    } else if (message instanceof LogRequest request && isDamaged()) {
+      request.answer(new Outcome.QuorumNotMet(1, 0, DAMAGED.formatted(table.range())));
     } else if (message == Due.REFUSE) {
       refuse();
     } else if (message instanceof LogRequest || message instanceof Hear) {
@@ -244,6 +267,13 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
 
   @Override
   public void onReady(TableMark mark) {
+    if (salvage != null && mark.seqNr() == 0 || LogSalvage.isUnfinished(shared.store(), table)) {
+      stop();
+      salvage = new LogSalvage(table, shared);
+      events.append(salvage.next());
+      return;
+    }
+    salvage = null;
     LogTable rows = new LogTable(table, shared.store());
     Saved saved = rows.read(mark);
     Members members = shared.members().apply(table.range());
@@ -275,19 +305,28 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   /** Fails what waits, and starts the log again: whether the last event is on disk is unknown. */
   @Override
   public void onLogFailed(Throwable why) {
-    if (!replaces(why)) {
+    boolean isReplaced = replaces(why);
+    stop();
+    if (isDamaged() && Refusals.isDamageOfDisk(why)) {
+      return; // it would meet the same again
+    } else if (!isReplaced) {
       getContext().getLog().error("{}: its events have stopped; starting again", table, why);
     }
-    stop();
     timers.startSingleTimer(Due.START, RESTART_DELAY);
   }
 
   /**
    * Goes on with an empty table if this one is damaged: the leader fills that. Who has the only
-   * copy keeps what it can still read.
+   * copy keeps what it can still read; a single owner then waits for an operator's word.
    */
   private boolean replaces(Throwable why) {
-    if (!Refusals.isDamageOfDisk(why) || hasOnlyCopy()) {
+    if (!Refusals.isDamageOfDisk(why)) {
+      return false;
+    } else if (log == null ? isOnlyOwner() : !log.isReplicated()) {
+      if (isOnlyOwner() && !isDamaged()) {
+        getContext().getLog().error(DAMAGED.formatted(table.range()), why);
+        shared.states().noteDamage(table.range(), true);
+      }
       return false;
     }
     getContext()
@@ -301,10 +340,11 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     return true;
   }
 
-  private boolean hasOnlyCopy() {
-    if (log != null) {
-      return !log.isReplicated();
-    }
+  private boolean isDamaged() {
+    return shared.states().isDamaged(table.range());
+  }
+
+  private boolean isOnlyOwner() {
     return shared.members().apply(table.range()).owners().equals(List.of(shared.self()))
         && shared.store().mark(table).isPresent();
   }
@@ -321,7 +361,10 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
 
   @Override
   public void onWritten(long seqNr) {
-    if (!log.written()) {
+    RowsChanged salvaged = salvage == null ? null : salvage.next();
+    if (salvaged != null) {
+      events.append(salvaged);
+    } else if (salvage != null || !log.written()) {
       stop();
       events.start(table, this);
     }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * What a node and its logs know of each other beside their threads. Safe for use by many threads.
@@ -13,6 +14,7 @@ public final class LogStates {
   private final Map<Integer, Integer> settled = new ConcurrentHashMap<>(); // epochs, by range
   private final Set<Integer> behind = ConcurrentHashMap.newKeySet();
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
   private volatile Set<NodeId> reachable = Set.of();
 
   void reach(Set<NodeId> nodes) {
@@ -45,6 +47,19 @@ public final class LogStates {
     }
   }
 
+  /** Notes whether a range's single owner has found its log damaged. */
+  void noteDamage(int range, boolean isDamaged) {
+    if (isDamaged) {
+      damaged.add(range);
+    } else {
+      damaged.remove(range);
+    }
+  }
+
+  boolean isDamaged(int range) {
+    return damaged.contains(range);
+  }
+
   /** Whether a log has been through its events since the node started, or has failed at that. */
   public boolean hasReplayed(int range) {
     return settled.containsKey(range);
@@ -59,8 +74,11 @@ public final class LogStates {
     return (int) behind.stream().filter(counts::test).count();
   }
 
-  /** Ranges whose logs wait to be told what they have forgotten. */
+  /** Ranges whose logs wait to be told what they have forgotten, or to give up what is damaged. */
   int[] waiting() {
-    return waiting.stream().mapToInt(range -> range).toArray();
+    return Stream.concat(waiting.stream(), damaged.stream())
+        .distinct()
+        .mapToInt(range -> range)
+        .toArray();
   }
 }

@@ -31,6 +31,7 @@ import java.util.function.LongFunction;
  *   <li>0, e, index (8): an entry, see {@link LogFormat}
  *   <li>0, h: term, vote and what else an owner must not forget
  *   <li>0, p: what other owners have promised this one
+ *   <li>0, s: during a {@link LogSalvage}, what row h is to be afterwards
  *   <li>0, z: position before the first entry
  *   <li>0, S, a: time of the last applied entry that has changed something. It lies among the rows
  *       of objects, so that it is copied with them
@@ -42,7 +43,8 @@ import java.util.function.LongFunction;
 final class LogTable {
   static final byte[] STATE = {0, 'h'};
   private static final byte[] PROMISES = {0, 'p'};
-  private static final byte[] BASE = {0, 'z'};
+  static final byte[] SALVAGED = {0, 's'};
+  static final byte[] BASE = {0, 'z'};
   private static final byte[] ENTRIES = {0, 'e'};
   static final byte[] MILLIS = {0, 'S', 'a'};
 
@@ -96,7 +98,7 @@ final class LogTable {
   }
 
   /** Index of the last entry whose effects the table has after an event. */
-  private static long appliedAt(TableMark mark) {
+  static long appliedAt(TableMark mark) {
     return mark.note().length == 0 ? 0 : new Input(mark.note()).getVarint();
   }
 
@@ -133,7 +135,7 @@ final class LogTable {
     return event(rows, applied, applied);
   }
 
-  private static RowsChanged event(List<RowChange> rows, long after, long applied) {
+  static RowsChanged event(List<RowChange> rows, long after, long applied) {
     byte[] note = new Output(20).putVarint(applied).putVarint(applied - after).toBytes();
     return new RowsChanged(rows, note);
   }
@@ -238,7 +240,7 @@ final class LogTable {
     return entry.content() instanceof Change change ? change.takeEffects() : null;
   }
 
-  private static byte[] row(long index) {
+  static byte[] row(long index) {
     return ByteBuffer.allocate(ENTRIES.length + Long.BYTES).put(ENTRIES).putLong(index).array();
   }
 

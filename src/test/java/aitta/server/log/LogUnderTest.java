@@ -22,6 +22,7 @@ import aitta.server.redis.script.LuaScripts;
 import aitta.server.replica.LogStarts;
 import aitta.server.replica.TestSystem;
 import aitta.server.storage.RowScan;
+import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -50,6 +51,7 @@ final class LogUnderTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   final LogStatistics statistics = new LogStatistics();
+  final LogStates states = new LogStates();
   final AtomicBoolean isDiskFull = new AtomicBoolean();
   final LogRoom room = new LogRoom(MAX_BYTES, 0, isDiskFull::get);
   final AtomicLong aheadMillis = new AtomicLong();
@@ -91,6 +93,13 @@ final class LogUnderTest {
    * @param others further owners, which never answer
    */
   LogUnderTest(TestSystem system, TableId table, LostLogs lost, NodeId... others) {
+    this(system, system.store(), table, lost, others);
+  }
+
+  /**
+   * @param store through which the log sees that of the system
+   */
+  LogUnderTest(TestSystem system, RowStore store, TableId table, LostLogs lost, NodeId... others) {
     List<NodeId> owners = Stream.concat(Stream.of(SELF), Stream.of(others)).toList();
     this.system = system;
     this.table = table;
@@ -99,7 +108,7 @@ final class LogUnderTest {
     LogSetup setup =
         new LogSetup(
             SELF,
-            system.store(),
+            store,
             clock,
             peers,
             new Random(1),
@@ -107,7 +116,7 @@ final class LogUnderTest {
             new ForAll(commands),
             new LedWrites(bucket -> !bucket.equals(EVENTUAL), led::add),
             lost,
-            new LogStates(),
+            states,
             room,
             Duration.ofDays(1),
             new LogStarts(7),

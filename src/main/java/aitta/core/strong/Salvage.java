@@ -1,0 +1,121 @@
+package aitta.core.strong;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Rows.Row;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Copies the readable objects of damaged rows, each whole or not at all, and makes their indexes
+ * anew. Nobody knows where damage ends, so the objects, and the index of their changes, are each
+ * read from both ends. What has been copied is passed over, so it may begin again. For one thread.
+ */
+public final class Salvage {
+  private static final int PART_STEPS = 1_000;
+  private static final int PART_BYTES = 128 << 10;
+
+  private final Rows damaged;
+  private final Predicate<RuntimeException> isDamage;
+  private final Deque<Iterator<Key>> names = new ArrayDeque<>();
+  private final Deque<Iterator<Row>> fields = new ArrayDeque<>(); // of the object
+  private StoredObject object; // being copied; null for none
+
+  /**
+   * @param isDamage whether a failure says that some of these rows cannot be read
+   */
+  public Salvage(Rows damaged, Predicate<RuntimeException> isDamage) {
+    this.damaged = damaged;
+    this.isDamage = isDamage;
+    for (byte[] list : List.of(Layout.OBJECTS, Layout.CHANGES)) {
+      for (boolean isBackwards : List.of(false, true)) {
+        names.add(
+            new Scan<>(damaged, list, Layout.behind(list), isBackwards, Salvage::keyOf).iterator());
+      }
+    }
+  }
+
+  private static Key keyOf(Row row) {
+    return row.startsWith(Layout.OBJECTS)
+        ? Layout.keyOf(row.name())
+        : new Key(Layout.bucketOf(row.name()), row.value());
+  }
+
+  public boolean isOver() {
+    return names.isEmpty();
+  }
+
+  /**
+   * Returns the next changes of the copy, in their order; perhaps none.
+   *
+   * @param copy has all earlier ones
+   */
+  public List<Row> next(Rows copy) {
+    Overlay rows = new Overlay(copy);
+    List<Row> part = new ArrayList<>();
+    long bytes = 0;
+    for (int steps = 0; steps < PART_STEPS && bytes < PART_BYTES && !isOver(); steps++) {
+      Transaction step = new Transaction(rows, 0, 0); // at a time when nothing has ended
+      if (object == null) {
+        findObject(rows);
+      } else {
+        copyRow(step);
+      }
+      EntryEffects effects = step.effects();
+      rows.apply(effects);
+      part.addAll(effects.rows());
+      bytes += step.bytes();
+    }
+    return part;
+  }
+
+  private void findObject(Rows copy) {
+    Key key = null;
+    try {
+      key = names.peek().hasNext() ? names.peek().next() : null;
+      byte[] name = key == null ? null : Layout.object(key);
+      byte[] row = name == null || copy.get(name) != null ? null : damaged.get(name);
+      object = row == null ? null : StoredObject.decode(key, row);
+    } catch (RuntimeException e) {
+      requireDamage(e);
+    }
+    if (key == null) {
+      names.pop();
+    } else if (object != null && object.kind() != Kind.VALUE) {
+      for (byte[] prefix : Layout.OF_GENERATIONS) {
+        fields.add(Scan.of(damaged, Layout.numbered(prefix, object.generation())).iterator());
+      }
+    }
+  }
+
+  /** The object's own row comes last. Until then its fields count as those of a deleted one. */
+  private void copyRow(Transaction step) {
+    byte[] ended = Layout.numbered(Layout.ENDED, object.generation());
+    try {
+      if (fields.isEmpty()) {
+        step.put(ended, null);
+        new ObjectStore(step).replace(null, object);
+        object = null;
+      } else if (fields.peek().hasNext()) {
+        Row row = fields.peek().next();
+        step.put(ended, new byte[0]);
+        step.put(row.name(), row.value());
+      } else {
+        fields.pop();
+      }
+    } catch (RuntimeException e) {
+      requireDamage(e);
+      fields.clear();
+      object = null;
+    }
+  }
+
+  private void requireDamage(RuntimeException e) {
+    if (!isDamage.test(e)) {
+      throw e;
+    }
+  }
+}

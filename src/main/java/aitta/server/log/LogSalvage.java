@@ -1,0 +1,148 @@
+package aitta.server.log;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+import aitta.core.feed.Place;
+import aitta.core.log.HardState;
+import aitta.core.log.Position;
+import aitta.core.strong.EntryEffects;
+import aitta.core.strong.NewestChanges;
+import aitta.core.strong.Overlay;
+import aitta.core.strong.Rows.Row;
+import aitta.core.strong.Salvage;
+import aitta.server.replica.RowsChanged;
+import aitta.server.storage.CorruptionException;
+import aitta.server.storage.RowChange;
+import aitta.server.storage.RowStore;
+import aitta.server.storage.TableId;
+import aitta.server.storage.TableMark;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Fills a log's table with what can be read of the damaged one before it, event by event. That one
+ * is dropped at the end; a salvage that a crash has broken off begins again. Only for the single
+ * owner of a range: others would have other objects as of the same entry. Waits for the disk.
+ */
+final class LogSalvage {
+  // Entries and terms may be lost. Their numbers must not come again, as versions are made of them.
+  private static final long ENTRIES_SKIPPED = 1 << 20;
+  private static final long TERMS_SKIPPED = 1 << 8;
+
+  /** Stands for a term that cannot be read: half of all there are, and more for each table. */
+  private static final long UNKNOWN_TERM = 1 << 26;
+
+  private enum Phase {
+    BEGIN,
+    FLUSH,
+    COPY,
+    OVER
+  }
+
+  private final TableId table;
+  private final TableId damaged;
+  private final LogSetup shared;
+  private final RowStore store;
+  private final StoredRows stored;
+  private final Overlay rows; // with the entries that were not applied yet
+  private final Salvage objects;
+  private Phase phase;
+
+  LogSalvage(TableId table, LogSetup shared) {
+    this.table = table;
+    this.shared = shared;
+    damaged = new TableId(table.kind(), table.range(), table.taken() - 1);
+    store = shared.store();
+    stored = new StoredRows(damaged, store);
+    rows = new Overlay(stored);
+    objects = new Salvage(rows, this::isDamage);
+    phase = store.mark(damaged).isPresent() ? Phase.BEGIN : Phase.COPY;
+  }
+
+  /** Whether a table is being filled in this way. */
+  static boolean isUnfinished(RowStore store, TableId table) {
+    return store.get(table, LogTable.SALVAGED) != null;
+  }
+
+  /** Makes the next event, once the table has the one before; null after the last one. */
+  RowsChanged next() {
+    try (stored;
+        StoredRows copy = new StoredRows(table, store)) {
+      if (phase == Phase.OVER) {
+        return null;
+      } else if (phase == Phase.BEGIN) {
+        phase = Phase.FLUSH;
+        return first();
+      } else if (phase == Phase.FLUSH) {
+        store.flush(); // else a crash brings the damaged table back into use
+        phase = Phase.COPY;
+      }
+      List<RowChange> changes = new ArrayList<>();
+      if (objects.isOver()) {
+        shared.lost().replace(damaged);
+        changes.add(RowChange.put(LogTable.STATE, copy.get(LogTable.SALVAGED)));
+        changes.add(RowChange.delete(LogTable.SALVAGED));
+        phase = Phase.OVER;
+      } else {
+        objects.next(copy).forEach(row -> changes.add(new RowChange(row.name(), row.value())));
+      }
+      long applied = applied(table);
+      return LogTable.event(changes, applied, applied);
+    }
+  }
+
+  /** A single owner has decided all entries on its disk: those that can be read count. */
+  private RowsChanged first() {
+    long last = applied(damaged);
+    long millis = LogTable.millisIn(readable(LogTable.MILLIS));
+    for (byte[] entry; (entry = readable(LogTable.row(last + 1))) != null; last++) {
+      if (LogFormat.readEntry(new Input(entry)).content() instanceof Change change) {
+        EntryEffects effects = change.takeEffects();
+        rows.apply(effects);
+        millis = effects.millis();
+      }
+    }
+    byte[] state = readable(LogTable.STATE);
+    long term =
+        state == null
+            ? UNKNOWN_TERM + ((long) table.taken() << 16)
+            : LogFormat.readState(new Input(state)).term() + TERMS_SKIPPED;
+    int epoch = shared.members().apply(table.range()).epoch();
+    Position base = new Position(epoch, term, last + ENTRIES_SKIPPED);
+    Row places =
+        NewestChanges.forgetBefore(Place.behind(base.index())); // no delete tells of a loss
+    List<RowChange> changes =
+        List.of(
+            RowChange.put(places.name(), places.value()),
+            RowChange.put(LogTable.STATE, state(base, HardState.Table.COPYING)),
+            RowChange.put(LogTable.SALVAGED, state(base, HardState.Table.WHOLE)),
+            RowChange.put(LogTable.BASE, LogFormat.encode(base)),
+            RowChange.put(LogTable.MILLIS, new Output(10).putVarint(millis).toBytes()));
+    return LogTable.event(changes, base.index(), base.index());
+  }
+
+  private static byte[] state(Position base, HardState.Table table) {
+    return LogFormat.encode(
+        new HardState(base.epoch(), base.term(), null, Position.START, table, false));
+  }
+
+  private long applied(TableId of) {
+    return LogTable.appliedAt(store.mark(of).orElse(TableMark.NONE));
+  }
+
+  /** Reads a row of the damaged table; null if there is none, or it cannot be read. */
+  private byte[] readable(byte[] row) {
+    try {
+      return store.get(damaged, row);
+    } catch (CorruptionException e) {
+      return null;
+    }
+  }
+
+  private boolean isDamage(RuntimeException e) {
+    stored.close(); // a scan that has failed is of no more use
+    return e instanceof MalformedException
+        || e instanceof CorruptionException damage && damage.tables().contains(damaged);
+  }
+}
