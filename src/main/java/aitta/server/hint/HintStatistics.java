@@ -16,9 +16,16 @@ public final class HintStatistics {
   private volatile long bytes;
   private volatile int damagedPlaces;
   private volatile boolean hasReplayed;
+  private volatile boolean hasAllEvents;
 
-  void replayed() {
+  void replayed(boolean hasSucceeded) {
+    hasAllEvents |= hasSucceeded;
     hasReplayed = true;
+  }
+
+  /** Whether a replay has succeeded since the node started. */
+  public boolean hasAllEvents() {
+    return hasAllEvents;
   }
 
   /**

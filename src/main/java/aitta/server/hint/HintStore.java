@@ -208,7 +208,7 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
 
   @Override
   public void onReady(TableMark mark) {
-    setup.statistics().replayed(); // before the hints are counted, which takes long if many
+    setup.statistics().replayed(true); // before the hints are counted, which takes long if many
     hints = new OpenHints(setup, tables, rows, mark, getContext().getLog(), log::append);
     tables.restartSalvage();
     onSalvage();
@@ -233,7 +233,7 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
               why.getMessage());
       startLog();
     } else {
-      setup.statistics().replayed(); // the node serves without hints
+      setup.statistics().replayed(false); // the node serves without hints
       getContext().getLog().error("the log of hints has stopped; starting it again", why);
       timers.startSingleTimer(StartLog.INSTANCE, RESTART_DELAY);
     }

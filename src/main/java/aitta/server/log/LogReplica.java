@@ -221,6 +221,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       getContext().getLog().warn("{}: an operator has accepted the loss of what is damaged", table);
       stop();
       shared.states().noteDamage(table.range(), false);
+      shared.states().noteOpened(table.range(), false);
       table = table.next();
       salvage = new LogSalvage(table, shared);
       events.start(table, this);
@@ -274,6 +275,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       return;
     }
     salvage = null;
+    shared.states().noteOpened(table.range(), true);
     LogTable rows = new LogTable(table, shared.store());
     Saved saved = rows.read(mark);
     Members members = shared.members().apply(table.range());

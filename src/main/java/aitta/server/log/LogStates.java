@@ -1,6 +1,7 @@
 package aitta.server.log;
 
 import aitta.core.model.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,7 @@ public final class LogStates {
   private final Set<Integer> behind = ConcurrentHashMap.newKeySet();
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
   private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> opened = ConcurrentHashMap.newKeySet();
   private volatile Set<NodeId> reachable = Set.of();
 
   void reach(Set<NodeId> nodes) {
@@ -63,6 +65,20 @@ public final class LogStates {
   /** Whether a log has been through its events since the node started, or has failed at that. */
   public boolean hasReplayed(int range) {
     return settled.containsKey(range);
+  }
+
+  /** Notes whether the table of a log has had all its events since the node started. */
+  void noteOpened(int range, boolean isOpened) {
+    if (isOpened) {
+      opened.add(range);
+    } else {
+      opened.remove(range);
+    }
+  }
+
+  /** Ranges whose logs have failed at their replay, and have not made up for it yet. */
+  public List<Integer> failedReplays() {
+    return settled.keySet().stream().filter(range -> !opened.contains(range)).sorted().toList();
   }
 
   boolean isSettled(int range, int epoch) {

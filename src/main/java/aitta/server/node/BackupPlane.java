@@ -52,6 +52,7 @@ final class BackupPlane implements Administration {
       ActorSystem<?> system,
       NodeContext context,
       StateStore store,
+      StartupReplay replay,
       Peers peers,
       RouteTable routes,
       ControlPlane control,
@@ -68,7 +69,7 @@ final class BackupPlane implements Administration {
             ring.ranges(),
             ring.replicas());
     Path root = settings.backup().dir();
-    BackupSource source = new BackupSource(store, context, control);
+    BackupSource source = new BackupSource(store, context, control, replay);
     backup = new NodeBackup(root, identity, source, Clock.systemUTC());
     continuous =
         new ContinuousBackup(

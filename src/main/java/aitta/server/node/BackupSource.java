@@ -19,10 +19,11 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /** Data of this node that backups save. */
-record BackupSource(StateStore store, NodeContext context, BackupNodes nodes)
+record BackupSource(StateStore store, NodeContext context, BackupNodes nodes, StartupReplay replay)
     implements ContinuousBackup.Source {
   @Override
   public void checkpoint(Path target, Runnable meanwhile) {
+    replay.check();
     store.checkpoint(target, meanwhile);
   }
 
@@ -33,6 +34,7 @@ record BackupSource(StateStore store, NodeContext context, BackupNodes nodes)
 
   @Override
   public SortedMap<TableId, TableMark> marks() {
+    replay.check();
     return store.marks();
   }
 

@@ -178,6 +178,7 @@ final class DataActors {
             system,
             node,
             storage.store(),
+            replay,
             peers,
             routes,
             control,

@@ -5,6 +5,7 @@ import aitta.server.journal.JournalMonitor;
 import aitta.server.log.LogTables;
 import aitta.server.log.RangeLogs;
 import aitta.server.storage.TableId;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -45,6 +46,18 @@ final class StartupReplay {
             .toArray();
     IntStream.of(replaying).forEach(logs::begin);
     return replaying.length == 0 && local.hintStatistics().hasReplayed();
+  }
+
+  /**
+   * Fails while a table lacks events because their replay has failed. The node serves its other
+   * ranges then, but a backup would miss acknowledged writes.
+   */
+  void check() {
+    List<Integer> failed = logs.states().failedReplays();
+    if (!failed.isEmpty() || !local.hintStatistics().hasAllEvents()) {
+      throw new IllegalStateException(
+          "the journal is not replayed for " + (failed.isEmpty() ? "hints" : "ranges " + failed));
+    }
   }
 
   /** Lets listings read the tables, once it {@link #isDone}. */

@@ -3,11 +3,13 @@ package aitta.server.node;
 import aitta.server.journal.JournalMonitor;
 import aitta.server.storage.TableId;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
+import org.apache.pekko.persistence.JournalProtocol.ReplayMessagesFailure;
 import org.apache.pekko.persistence.Persistence;
 
 /** Journal plugin that passes everything to the real one, but lets some replays wait. */
@@ -15,6 +17,7 @@ public final class HeldJournal extends AbstractActor {
   /** Names the kind of tables whose replays wait until it is released. */
   static final class Hold extends Setup {
     final CompletableFuture<Void> released = new CompletableFuture<>();
+    volatile boolean isFailing; // they fail meanwhile, instead of waiting
     private final byte kind;
 
     Hold(byte kind) {
@@ -46,6 +49,10 @@ public final class HeldJournal extends AbstractActor {
 
   private void onHeld(ReplayMessages replay) {
     ActorRef sender = getSender();
-    hold.released.thenRun(() -> journal.tell(replay, sender));
+    if (hold.isFailing && !hold.released.isDone()) {
+      replay.persistentActor().tell(new ReplayMessagesFailure(new IOException("busy")), getSelf());
+    } else {
+      hold.released.thenRun(() -> journal.tell(replay, sender));
+    }
   }
 }

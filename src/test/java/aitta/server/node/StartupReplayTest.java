@@ -3,6 +3,7 @@ package aitta.server.node;
 import static aitta.server.node.InProcessCluster.PATIENCE;
 import static aitta.server.node.InProcessCluster.awaitReady;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.BackupReport;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a single node with real data waits for at its start. */
 class StartupReplayTest {
@@ -90,6 +93,26 @@ class StartupReplayTest {
     await().until(() -> areReplicasRead() && data.actors().local().hintStatistics().hasReplayed());
     assertThat(node.context().directory().id()).isNotEqualTo(before);
     expectToWaitUntilReleased();
+  }
+
+  @ParameterizedTest
+  @ValueSource(bytes = {TableId.LOG, TableId.HINTS})
+  void nodeServesAfterAFailedReplayButMakesNoBackup(byte kind) {
+    awaitReady(node.start());
+    useLog("first");
+    stop();
+
+    hold = new HeldJournal.Hold(kind);
+    hold.isFailing = true;
+    awaitReady(node.start());
+    backUp("early");
+    await().until(() -> stateOf("early") != BackupReport.State.RUNNING);
+    assertThat(stateOf("early")).isEqualTo(BackupReport.State.FAILED);
+
+    hold.released.complete(null);
+    await().untilAsserted(() -> assertThatNoException().isThrownBy(data.actors().replay()::check));
+    backUp("late");
+    await().until(() -> stateOf("late") == BackupReport.State.DONE);
   }
 
   /** Its logs have learnt what they had forgotten the first time, and have voted since. */
