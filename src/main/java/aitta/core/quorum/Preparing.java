@@ -5,14 +5,27 @@ import aitta.core.quorum.Replicating.OverwriteCheck;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
+import java.util.HashSet;
 import java.util.Set;
 
 /** The first version is being assigned, perhaps once it is known what it has to replace. */
 final class Preparing extends WritePhase {
+  /** What the other owners are being asked for. */
+  private enum Reading {
+    NOTHING,
+    /** What the write has to replace. */
+    CONTEXT,
+    /** Whether the object has expired. */
+    EXPIRY,
+    /** Whether it is of another kind. */
+    KIND
+  }
+
   private OverwriteCheck check = OverwriteCheck.passed(); // of that version
   private ClientContext replaced = ClientContext.NOTHING; // by it
-  private Key present; // row of another kind that a quorum was asked for; null for none
-  private boolean isReading;
+  private final Set<Key> asked = new HashSet<>(); // rows of another kind
+  private boolean hasAskedExpiry;
+  private Reading reading = Reading.NOTHING;
 
   Preparing(PlainWrite write) {
     super(write);
@@ -27,8 +40,8 @@ final class Preparing extends WritePhase {
     } else if (write.request.replacesAll()) {
       check = OverwriteCheck.of(write.self, write.route, write.w(), isInformed);
     }
-    isReading = check.isFailed();
-    if (isReading) {
+    if (check.isFailed()) {
+      reading = Reading.CONTEXT;
       write.add(WriteStep.ReadContext.INSTANCE);
     } else {
       write.assign(replaced);
@@ -37,30 +50,49 @@ final class Preparing extends WritePhase {
 
   @Override
   public void contextRead(ClientContext context, boolean isQuorum) {
-    isReading = false;
-    if (present == null) {
+    Reading done = reading;
+    reading = Reading.NOTHING;
+    if (done == Reading.CONTEXT) {
       check = isQuorum ? OverwriteCheck.passed() : OverwriteCheck.ofLatecomers();
       replaced = context;
     }
-    if (present == null || isQuorum) {
-      write.assign(replaced);
-    } else {
+    if (done == Reading.KIND && !isQuorum) {
       fail();
+    } else {
+      write.assign(replaced);
     }
+  }
+
+  @Override
+  public boolean mayConfirmExpiry() {
+    return !hasAskedExpiry;
+  }
+
+  /**
+   * An owner that was away may have missed a prolongation: A has a cart until 10:00, which B and C
+   * have until 11:00. Were A to end it, an addition to a field would begin at 0. So A first asks
+   * them, and goes by what it knows only if they do not answer.
+   */
+  @Override
+  public void confirmExpiry() {
+    hasAskedExpiry = true;
+    reading = Reading.EXPIRY;
+    write.add(new WriteStep.ReadRow(write.request.key().object()));
   }
 
   /**
    * An owner that was away may have missed a delete: A has a cart as a value, which B and C have
-   * deleted since. So A first asks them, and learns of the delete, before it refuses a field.
+   * deleted since. So A first asks them, and learns of the delete, before it refuses a field. The
+   * row of the object comes first: a value there may have replaced the field that is in the way.
    */
   @Override
   public boolean isOfOtherKind(Key other) {
-    if (other.equals(present)) {
+    Key row = asked.contains(other.object()) ? other : other.object();
+    if (!asked.add(row)) {
       return false;
     }
-    present = other;
-    isReading = true;
-    write.add(new WriteStep.ReadRow(other));
+    reading = Reading.KIND;
+    write.add(new WriteStep.ReadRow(row));
     return true;
   }
 
@@ -85,6 +117,6 @@ final class Preparing extends WritePhase {
 
   @Override
   public boolean isReading() {
-    return isReading;
+    return reading != Reading.NOTHING;
   }
 }

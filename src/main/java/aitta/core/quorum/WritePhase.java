@@ -40,6 +40,14 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
     return false;
   }
 
+  /** Whether {@link #confirmExpiry} may be called. */
+  public boolean mayConfirmExpiry() {
+    return false;
+  }
+
+  /** Takes the word of this node alone that the object has expired. */
+  public void confirmExpiry() {}
+
   /** Takes the refusal to assign another version than the first. */
   public void notAssigned() {}
 

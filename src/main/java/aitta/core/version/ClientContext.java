@@ -1,5 +1,6 @@
 package aitta.core.version;
 
+import aitta.core.version.ObjectEnd.Ended;
 import java.util.List;
 
 /**
@@ -9,16 +10,20 @@ import java.util.List;
  * @param context the versions
  * @param timestamp newest hybrid logical time among them; a write that supersedes them is newer
  * @param totals what the client has seen of a number's running totals, which grow under new dots
+ * @param ended last expiry of the object that those versions tell of. An owner that has missed them
+ *     would replace them unread, and so bring back the fields that they have ended
  */
-public record ClientContext(Context context, long timestamp, List<Additions.ReplacedTotal> totals) {
+public record ClientContext(
+    Context context, long timestamp, List<Additions.ReplacedTotal> totals, Ended ended) {
   public static final ClientContext NOTHING = new ClientContext(Context.EMPTY, 0);
 
   public ClientContext {
     totals = List.copyOf(totals);
+    ended = ended == null ? Ended.NOTHING : ended; // earlier builds send none
   }
 
   public ClientContext(Context context, long timestamp) {
-    this(context, timestamp, List.of());
+    this(context, timestamp, List.of(), Ended.NOTHING);
   }
 
   /** Context of some dots, with nothing known of their versions. */
@@ -33,7 +38,15 @@ public record ClientContext(Context context, long timestamp, List<Additions.Repl
    */
   public ClientContext withTotalsOf(List<Version> versions) {
     Additions.Replaced all = Numbers.replacedBy(versions, context, totals);
-    return all == null ? this : new ClientContext(context, timestamp, all.totals());
+    return all == null ? this : new ClientContext(context, timestamp, all.totals(), ended);
+  }
+
+  /** Adds an end of the object. What follows it is later, whatever its writer's clock says. */
+  ClientContext after(Ended end) {
+    return end.millis() <= ended.millis()
+        ? this
+        : new ClientContext(
+            context, Math.max(timestamp, HybridTime.ofMillis(end.millis() + 1)), totals, end);
   }
 
   /** Adds what another context covers. */
@@ -41,6 +54,7 @@ public record ClientContext(Context context, long timestamp, List<Additions.Repl
     return new ClientContext(
         context.join(other.context),
         Math.max(timestamp, other.timestamp),
-        Numbers.joined(totals, other.totals));
+        Numbers.joined(totals, other.totals),
+        ended.orLater(other.ended));
   }
 }

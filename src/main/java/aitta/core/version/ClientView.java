@@ -59,15 +59,12 @@ public sealed interface ClientView {
       return Fields.INSTANCE;
     }
     List<Version> versions = siblings.shown(nowMillis).versions();
-    if (versions.size() > 1) { // a time to live of fields is nothing beside them
-      versions = versions.stream().filter(one -> !ObjectEnd.isTimeToLive(one)).toList();
-    }
     if (Numbers.hasTotals(versions)) {
       Version sum = Numbers.sum(versions, nowMillis);
       return sum == null ? Nothing.INSTANCE : new One(sum);
     }
-    if (versions.size() > 1) { // markers are no siblings
-      versions = versions.stream().filter(one -> !Numbers.isOnlyMarker(one)).toList();
+    if (versions.size() > 1) {
+      versions = ObjectValues.ofClients(versions);
     }
     if (latest && versions.size() > 1) {
       Version winner = versions.get(0);

@@ -61,8 +61,12 @@ public final class ContextTokens {
     } else {
       seen.context().writeTo(out);
     }
-    if (!seen.totals().isEmpty()) {
+    ObjectEnd.Ended ended = seen.ended();
+    if (!seen.totals().isEmpty() || ended.millis() != 0) {
       Additions.writeTotals(seen.totals(), out);
+    }
+    if (ended.millis() != 0) {
+      out.putVarint(ended.millis()).putVarint(ended.sinceMillis());
     }
     byte[] content = out.toBytes();
     out.putRaw(checksum(secrets.get(0), key, content));
@@ -106,7 +110,10 @@ public final class ContextTokens {
         return i == 0
             ? seen
             : new ClientContext(
-                transplants.get(i).of(seen.context()), seen.timestamp(), seen.totals());
+                transplants.get(i).of(seen.context()),
+                seen.timestamp(),
+                seen.totals(),
+                seen.ended());
       }
     }
     throw new InvalidContextException("was damaged, or made for another key or another store");
@@ -126,7 +133,9 @@ public final class ContextTokens {
       }
       long timestamp = in.getLong();
       Context context = format == FORMAT ? Context.readFrom(in) : Context.readShortFrom(in);
-      return new ClientContext(context, timestamp, Additions.readTotals(in.optional()));
+      List<Additions.ReplacedTotal> totals = Additions.readTotals(in.optional());
+      ObjectEnd.Ended ended = new ObjectEnd.Ended(in.getVarint(), in.getVarint());
+      return new ClientContext(context, timestamp, totals, ended);
     } catch (MalformedException e) {
       throw new InvalidContextException("cannot be read: " + e.getMessage());
     }

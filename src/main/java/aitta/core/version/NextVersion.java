@@ -13,14 +13,15 @@ public sealed interface NextVersion permits AssignedVersion, NextVersion.Rejecte
   record TooMany(int count, long bytes) implements Rejected {}
 
   /**
-   * A field or an addition is for an object of another kind.
+   * A field or an addition is for an object of another kind, or an addition for what is no number.
    *
-   * @param present a live row of the object that says so: its value, or a field
+   * @param present a live row of the object that says so: its value, or a field; the row of the
+   *     addition itself if that is no number
    */
   record WrongKind(Key present) implements Rejected {}
 
-  /** An addition is to what is no number. */
-  enum NoNumber implements Rejected {
+  /** The object seems to have expired, and other owners have not been asked about that yet. */
+  enum Expired implements Rejected {
     INSTANCE
   }
 

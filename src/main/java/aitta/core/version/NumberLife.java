@@ -20,6 +20,7 @@ import java.util.List;
  *   <li>B deletes it at 9:30. The life of A is <em>stale</em> then, and ends nothing but the total
  *       of A. If A adds after 9:30, that begins the next number, with the time to live of this
  *       addition.
+ *   <li>The object has had fields, until 10:00, and B begins a number at 9:30: it ends then, too.
  * </ul>
  */
 final class NumberLife {
@@ -48,23 +49,28 @@ final class NumberLife {
       }
     }
     for (Version version : versions) {
-      long end = ObjectEnd.isTimeToLive(version) ? 0 : version.sinceMillis();
-      if (end > recorded.millis() && isEnd(end)) {
-        long since = version.endedSinceMillis();
-        long cut = ObjectEnd.cutShort(versions, since, end);
-        recorded = cut > recorded.millis() ? new Ended(cut, since) : recorded;
+      Ended end = ObjectEnd.isTimeToLive(version) ? Ended.NOTHING : ObjectEnd.recordedBy(version);
+      if (end.millis() > recorded.millis()
+          && isEnd(end.millis())
+          && !ObjectEnd.isShortened(versions, end)) {
+        long cut = ObjectEnd.cutShort(versions, end.sinceMillis(), end.millis());
+        recorded = recorded.orLater(new Ended(cut, end.sinceMillis()));
       }
     }
   }
 
   /** Finds the life of a version; null if it has none, and follows those of others. */
   private Life lifeOf(Version version) {
+    if (ObjectEnd.isTimeToLive(version) && !ObjectEnd.isStale(versions, version)) {
+      return new Life(version.sinceMillis(), version.expiresAtMillis());
+    }
     if (version.deleted() || Numbers.isBeaten(version, versions)) {
       return null;
     }
     long written = version.lastModifiedMillis();
     long until = version.expiresAtMillis();
     if (!(version.additions() instanceof Total)) {
+      until = until == 0 ? ObjectValues.withFields(version, versions).expiresAtMillis() : until;
       return new Life(written, until == 0 ? NEVER : until);
     }
     long since = version.askedMillis();

@@ -59,9 +59,7 @@ public final class Numbers {
    */
   public static Addition add(
       List<Version> versions, Version next, boolean isOfField, long nowMillis) {
-    ClientView view =
-        ClientView.of(new Siblings(Context.EMPTY, versions, Newest.NONE), true, nowMillis);
-    if (view instanceof ClientView.One one && parse(one.version().value()) == null) {
+    if (showsText(versions, nowMillis)) {
       return null;
     }
     NumberLife life = new NumberLife(versions);
@@ -94,6 +92,18 @@ public final class Numbers {
             .with(new Total(since, renews));
     boolean begins = since.equals(next.dot()) && !life.goesOn(nowMillis);
     return new Addition(isOfField ? total : life.carriedBy(total, nowMillis), replaced, begins);
+  }
+
+  /** Whether clients see a value that is no number. */
+  private static boolean showsText(List<Version> versions, long nowMillis) {
+    for (Version version : versions) {
+      if (!version.deleted() && !(version.additions() instanceof Total)) {
+        Siblings all = new Siblings(Context.EMPTY, versions, Newest.NONE);
+        return ClientView.of(all, true, nowMillis) instanceof ClientView.One one
+            && parse(one.version().value()) == null;
+      }
+    }
+    return false; // most numbers
   }
 
   /**

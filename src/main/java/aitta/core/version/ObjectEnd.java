@@ -29,6 +29,8 @@ import java.util.function.BinaryOperator;
  *       B deletes the object at 9:30, and begins another one. C has missed that, and ends the first
  *       one at 10:00. So an end also records since when there was to be one: a write or delete of
  *       the object between the two times has ended that life, and the end is for nothing later.
+ *   <li>Or though its life was shortened: B makes it 9:30 at 9:15. An end that was set later, and
+ *       has come earlier, voids that of C.
  *   <li>The same holds before the end: a time to live beside a later write or delete of the object,
  *       which has missed it, is <em>stale</em>. It ends what is older than that write, and is not
  *       that of the next object. An end by expiry makes none stale.
@@ -44,7 +46,11 @@ public final class ObjectEnd {
    * @param sinceMillis since when it was to end then; 0 if that is not known
    */
   public record Ended(long millis, long sinceMillis) {
-    static final Ended NOTHING = new Ended(0, 0);
+    public static final Ended NOTHING = new Ended(0, 0);
+
+    public Ended orLater(Ended other) {
+      return other.millis > millis ? other : this;
+    }
   }
 
   /**
@@ -115,7 +121,7 @@ public final class ObjectEnd {
    * short extension that the store itself writes, see {@link ObjectLife#updated}, counts as asked
    * for with the time to live that it extends.
    */
-  private static long askedMillis(Version version) {
+  static long askedMillis(Version version) {
     if (version.additions() instanceof Total) {
       return version.askedMillis();
     }
@@ -154,13 +160,11 @@ public final class ObjectEnd {
   static Ended ended(List<Version> versions, long nowMillis) {
     Ended last = Ended.NOTHING;
     for (Version version : versions) {
-      if (isTimeToLive(version)) {
-        Ended before = version.endedBefore();
-        if (before.millis() != 0 && !hasLivedPast(versions, before.millis())) {
-          last = later(versions, last, before.millis(), before.sinceMillis());
-        }
-      } else if (version.sinceMillis() != 0) {
-        last = later(versions, last, version.sinceMillis(), version.endedSinceMillis());
+      Ended recorded = recordedBy(version);
+      if (recorded.millis() != 0
+          && !isShortened(versions, recorded)
+          && !(isTimeToLive(version) && hasLivedPast(versions, recorded.millis()))) {
+        last = later(versions, last, recorded.millis(), recorded.sinceMillis());
       }
       long expires = expiryBy(versions, version);
       if (expires != 0 && expires <= nowMillis) {
@@ -168,6 +172,32 @@ public final class ObjectEnd {
       }
     }
     return last;
+  }
+
+  /** The last end that the writer of a version knew. */
+  static Ended recordedBy(Version version) {
+    if (isTimeToLive(version)) {
+      return version.endedBefore();
+    }
+    long millis = version.sinceMillis();
+    return millis == 0 ? Ended.NOTHING : new Ended(millis, version.endedSinceMillis());
+  }
+
+  /**
+   * Whether an earlier end was recorded that was set after this one. A client's write that tells of
+   * one is later than it, and {@linkplain #cutShort cuts short} by itself.
+   */
+  static boolean isShortened(List<Version> versions, Ended end) {
+    for (Version version : versions) {
+      Ended other = recordedBy(version);
+      if (0 < end.sinceMillis()
+          && end.sinceMillis() < other.sinceMillis()
+          && other.millis() < end.millis()
+          && !endsLife(version)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static Ended later(List<Version> versions, Ended last, long end, long since) {
@@ -194,7 +224,8 @@ public final class ObjectEnd {
 
   /** Whether a version is the tombstone by which the store has written an expiry down. */
   static boolean isExpiry(Version version) {
-    return version.deleted() && HybridTime.millis(version.timestamp()) <= version.sinceMillis();
+    long ended = version.deleted() ? version.sinceMillis() : 0;
+    return ended != 0 && HybridTime.millis(version.timestamp()) <= ended;
   }
 
   /** Whether a later end was set before this one: what had prolonged the object has expired. */
@@ -246,7 +277,8 @@ public final class ObjectEnd {
 
   boolean isReplaced(Version field) {
     if (field.dot().writer() != Dot.CONDITIONAL) {
-      return object.context().covers(Numbers.lastAdditionOf(field));
+      Context seen = object.context();
+      return seen.covers(field.dot()) || seen.covers(Numbers.lastAdditionOf(field));
     }
     long replaced = object.newest().timestamp();
     for (Version version : object.versions()) {
@@ -260,56 +292,6 @@ public final class ObjectEnd {
 
   private static boolean isBefore(Version version, long millis) {
     return version.timestamp() < HybridTime.ofMillis(millis);
-  }
-
-  /**
-   * Gives values the expiry of the fields beside them, if these got it later. Not beside a value
-   * that has an expiry of its own: it may be that one that was prolonged. Numbers have a rule of
-   * their own, see {@link NumberLife}. Leaves out conditional writes that a newer version of a
-   * {@code latest} bucket hides.
-   */
-  static Siblings ofValues(Siblings object) {
-    List<Version> versions = object.versions();
-    if (versions.size() < 2) {
-      return object; // nearly always
-    }
-    if (object.isNumber()) {
-      return new Siblings(
-          object.context(), NumberLife.shown(versions), object.newest(), object.related());
-    }
-    List<Version> left = versions.stream().filter(one -> !hasLost(one, versions)).toList();
-    if (left.size() < versions.size()) {
-      return ofValues(new Siblings(object.context(), left, object.newest(), object.related()));
-    }
-    if (versions.stream().noneMatch(ObjectEnd::isTimeToLive)) {
-      return object;
-    }
-    boolean isPlain =
-        versions.stream()
-            .filter(version -> !version.deleted())
-            .allMatch(one -> one.expiresAtMillis() == 0);
-    return !isPlain
-        ? object
-        : new Siblings(
-            object.context(),
-            versions.stream().map(version -> withFields(version, versions)).toList(),
-            object.newest(),
-            object.related());
-  }
-
-  /** No join drops a conditional write by its time, as it is not marked {@code latest}. */
-  private static boolean hasLost(Version value, List<Version> beside) {
-    return value.dot().writer() == Dot.CONDITIONAL && Numbers.isBeaten(value, beside);
-  }
-
-  private static Version withFields(Version value, List<Version> beside) {
-    long written = HybridTime.millis(value.timestamp());
-    long expires = value.expiresAtMillis();
-    for (Version other : beside) {
-      boolean isOfAll = !value.deleted() && isTimeToLive(other) && written <= askedMillis(other);
-      expires = isOfAll ? Math.max(expires, other.expiresAtMillis()) : expires;
-    }
-    return value.expiringAt(expires);
   }
 
   /** Whether the same versions of fields have ended by another state of the object's row. */

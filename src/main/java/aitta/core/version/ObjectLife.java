@@ -90,12 +90,13 @@ public final class ObjectLife {
   }
 
   /** Whether nothing of the object's row is live any more, since it has expired. */
-  private static boolean isOver(Siblings object, long nowMillis) {
+  public static boolean isOver(Siblings object, long nowMillis) {
     long expires = ObjectEnd.of(object).expiresAtMillis();
     List<Version> versions = object.versions();
     boolean hasStaleValue = // it has expired, too, though a delete has missed it
-        versions.stream().anyMatch(one -> !one.deleted() && !Numbers.isBeaten(one, versions))
-            && !object.hasLive(nowMillis);
+        !object.hasLive(nowMillis)
+            && versions.stream()
+                .anyMatch(one -> !one.deleted() && !Numbers.isBeaten(one, versions));
     return (expires != 0 || hasStaleValue)
         && expires <= nowMillis
         && ClientView.of(object, true, nowMillis) == ClientView.Nothing.INSTANCE;

@@ -208,7 +208,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
    */
   public Siblings shown(long nowMillis) {
     return related.object() == null
-        ? ObjectEnd.ofValues(this)
+        ? ObjectValues.shown(this)
         : ObjectEnd.of(related.object()).of(this, nowMillis);
   }
 
@@ -296,8 +296,19 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
     return seen(context.withFewSingles(SINGLES_KEPT), highestTimestamp());
   }
 
+  /**
+   * The same, with an expiry of the object that no write has recorded yet.
+   *
+   * @param nowMillis wall clock
+   */
+  public ClientContext seen(long nowMillis) {
+    return seen().after(ObjectEnd.ended(versions, nowMillis));
+  }
+
   private ClientContext seen(Context shown, long timestamp) {
-    return new ClientContext(shown, timestamp).withTotalsOf(versions);
+    return new ClientContext(shown, timestamp)
+        .withTotalsOf(versions)
+        .after(ObjectEnd.ended(versions, 0));
   }
 
   /**

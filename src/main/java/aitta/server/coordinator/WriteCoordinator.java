@@ -27,6 +27,13 @@ class WriteCoordinator implements Coordinator {
 
   /** This write, as the replica sees it that assigns its version. */
   private final class Waiting implements WaitingWrite {
+    private final boolean mayConfirmExpiry = write.at(now()).mayConfirmExpiry();
+
+    @Override
+    public boolean mayConfirmExpiry() {
+      return mayConfirmExpiry;
+    }
+
     /** The client may have written something newer elsewhere since it gave this one up. */
     @Override
     public boolean isWanted() {
@@ -200,6 +207,10 @@ class WriteCoordinator implements Coordinator {
     if (outcome instanceof AssignedVersion version) {
       return assigned(version);
     }
+    if (outcome == NextVersion.Expired.INSTANCE) {
+      write.at(now()).confirmExpiry();
+      return follow();
+    }
     if (outcome instanceof NextVersion.WrongKind wrong
         && write.at(now()).isOfOtherKind(wrong.present())) {
       return follow();
@@ -208,7 +219,7 @@ class WriteCoordinator implements Coordinator {
       running.answer(
           task.mayBeStored()
               ? WriteOutcomes.notMet(write.route(), request, 0)
-              : WriteOutcomes.ofRejected(outcome));
+              : WriteOutcomes.ofRejected(request.key(), outcome));
       return end();
     }
     if (outcome == NextVersion.NotNeeded.INSTANCE) {

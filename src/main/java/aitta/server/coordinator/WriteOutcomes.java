@@ -23,16 +23,14 @@ final class WriteOutcomes {
 
   private WriteOutcomes() {}
 
-  static Outcome ofRejected(NextVersion outcome) {
+  static Outcome ofRejected(Key written, NextVersion outcome) {
     if (outcome instanceof NextVersion.TooMany many) {
       return new Outcome.TooManySiblings(many.count(), many.bytes());
     }
     if (outcome instanceof NextVersion.WrongKind wrong) {
       Key present = wrong.present();
-      return new Outcome.WrongKind("a " + (present.isPart() ? present.kind().label() : "value"));
-    }
-    if (outcome == NextVersion.NoNumber.INSTANCE) {
-      return new Outcome.WrongKind("no number");
+      String kind = present.isPart() ? present.kind().label() : "value";
+      return new Outcome.WrongKind(present.equals(written) ? "no number" : "a " + kind);
     }
     NextVersion.NeverAssigned never = (NextVersion.NeverAssigned) outcome;
     return new Outcome.InvalidContext(

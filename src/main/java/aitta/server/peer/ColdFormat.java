@@ -12,6 +12,7 @@ import aitta.core.ring.ProposalNumber;
 import aitta.core.version.Additions;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;
+import aitta.core.version.ObjectEnd;
 import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
@@ -148,6 +149,7 @@ public final class ColdFormat {
           .nullable(Request.Content.class)
           .nullable(ProposalNumber.class)
           .nullable(Additions.class)
+          .nullable(ObjectEnd.Ended.class)
           .named(PeerMessage.class, MESSAGES)
           .named(Acceptor.Reply.class, VOTES)
           .named(Outcome.class, OUTCOMES)

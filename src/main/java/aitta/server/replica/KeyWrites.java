@@ -7,6 +7,7 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
+import aitta.core.version.ObjectLife;
 import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
@@ -142,6 +143,12 @@ final class KeyWrites {
     if (write.precondition() != null) {
       AssignedVersion version = prolong(write, message.prepared(), now);
       message.waiting().assigned(new WaitingWrite.Assigned(version));
+      return;
+    }
+    if ((key.isPart() || write.adds())
+        && message.waiting().mayConfirmExpiry()
+        && ObjectLife.isOver(siblings.newest(key.object()), now)) {
+      message.waiting().assigned(new WaitingWrite.Assigned(NextVersion.Expired.INSTANCE));
       return;
     }
     Key conflict = parts.conflict(write, now);

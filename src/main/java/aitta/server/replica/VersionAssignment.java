@@ -111,7 +111,7 @@ public final class VersionAssignment {
         new Version(dot, timestamp, false, false, expiryOf(write), Numbers.TYPE, "", number);
     Numbers.Addition next = Numbers.add(known, asked, isOfField, nowMillis);
     if (next == null) {
-      return NextVersion.NoNumber.INSTANCE;
+      return new NextVersion.WrongKind(write.key());
     }
     if (fate == Numbers.Fate.ENDED || fate == Numbers.Fate.COUNTED && next.begins()) {
       return NextVersion.NoTotal.INSTANCE; // it must not come back as 0
@@ -139,7 +139,13 @@ public final class VersionAssignment {
     }
     List<Additions.ReplacedTotal> totals = superseded.totals();
     Version version =
-        version(dot, current, HybridTime.next(floor, nowMillis), write, write.latest())
+        version(
+                dot,
+                current,
+                superseded.ended(),
+                HybridTime.next(floor, nowMillis),
+                write,
+                write.latest())
             .with(totals.isEmpty() ? null : new Additions.Replaced(totals));
     Siblings result = current.write(superseded.context(), version);
     int count = result.versions().size();
@@ -205,7 +211,7 @@ public final class VersionAssignment {
     Request.Write present = write.over(current, nowMillis);
     long timestamp = HybridTime.next(floor, nowMillis);
     Version version =
-        version(dot, current, timestamp, present, false)
+        version(dot, current, ObjectEnd.Ended.NOTHING, timestamp, present, false)
             .with(Numbers.replacedBy(current.versions(), superseded, List.of()));
     if (write.latest() && write.givesTimeToLive() && !version.deleted()) {
       // A touch brings no new value, so it must not win over one that is being written.
@@ -231,7 +237,12 @@ public final class VersionAssignment {
   }
 
   private static Version version(
-      Dot dot, Siblings current, long timestamp, Request.Write write, boolean latest) {
+      Dot dot,
+      Siblings current,
+      ObjectEnd.Ended seen,
+      long timestamp,
+      Request.Write write,
+      boolean latest) {
     Request.Content content = write.content();
     if (write.givesTimeToLive()) {
       return ObjectLife.timeToLive(current, dot, timestamp, content.expiresAtMillis());
@@ -250,7 +261,7 @@ public final class VersionAssignment {
                 content.value());
     return write.key().isPart()
         ? version
-        : version.after(ObjectEnd.of(current).ended(HybridTime.millis(timestamp)));
+        : version.after(ObjectEnd.of(current).ended(HybridTime.millis(timestamp)).orLater(seen));
   }
 
   /** Time to live of a field is that of its object. */

@@ -22,6 +22,11 @@ public interface WaitingWrite {
    */
   boolean isWanted();
 
+  /** Whether it can still ask other owners before an expiry is written down. */
+  default boolean mayConfirmExpiry() {
+    return false;
+  }
+
   /** Takes the version, or why there is none. Called before anything is on disk. */
   void assigned(Assignment reply);
 

@@ -181,6 +181,17 @@ class PlainWriteTest {
     assertThat(meetLatecomer(delete)).containsExactly(new WriteStep.Succeed(A2, 2));
   }
 
+  @Test
+  void otherOwnersAreAskedOnceAboutAnExpiryAndNeedNotAnswer() {
+    overwrite.steps();
+    assertThat(overwrite.at(0).mayConfirmExpiry()).isTrue();
+    overwrite.at(0).confirmExpiry();
+    assertThat(overwrite.steps()).containsExactly(new WriteStep.ReadRow(KEY));
+    overwrite.at(0).contextRead(ClientContext.NOTHING, false);
+    assertThat(overwrite.steps()).containsExactly(new WriteStep.Assign(ClientContext.NOTHING));
+    assertThat(overwrite.at(0).mayConfirmExpiry()).isFalse();
+  }
+
   /** Owner a has a value that was deleted while it was away. */
   @Test
   void aQuorumSaysWhetherAFieldFitsItsObject() {

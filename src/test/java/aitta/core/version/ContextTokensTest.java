@@ -44,6 +44,16 @@ class ContextTokensTest {
   }
 
   @Test
+  void aTokenTellsOfTheExpiryThatItsReaderHasSeen() throws InvalidContextException {
+    Dot dot = new Dot(Dot.FIRST_RANDOM, 1);
+    Siblings row = ObjectLife.updated(Siblings.EMPTY, Siblings.EMPTY, () -> dot, 1000, 0, 900);
+    assertThat(tokens.decode(KEY, tokens.encode(KEY, row.seen(999))).ended().millis()).isZero();
+    ClientContext seen = tokens.decode(KEY, tokens.encode(KEY, row.seen(1000)));
+    assertThat(seen.ended().millis()).isEqualTo(1000);
+    assertThat(HybridTime.millis(seen.timestamp())).isGreaterThan(1000);
+  }
+
+  @Test
   void aThousandFieldsMakeATokenThatIsAccepted() throws InvalidContextException {
     List<Dot> dots = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {

@@ -30,6 +30,13 @@ class ObjectEndTest {
       return this;
     }
 
+    Owner touch(long until, long now) {
+      Dot dot = new Dot(writer, ++counter);
+      Version life = ObjectLife.timeToLive(row, dot, HybridTime.ofMillis(now), until);
+      row = row.write(ObjectLife.timesToLive(row).context(), life);
+      return this;
+    }
+
     /** Begins a number. */
     Owner add(String number, long now, long until) {
       Dot dot = new Dot(writer, ++counter);
@@ -330,5 +337,27 @@ class ObjectEndTest {
     assertThat(SiblingsFormat.decode(SiblingsFormat.encode(all))).isEqualTo(all);
     Siblings field = Siblings.of(Life.version(new Dot(9, 1), 1, false, "x")).withObject(all);
     assertThat(SiblingsFormat.decode(SiblingsFormat.encode(field))).isEqualTo(field);
+  }
+
+  /** B has the longer time to live, and gets a late message after that has run out. */
+  @Test
+  void theEndOfALifeThatWasShortenedIsNotThatOfTheNextObject() {
+    b.row = a.live(2000, 900).row;
+    a.touch(1000, 950).live(0, 1100);
+    b.live(0, 2100);
+    assertThat(isShown(a.row.join(b.row), 960, 2200)).isFalse();
+    assertThat(isShown(a.row.join(b.row), 1100, 2200)).isTrue();
+    assertThat(ClientView.of(a.add("7", 1200, 0).row.join(b.row), false, 2200))
+        .isInstanceOf(ClientView.One.class);
+  }
+
+  @Test
+  void anExpiryThatALaterValueHasMissedIsNoSiblingOfItNorNewer() {
+    b.row = a.live(1000, 900).row;
+    Version value = Life.version(new Dot(99, 1), HybridTime.ofMillis(950), true, "x");
+    Siblings row = a.row.write(a.row.context(), value).join(b.live(0, 1100).row);
+    assertThat(row.versions()).hasSize(2);
+    assertThat(ClientView.of(row, false, 1200)).isEqualTo(new ClientView.One(value));
+    assertThat(ClientView.of(row, true, 1200)).isEqualTo(new ClientView.One(value));
   }
 }

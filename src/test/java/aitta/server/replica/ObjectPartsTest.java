@@ -126,7 +126,7 @@ class ObjectPartsTest {
     long until = replica.clock.millis() + 3_600_000;
     NewVersion refused = replica.assign(Writes.until(Writes.addition(field("apples"), "1"), until));
     assertThat(get(refused.assigned()))
-        .isEqualTo(new WaitingWrite.Assigned(NextVersion.NoNumber.INSTANCE));
+        .isEqualTo(new WaitingWrite.Assigned(new NextVersion.WrongKind(field("apples"))));
     write(Writes.put(field("pears"), "2"));
     assertThat(replica.fetch(field("apples")).hasLive(until)).isTrue();
   }

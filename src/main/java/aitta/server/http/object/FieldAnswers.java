@@ -74,7 +74,7 @@ final class FieldAnswers {
   private static String token(Outcome.PartsRead read, ObjectAnswers answers, long nowMillis) {
     PartKind shown = kindOf(read.page(), nowMillis);
     List<Dot> dots = new ArrayList<>();
-    long timestamp = read.object().timestamp();
+    long timestamp = 0;
     for (PartPage.Part part : read.page().parts()) {
       if (part.key().kind() == shown) {
         part.siblings().versions().stream()
@@ -84,8 +84,8 @@ final class FieldAnswers {
         timestamp = Math.max(timestamp, part.siblings().highestTimestamp());
       }
     }
-    Context seen = read.object().context().join(Context.ofDots(dots));
-    return answers.tokenIfAccepted(new ClientContext(seen, timestamp, read.object().totals()));
+    ClientContext seen = new ClientContext(Context.ofDots(dots), timestamp);
+    return answers.tokenIfAccepted(read.object().join(seen));
   }
 
   /**

@@ -125,7 +125,7 @@ public record FieldRoutes(
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.ReadDone done && done.hasFields()
-                    ? readFields(read, done.siblings().seen(), end, caller)
+                    ? readFields(read, done.siblings().seen(clock.getAsLong()), end, caller)
                     : CompletableFuture.completedFuture(outcome));
   }
 

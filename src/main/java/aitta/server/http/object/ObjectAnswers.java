@@ -43,7 +43,7 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     }
     long now = clock.getAsLong();
     ClientView view = view(done.siblings());
-    ClientContext seen = done.siblings().seen();
+    ClientContext seen = done.siblings().seen(now);
     String quorum = quorum(done.answered(), done.n());
     if (view == ClientView.Nothing.INSTANCE) {
       return nothing(done.siblings(), quorum);
@@ -147,7 +147,8 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     if (outcome instanceof Outcome.PreconditionFailed failed) {
       ClientView view = view(failed.current());
       Problem problem = preconditionFailed(view);
-      return BatchAnswer.Result.of(problem, view.currentEtag(), token(failed.current().seen()));
+      return BatchAnswer.Result.of(
+          problem, view.currentEtag(), token(failed.current().seen(clock.getAsLong())));
     }
     return BatchAnswer.Result.of(OutcomeAnswers.refusal(outcome).problem());
   }
@@ -155,7 +156,7 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
   private BatchAnswer.Result read(Siblings siblings) {
     long now = clock.getAsLong();
     ClientView view = view(siblings);
-    ClientContext seen = siblings.seen();
+    ClientContext seen = siblings.seen(now);
     if (view == ClientView.Nothing.INSTANCE) {
       return BatchAnswer.Result.of(404, null, siblings.isEmpty() ? null : token(seen));
     }
@@ -186,7 +187,10 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
   }
 
   private HttpResponse nothing(Siblings siblings, String quorum) {
-    return absent(siblings.seen(), quorum, "key " + key.encodedName() + " has no live version");
+    return absent(
+        siblings.seen(clock.getAsLong()),
+        quorum,
+        "key " + key.encodedName() + " has no live version");
   }
 
   /**
@@ -205,7 +209,7 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
 
   private HttpResponse other(Outcome outcome) {
     if (outcome instanceof Outcome.PreconditionFailed failed) {
-      return failed(failed.current().seen(), view(failed.current()));
+      return failed(failed.current().seen(clock.getAsLong()), view(failed.current()));
     }
     return Problems.answer(OutcomeAnswers.refusal(outcome));
   }
