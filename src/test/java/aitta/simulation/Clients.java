@@ -36,6 +36,7 @@ final class Clients {
   private final FieldClients fields;
   private final CounterClients counters;
   private final LifeClients lives;
+  private final LoneClient lone;
   private final boolean isQuiet;
   private final List<Key> keys;
   private final ClientMemory memory;
@@ -53,6 +54,7 @@ final class Clients {
     this.fields = new FieldClients(cluster);
     this.counters = new CounterClients(cluster);
     this.lives = new LifeClients(cluster);
+    this.lone = new LoneClient(cluster);
     this.listings = new ListingClients(cluster, keys);
     this.memory = new ClientMemory(cluster.ledger());
   }
@@ -167,6 +169,8 @@ final class Clients {
       case USE_LIFE -> {
         if (key.equals(FieldScenes.COUNTER)) {
           counters.act(random);
+        } else if (FieldScenes.haveOneClient(cluster.seed())) {
+          lone.act(random);
         } else {
           lives.act(random);
         }
@@ -438,7 +442,9 @@ final class Clients {
   }
 
   void checkAtRest(Key key, Siblings held) {
-    if (key.equals(FieldScenes.LIFE)) {
+    if (FieldScenes.haveOneClient(cluster.seed())) {
+      lone.checkAtRest();
+    } else if (key.equals(FieldScenes.LIFE)) {
       lives.checkAtRest();
     } else if (key.equals(FieldScenes.COUNTER)) {
       counters.checkAtRest(held);

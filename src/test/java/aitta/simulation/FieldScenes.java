@@ -87,7 +87,8 @@ final class FieldScenes {
             && (Math.floorMod(seed, 3) == 1
                 || haveResets(seed)
                 || haveLeases(seed)
-                || haveCounters(seed));
+                || haveCounters(seed)
+                || haveOneClient(seed));
   }
 
   static boolean haveResets(long seed) {
@@ -104,11 +105,18 @@ final class FieldScenes {
     return seed >= Plan.FIRST_SEED_WITH_COUNTERS && seed < Plan.FIRST_SEED_WITH_RACES;
   }
 
+  static boolean haveOneClient(long seed) {
+    return seed >= Plan.FIRST_SEED_WITH_ONE_CLIENT && seed < Plan.FIRST_SEED_WITH_STRONG;
+  }
+
   static boolean havePages(long seed) {
     return seed >= Plan.FIRST_SEED_WITH_PAGES && seed < Plan.FIRST_SEED_WITH_LIVES;
   }
 
   static Plan plan(long seed, SplittableRandom random) {
+    if (haveOneClient(seed)) {
+      return turns(seed, random);
+    }
     if (havePages(seed) || haveCounters(seed) && random.nextBoolean()) {
       return absences(seed, random);
     }
@@ -163,6 +171,27 @@ final class FieldScenes {
       scenes.after(random.nextLong(random.nextInt(3) == 0 ? 20_000 : 3_000));
     }
     int nodes = isCutOff ? MOST_NODES : 3 + random.nextInt(2);
+    return new Plan(seed, nodes, nodes, 3, keys(seed), scenes.actions());
+  }
+
+  /** One owner after the other is away while a {@link LoneClient} goes on. */
+  private static Plan turns(long seed, SplittableRandom random) {
+    Kind[] faults = {Kind.CRASH, Kind.FREEZE, Kind.ISOLATE, Kind.ISOLATE, Kind.CUT, Kind.SUSPECT};
+    Scenes scenes = new Scenes(random, keys(seed));
+    for (int absences = 2 + random.nextInt(5); absences > 0; absences--) {
+      int apart = random.nextBoolean() ? 500 : 30;
+      long away = 100 + random.nextLong(8L * apart);
+      for (int i = 0; i < 16; i++) {
+        scenes.add(Kind.USE_LIFE, 0, Plan.ANY, 0);
+        scenes.after(random.nextLong(random.nextInt(12) == 0 ? 2_000 : apart));
+        if (i == 3) {
+          scenes.after(50);
+          scenes.add(faults[random.nextInt(faults.length)], 0, random.nextInt(3), away);
+        }
+      }
+      scenes.after(random.nextLong(random.nextInt(4) == 0 ? 20_000 : 3_000));
+    }
+    int nodes = 3 + random.nextInt(2);
     return new Plan(seed, nodes, nodes, 3, keys(seed), scenes.actions());
   }
 

@@ -72,6 +72,9 @@ class FlawsTest extends SimulationTestBase {
           Map.entry("a conditional field sets its time to live though it is refused", 3500000033L),
           Map.entry(
               "the time to live of a conditional field brings back what has expired", 3500000073L),
+          Map.entry(
+              "a lone client's addition is refused for what one owner has not seen replaced",
+              4750000003L),
           Map.entry("an addition brings no time to live", 4000000096L),
           Map.entry("an addition supersedes a time to live that it has not seen", 4000000810L),
           Map.entry("an addition brings back what has expired", 4000000138L),

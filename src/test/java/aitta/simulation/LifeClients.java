@@ -36,7 +36,7 @@ final class LifeClients {
   static final Key FIELD = FieldScenes.LIFE.inMap("a");
   static final Key OTHER_FIELD = FieldScenes.LIFE.inMap("b");
   static final Key NUMBER = FieldScenes.LIFE.inMap("n");
-  private static final Request READ_ALL =
+  static final Request READ_ALL =
       new Request.ReadParts(
           FieldScenes.LIFE,
           new PartRange(PartOrder.NAME, new byte[0], new byte[0], 100),

@@ -67,6 +67,9 @@ final class LifeFlaws {
                     ? with(write, withExpired(node, write), write.untilMillis())
                     : write));
     all.put(
+        "a lone client's addition is refused for what one owner has not seen replaced",
+        Flaw.answered(LifeFlaws::tellingNoRows));
+    all.put(
         "a conditional field sets its time to live though it is refused",
         Flaw.asked(LifeFlaws::settingFirst));
     all.put(
@@ -97,13 +100,7 @@ final class LifeFlaws {
         });
     all.put(
         "a field is refused for a value that one owner has not seen deleted",
-        Flaw.answered(
-            (node, question, reply) ->
-                question instanceof PeerMessage.FetchContext fetch
-                        && fetch.whole()
-                        && reply instanceof PeerMessage.DataReply data
-                    ? new PeerMessage.DataReply(data.id(), Siblings.EMPTY, data.caughtUp())
-                    : reply));
+        Flaw.answered(LifeFlaws::tellingNoRows));
     all.put(
         "a fallback node deletes an object without the fields that it has taken",
         assigned(
@@ -318,5 +315,14 @@ final class LifeFlaws {
                 "assign");
       }
     };
+  }
+
+  private static PeerMessage.Reply tellingNoRows(
+      SimulatedNode node, PeerMessage.Question question, PeerMessage.Reply reply) {
+    return question instanceof PeerMessage.FetchContext fetch
+            && fetch.whole()
+            && reply instanceof PeerMessage.DataReply data
+        ? new PeerMessage.DataReply(data.id(), Siblings.EMPTY, data.caughtUp())
+        : reply;
   }
 }

@@ -174,6 +174,9 @@ record Plan(
   /** First seed whose runs often write an object and its field at once, each if it is not there. */
   static final long FIRST_SEED_WITH_RACES = 4_500_000_000L;
 
+  /** First seed of those with one client, whose answers are all known beforehand. */
+  static final long FIRST_SEED_WITH_ONE_CLIENT = 4_750_000_000L;
+
   /** First seed whose runs have strong buckets. */
   static final long FIRST_SEED_WITH_STRONG = 5_000_000_000L;
 
@@ -208,6 +211,7 @@ record Plan(
           FIRST_SEED_WITH_LIVES,
           FIRST_SEED_WITH_COUNTERS,
           FIRST_SEED_WITH_RACES,
+          FIRST_SEED_WITH_ONE_CLIENT,
           FIRST_SEED_WITH_STRONG,
           FIRST_SEED_WITH_LOST_ENTRIES,
           FIRST_SEED_WITH_LOST_LOGS,

@@ -60,6 +60,11 @@ class SimulationTest {
   }
 
   @Test
+  void aClientThatIsAloneIsAnsweredAsByASingleCopy() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_ONE_CLIENT, SCHEDULES / 15);
+  }
+
+  @Test
   void ownersOfStrongBucketsMayLoseTheirDisks() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_LOST_LOGS, SCHEDULES / 30);
   }

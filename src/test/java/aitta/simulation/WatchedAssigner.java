@@ -29,6 +29,11 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
     }
 
     @Override
+    public boolean mayConfirmExpiry() {
+      return real.mayConfirmExpiry();
+    }
+
+    @Override
     public void assigned(WaitingWrite.Assignment reply) {
       if (!write.key().bucket().equals(FieldScenes.BUCKET)
           && reply instanceof WaitingWrite.Assigned assignment

@@ -26,6 +26,8 @@
  *   <li>A field is there unless something can have ended it, and is gone if something must have: at
  *       rest, for conditions, and in strict reads of all fields ({@link
  *       aitta.simulation.LifeClients}).
+ *   <li>A client that is alone, and asks strict quorums, is answered as by a single copy, whatever
+ *       it does to an object ({@link aitta.simulation.LoneClient}).
  *   <li>No dot is used twice. Of several conditional writes over one version, one wins.
  *   <li>A write whose client has gone, or that was given to another owner, never replaces a later
  *       one.
