@@ -77,7 +77,7 @@ final class Preparing extends WritePhase {
   public void confirmExpiry() {
     hasAskedExpiry = true;
     reading = Reading.EXPIRY;
-    write.add(new WriteStep.ReadRow(write.request.key().object()));
+    write.add(new WriteStep.ReadRow(write.request.key())); // a field comes with its object
   }
 
   /**

@@ -41,12 +41,11 @@ public record ClientContext(
     return all == null ? this : new ClientContext(context, timestamp, all.totals(), ended);
   }
 
-  /** Adds an end of the object. What follows it is later, whatever its writer's clock says. */
+  /** Adds an end of the object, unless it has a later one. */
   ClientContext after(Ended end) {
-    return end.millis() <= ended.millis()
-        ? this
-        : new ClientContext(
-            context, Math.max(timestamp, HybridTime.ofMillis(end.millis() + 1)), totals, end);
+    return end.millis() > ended.millis()
+        ? new ClientContext(context, timestamp, totals, end)
+        : this;
   }
 
   /** Adds what another context covers. */

@@ -50,9 +50,7 @@ final class NumberLife {
     }
     for (Version version : versions) {
       Ended end = ObjectEnd.isTimeToLive(version) ? Ended.NOTHING : ObjectEnd.recordedBy(version);
-      if (end.millis() > recorded.millis()
-          && isEnd(end.millis())
-          && !ObjectEnd.isShortened(versions, end)) {
+      if (end.millis() > recorded.millis() && isEnd(end.millis())) {
         long cut = ObjectEnd.cutShort(versions, end.sinceMillis(), end.millis());
         recorded = recorded.orLater(new Ended(cut, end.sinceMillis()));
       }

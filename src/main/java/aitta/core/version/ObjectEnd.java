@@ -29,8 +29,6 @@ import java.util.function.BinaryOperator;
  *       B deletes the object at 9:30, and begins another one. C has missed that, and ends the first
  *       one at 10:00. So an end also records since when there was to be one: a write or delete of
  *       the object between the two times has ended that life, and the end is for nothing later.
- *   <li>Or though its life was shortened: B makes it 9:30 at 9:15. An end that was set later, and
- *       has come earlier, voids that of C.
  *   <li>The same holds before the end: a time to live beside a later write or delete of the object,
  *       which has missed it, is <em>stale</em>. It ends what is older than that write, and is not
  *       that of the next object. An end by expiry makes none stale.
@@ -48,7 +46,7 @@ public final class ObjectEnd {
   public record Ended(long millis, long sinceMillis) {
     public static final Ended NOTHING = new Ended(0, 0);
 
-    public Ended orLater(Ended other) {
+    Ended orLater(Ended other) {
       return other.millis > millis ? other : this;
     }
   }
@@ -157,12 +155,18 @@ public final class ObjectEnd {
     return ended(object.versions(), nowMillis);
   }
 
+  /** Returns the same, or the end that a client has seen, unless that is known to be none. */
+  public Ended ended(long nowMillis, Ended seen) {
+    Ended own = ended(nowMillis);
+    boolean isPast = own.millis() < seen.millis() && seen.millis() < nowMillis;
+    return isPast ? later(object.versions(), own, seen.millis(), seen.sinceMillis()) : own;
+  }
+
   static Ended ended(List<Version> versions, long nowMillis) {
     Ended last = Ended.NOTHING;
     for (Version version : versions) {
       Ended recorded = recordedBy(version);
       if (recorded.millis() != 0
-          && !isShortened(versions, recorded)
           && !(isTimeToLive(version) && hasLivedPast(versions, recorded.millis()))) {
         last = later(versions, last, recorded.millis(), recorded.sinceMillis());
       }
@@ -181,23 +185,6 @@ public final class ObjectEnd {
     }
     long millis = version.sinceMillis();
     return millis == 0 ? Ended.NOTHING : new Ended(millis, version.endedSinceMillis());
-  }
-
-  /**
-   * Whether an earlier end was recorded that was set after this one. A client's write that tells of
-   * one is later than it, and {@linkplain #cutShort cuts short} by itself.
-   */
-  static boolean isShortened(List<Version> versions, Ended end) {
-    for (Version version : versions) {
-      Ended other = recordedBy(version);
-      if (0 < end.sinceMillis()
-          && end.sinceMillis() < other.sinceMillis()
-          && other.millis() < end.millis()
-          && !endsLife(version)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static Ended later(List<Version> versions, Ended last, long end, long since) {

@@ -117,7 +117,7 @@ final class ContextReader {
 
   private void take(NodeId from, Siblings siblings, boolean caughtUp) {
     Related fields = fetchesSiblings ? Related.NOTHING : siblings.related();
-    if (fetchesSiblings) {
+    if (fetchesSiblings && caughtUp) { // an old disk may have what was deleted and collected
       PeerMessage.Question store = new PeerMessage.Store(0, key, siblings, epoch);
       shared.peers().ask(shared.self(), store, shared.budgetMillis(running.deadlineNanos()));
     }

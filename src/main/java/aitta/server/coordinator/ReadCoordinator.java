@@ -6,7 +6,9 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.ReadRound;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
+import aitta.core.version.ClientView;
 import aitta.core.version.Precondition;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import java.util.ArrayList;
@@ -219,8 +221,16 @@ final class ReadCoordinator implements Coordinator {
         running,
         outcome ->
             outcome instanceof Outcome.PreconditionFailed failed
-                ? new Outcome.ReadDone(failed.current(), answered, route.owners().size(), hasFields)
+                ? judged(failed.current(), answered)
                 : outcome);
+  }
+
+  /** The leader sums up the fields of an object; they may have come since the owners were asked. */
+  private Outcome judged(Siblings current, int answered) {
+    boolean showsFields =
+        ClientView.of(current, false, shared.clock().millis()) == ClientView.Fields.INSTANCE;
+    Siblings row = request.key().isPart() ? current : current.with(Related.NOTHING);
+    return new Outcome.ReadDone(row, answered, route.owners().size(), hasFields || showsFields);
   }
 
   private void ask(ReadRound.Ask ask) {

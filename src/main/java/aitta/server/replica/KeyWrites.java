@@ -5,6 +5,7 @@ import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.ObjectLife;
@@ -71,7 +72,10 @@ final class KeyWrites {
     shared.clock().observe(incoming.highestTimestamp());
     if (key.isPart()) {
       joinObject(key.object(), incoming.related().ends());
-      if (isCaughtUp.getAsBoolean()) { // its coordinator may have missed that the object expired
+      // Its coordinator may have missed that the object expired. Not so if it only comes late: then
+      // it is this owner that may have missed a touch.
+      long expires = ObjectEnd.of(siblings.newest(key.object())).expiresAtMillis();
+      if (expires <= HybridTime.millis(incoming.highestTimestamp()) && isCaughtUp.getAsBoolean()) {
         updateExpiry(key.object(), 0, 0);
       }
       current = siblings.newest(key);

@@ -203,6 +203,7 @@ public final class VersionAssignment {
   public static AssignedVersion conditional(
       Siblings current, Request.Write write, Dot dot, long above, long nowMillis) {
     long floor = Math.max(above, current.highestTimestamp());
+    floor = Math.max(floor, current.related().newest().timestamp()); // of the fields that it ends
     Siblings object = current.related().object();
     if (object != null) { // a later write of its object ends such a field, see ObjectEnd
       floor = Math.max(floor, object.highestTimestamp());
@@ -261,7 +262,7 @@ public final class VersionAssignment {
                 content.value());
     return write.key().isPart()
         ? version
-        : version.after(ObjectEnd.of(current).ended(HybridTime.millis(timestamp)).orLater(seen));
+        : version.after(ObjectEnd.of(current).ended(HybridTime.millis(timestamp), seen));
   }
 
   /** Time to live of a field is that of its object. */

@@ -50,7 +50,6 @@ class ContextTokensTest {
     assertThat(tokens.decode(KEY, tokens.encode(KEY, row.seen(999))).ended().millis()).isZero();
     ClientContext seen = tokens.decode(KEY, tokens.encode(KEY, row.seen(1000)));
     assertThat(seen.ended().millis()).isEqualTo(1000);
-    assertThat(HybridTime.millis(seen.timestamp())).isGreaterThan(1000);
   }
 
   @Test

@@ -30,13 +30,6 @@ class ObjectEndTest {
       return this;
     }
 
-    Owner touch(long until, long now) {
-      Dot dot = new Dot(writer, ++counter);
-      Version life = ObjectLife.timeToLive(row, dot, HybridTime.ofMillis(now), until);
-      row = row.write(ObjectLife.timesToLive(row).context(), life);
-      return this;
-    }
-
     /** Begins a number. */
     Owner add(String number, long now, long until) {
       Dot dot = new Dot(writer, ++counter);
@@ -339,16 +332,15 @@ class ObjectEndTest {
     assertThat(SiblingsFormat.decode(SiblingsFormat.encode(field))).isEqualTo(field);
   }
 
-  /** B has the longer time to live, and gets a late message after that has run out. */
+  /**
+   * A client has read a 404 from an owner that had missed a prolongation, or whose clock is ahead.
+   */
   @Test
-  void theEndOfALifeThatWasShortenedIsNotThatOfTheNextObject() {
-    b.row = a.live(2000, 900).row;
-    a.touch(1000, 950).live(0, 1100);
-    b.live(0, 2100);
-    assertThat(isShown(a.row.join(b.row), 960, 2200)).isFalse();
-    assertThat(isShown(a.row.join(b.row), 1100, 2200)).isTrue();
-    assertThat(ClientView.of(a.add("7", 1200, 0).row.join(b.row), false, 2200))
-        .isInstanceOf(ClientView.One.class);
+  void anEndThatAClientTellsOfCountsUnlessItIsKnownToBeNone() {
+    ObjectEnd.Ended seen = a.live(1000, 900).row.seen(1100).ended();
+    assertThat(ObjectEnd.of(Siblings.EMPTY).ended(1100, seen)).isEqualTo(seen);
+    assertThat(ObjectEnd.of(Siblings.EMPTY).ended(999, seen).millis()).isZero();
+    assertThat(ObjectEnd.of(a.live(2000, 950).row).ended(1100, seen).millis()).isZero();
   }
 
   @Test
