@@ -21,8 +21,9 @@ public final class Salvage {
   private final Rows damaged;
   private final Predicate<RuntimeException> isDamage;
   private final Deque<Iterator<Key>> names = new ArrayDeque<>();
-  private final Deque<Iterator<Row>> fields = new ArrayDeque<>(); // of the object
   private StoredObject object; // being copied; null for none
+  private Iterator<Row> fields; // of the object
+  private long copied; // of its fields
 
   /**
    * @param isDamage whether a failure says that some of these rows cannot be read
@@ -84,10 +85,9 @@ public final class Salvage {
     }
     if (key == null) {
       names.pop();
-    } else if (object != null && object.kind() != Kind.VALUE) {
-      for (byte[] prefix : Layout.OF_GENERATIONS) {
-        fields.add(Scan.of(damaged, Layout.numbered(prefix, object.generation())).iterator());
-      }
+    } else if (object != null) {
+      fields = Scan.of(damaged, Layout.numbered(Layout.FIELDS, object.generation())).iterator();
+      copied = 0;
     }
   }
 
@@ -95,22 +95,29 @@ public final class Salvage {
   private void copyRow(Transaction step) {
     byte[] ended = Layout.numbered(Layout.ENDED, object.generation());
     try {
-      if (fields.isEmpty()) {
+      // By the count, since a scan finds its end in the row behind it, which may be damaged.
+      if (copied < object.count() && fields.hasNext()) {
+        step.put(ended, new byte[0]);
+        copyField(step, fields.next());
+      } else {
         step.put(ended, null);
         new ObjectStore(step).replace(null, object);
         object = null;
-      } else if (fields.peek().hasNext()) {
-        Row row = fields.peek().next();
-        step.put(ended, new byte[0]);
-        step.put(row.name(), row.value());
-      } else {
-        fields.pop();
       }
     } catch (RuntimeException e) {
       requireDamage(e);
-      fields.clear();
       object = null;
     }
+  }
+
+  private void copyField(Transaction step, Row row) {
+    copied++;
+    if (object.kind() == Kind.RANKING && step.get(row.name()) == null) { // else counted before
+      Fields.Field member = Fields.Field.of(row);
+      new Ranking(new ObjectStore(step), object.key())
+          .index(object.generation(), member.name(), null, member.value(), copied);
+    }
+    step.put(row.name(), row.value());
   }
 
   private void requireDamage(RuntimeException e) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.Ranking;
 import aitta.core.strong.Transaction;
 import aitta.server.replica.TestSystem;
 import aitta.server.storage.Corruptions;
@@ -38,6 +39,7 @@ class DamagedOnlyCopyTest {
   private LogUnderTest log;
   private volatile Predicate<String> isDamaged = row -> false;
   private volatile boolean canDrop = true;
+  private int keysOfRedis;
   private final AtomicInteger drops = new AtomicInteger();
 
   @BeforeEach
@@ -97,6 +99,50 @@ class DamagedOnlyCopyTest {
     expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
   }
 
+  @Test
+  void damageBehindTheFieldsOfAnObjectDoesNotLoseIt() {
+    isDamaged = row -> row.matches("(?s)\0So.*barley|\0Sk.*");
+    start(TABLE);
+    log.delete(key("barley"));
+    acceptLoss();
+    expect("cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
+  }
+
+  @Test
+  void indexOfARankingIsMadeAnewThoughTheSalvageBeginsAgain() {
+    int members = 1_100; // so many are counted by parts
+    start(TABLE);
+    List<String> words = new ArrayList<>(List.of("ZADD", "yields"));
+    for (int i = 0; i < members; i++) {
+      words.addAll(List.of(Integer.toString(-i), "field" + i));
+    }
+    log.run(LogUnderTest.command(words.toArray(String[]::new)));
+    keysOfRedis++;
+    await().atMost(PATIENCE).until(() -> log.rows().size() > 2 * members);
+    system.stop(log.actor);
+    AtomicInteger reads = new AtomicInteger();
+    isDamaged =
+        row -> {
+          if (row.matches("(?s)\0Sf.*field999") && reads.incrementAndGet() == 1) {
+            throw new DiskFullException("breaks off before the last member", null);
+          }
+          return row.matches("(?s)\0h|\0S[cn].*");
+        };
+    start(TABLE);
+    acceptLoss();
+    expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
+    assertThat(reads).hasValueGreaterThan(1);
+    try (StoredRows rows = new StoredRows(TABLE.next(), system.store())) {
+      Ranking ranking =
+          new ObjectStore(new Transaction(rows, 0, 0)).ranking(Key.of("redis-0", "yields"));
+      assertThat(ranking.byScore(false)).hasSize(members);
+      for (int i = 0; i < members; i += 99) {
+        assertThat(ranking.rank(("field" + i).getBytes(StandardCharsets.UTF_8)))
+            .isEqualTo(members - 1 - i);
+      }
+    }
+  }
+
   private void acceptLoss() {
     await().atMost(PATIENCE).until(() -> log.states.waiting().length == 1);
     log.actor.tell(LogReplica.Order.ACCEPT_LOSS);
@@ -114,7 +160,7 @@ class DamagedOnlyCopyTest {
       assertThat(objects.lastChange(key("new"))).isGreaterThan(objects.lastChange(key("last")));
     }
     assertThat(found).containsExactly(names);
-    assertThat(tables.size(List.of(RANGE)).keys()).isEqualTo(names.length);
+    assertThat(tables.size(List.of(RANGE)).keys()).isEqualTo(names.length + keysOfRedis);
     assertThat(tables.isWhole(RANGE)).isTrue();
     assertThat(system.store().tables()).containsExactly(TABLE.next());
     assertThat(log.states.waiting()).isEmpty();
