@@ -1,5 +1,7 @@
 package aitta.server.log;
 
+import aitta.core.codec.Input;
+import aitta.core.log.HardState;
 import aitta.core.log.Members;
 import aitta.core.log.Message;
 import aitta.core.log.Saved;
@@ -217,7 +219,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       startsAnew(damaged.why());
     } else if (message == Due.START) {
       events.start(table, this);
-    } else if (message == Order.ACCEPT_LOSS && isDamaged() && isOnlyOwner()) {
+    } else if (message == Order.ACCEPT_LOSS && isDamaged() && hasOnlyCopy()) {
       getContext().getLog().warn("{}: an operator has accepted the loss of what is damaged", table);
       stop();
       shared.states().noteDamage(table.range(), false);
@@ -231,7 +233,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       if (log != null) {
         log.reach(before, reachable);
       }
-      if (isDamaged() && !isOnlyOwner()) {
+      if (isDamaged() && !hasOnlyCopy()) {
         shared.states().noteDamage(table.range(), false);
         if (log == null) {
           events.start(table, this);
@@ -324,8 +326,8 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   private boolean replaces(Throwable why) {
     if (!Refusals.isDamageOfDisk(why)) {
       return false;
-    } else if (log == null ? isOnlyOwner() : !log.isReplicated()) {
-      if (isOnlyOwner() && !isDamaged()) {
+    } else if (log == null ? hasOnlyCopy() : !log.isReplicated()) {
+      if (hasOnlyCopy() && !isDamaged()) {
         getContext().getLog().error(DAMAGED.formatted(table.range()), why);
         shared.states().noteDamage(table.range(), true);
       }
@@ -346,9 +348,22 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     return shared.states().isDamaged(table.range());
   }
 
-  private boolean isOnlyOwner() {
+  private boolean hasOnlyCopy() {
     return shared.members().apply(table.range()).owners().equals(List.of(shared.self()))
-        && shared.store().mark(table).isPresent();
+        && shared.store().mark(table).isPresent()
+        && !isHalfCopied();
+  }
+
+  /** Whether the table is known to be on its way from another owner, who has all of it. */
+  private boolean isHalfCopied() {
+    try {
+      byte[] row = shared.store().get(table, LogTable.STATE);
+      return row != null
+          && LogFormat.readState(new Input(row)).table() == HardState.Table.COPYING
+          && !LogSalvage.isUnfinished(shared.store(), table);
+    } catch (CorruptionException e) {
+      return false;
+    }
   }
 
   private void stop() {

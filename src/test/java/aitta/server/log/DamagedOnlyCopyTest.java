@@ -4,6 +4,8 @@ import static aitta.server.log.LogUnderTest.RANGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.core.log.HardState;
+import aitta.core.log.Position;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.strong.ObjectStore;
@@ -21,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -40,6 +43,7 @@ class DamagedOnlyCopyTest {
   private volatile Predicate<String> isDamaged = row -> false;
   private volatile boolean canDrop = true;
   private int keysOfRedis;
+  private volatile HardState state; // read instead of the stored one; null for that
   private final AtomicInteger drops = new AtomicInteger();
 
   @BeforeEach
@@ -143,6 +147,16 @@ class DamagedOnlyCopyTest {
     }
   }
 
+  /** The range is on its way here: the owner before has all of it. */
+  @Test
+  void halfCopiedTableIsReplacedUnasked() {
+    state = new HardState(1, 1, null, Position.START, HardState.Table.COPYING, false);
+    isDamaged = row -> row.equals("\0z");
+    start(TABLE);
+    await().atMost(PATIENCE).until(() -> drops.get() > 0 || log.states.isDamaged(RANGE));
+    assertThat(log.states.isDamaged(RANGE)).isFalse();
+  }
+
   private void acceptLoss() {
     await().atMost(PATIENCE).until(() -> log.states.waiting().length == 1);
     log.actor.tell(LogReplica.Order.ACCEPT_LOSS);
@@ -188,6 +202,9 @@ class DamagedOnlyCopyTest {
           boolean isOfTable = arguments != null && TABLE.equals(arguments[0]);
           if (isOfTable && method.getName().equals("get")) {
             check((byte[]) arguments[1]);
+            if (state != null && Arrays.equals(LogTable.STATE, (byte[]) arguments[1])) {
+              return LogFormat.encode(state);
+            }
           }
           return isOfTable && result instanceof RowScan scan ? damaged(scan) : result;
         });
