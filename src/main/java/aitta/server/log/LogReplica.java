@@ -150,8 +150,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       RowLog events) {
     super(context);
     context.setLoggerName(LogReplica.class);
-    // A salvage that has begun is not taken back.
-    this.table = shared.store().mark(table.next()).isPresent() ? table.next() : table;
+    this.table = LogSalvage.tableInUse(shared.store(), table);
     this.shared = shared;
     this.timers = timers;
     this.events = events;

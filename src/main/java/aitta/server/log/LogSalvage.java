@@ -60,6 +60,15 @@ final class LogSalvage {
     phase = store.mark(damaged).isPresent() ? Phase.BEGIN : Phase.COPY;
   }
 
+  /** The table after this one if a salvage is known to have begun: that is not taken back. */
+  static TableId tableInUse(RowStore store, TableId table) {
+    try {
+      return store.mark(table.next()).isPresent() ? table.next() : table;
+    } catch (CorruptionException e) {
+      return table;
+    }
+  }
+
   /** Whether a table is being filled in this way. */
   static boolean isUnfinished(RowStore store, TableId table) {
     return store.get(table, LogTable.SALVAGED) != null;

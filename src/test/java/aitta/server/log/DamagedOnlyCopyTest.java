@@ -42,6 +42,7 @@ class DamagedOnlyCopyTest {
   private LogUnderTest log;
   private volatile Predicate<String> isDamaged = row -> false;
   private volatile boolean canDrop = true;
+  private volatile boolean isNextMarkDamaged;
   private int keysOfRedis;
   private volatile HardState state; // read instead of the stored one; null for that
   private final AtomicInteger drops = new AtomicInteger();
@@ -157,6 +158,13 @@ class DamagedOnlyCopyTest {
     assertThat(log.states.isDamaged(RANGE)).isFalse();
   }
 
+  @Test
+  void logStartsThoughTheMarkOfItsNextTableCannotBeRead() {
+    isNextMarkDamaged = true;
+    start(TABLE);
+    assertThat(log.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
+  }
+
   private void acceptLoss() {
     await().atMost(PATIENCE).until(() -> log.states.waiting().length == 1);
     log.actor.tell(LogReplica.Order.ACCEPT_LOSS);
@@ -198,6 +206,11 @@ class DamagedOnlyCopyTest {
     return proxy(
         RowStore.class,
         (proxy, method, arguments) -> {
+          if (isNextMarkDamaged
+              && method.getName().equals("mark")
+              && TABLE.next().equals(arguments[0])) {
+            throw Corruptions.of(TABLE.next());
+          }
           Object result = method.invoke(system.store(), arguments);
           boolean isOfTable = arguments != null && TABLE.equals(arguments[0]);
           if (isOfTable && method.getName().equals("get")) {
