@@ -138,7 +138,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   private final RowLog events;
   private TableId table;
   private Set<NodeId> reachable;
-  private OpenLog log; // null while the events are replayed
+  private OpenLog log; // null while the events are replayed, or damage has stopped it
   private LogSalvage salvage; // null for none
   private final List<Command> early = new ArrayList<>(); // what has come meanwhile
 
@@ -380,7 +380,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     RowsChanged salvaged = salvage == null ? null : salvage.next();
     if (salvaged != null) {
       events.append(salvaged);
-    } else if (salvage != null || !log.written()) {
+    } else if (salvage != null || log != null && !log.written()) {
       stop();
       events.start(table, this);
     }
