@@ -148,15 +148,10 @@ class AdditionTest {
     assertThat(cluster.node("d").ask(add(1))).isInstanceOf(Outcome.WriteDone.class);
   }
 
-  /** The first owner has missed that the value became a number, and says so late. */
+  /** The refusal of the first owner comes late, and the value has become a number since. */
   @Test
   void aRefusalIsNoAnswerOnceAnotherOwnerMayHaveAdded() {
-    NodeId stale = new NodeId("b"); // which d asks first
     cluster.node("c").ask(FakeReplicas.putAt("words", ConsistencyLevel.ALL, true));
-    cluster.network.silence(stale);
-    cluster.node("c").ask(FakeReplicas.putAt("1", ConsistencyLevel.QUORUM, true));
-    cluster.settle();
-    cluster.network.wake(stale);
     AtomicBoolean goesOn = new AtomicBoolean();
     cluster.network.holdWhere(
         (to, envelope) -> {
@@ -167,9 +162,22 @@ class AdditionTest {
           return envelope.message() instanceof PeerMessage.Forwarded;
         });
     CompletableFuture<Outcome> addition = cluster.node("d").submit(add(1));
-    cluster.passUntil(() -> goesOn.get() && cluster.network.heldCount() == 1);
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    cluster.node("c").ask(FakeReplicas.putAt("1", ConsistencyLevel.ALL, true));
+    cluster.passUntil(goesOn::get);
     cluster.network.release();
     assertThat(cluster.get(addition)).isInstanceOf(Outcome.QuorumNotMet.class);
+  }
+
+  @Test
+  void anOwnerThatHasMissedThatTheValueBecameANumberAsksBeforeItRefuses() {
+    NodeId stale = new NodeId("b");
+    cluster.node("c").ask(FakeReplicas.putAt("words", ConsistencyLevel.ALL, true));
+    cluster.network.silence(stale);
+    cluster.node("c").ask(FakeReplicas.putAt("1", ConsistencyLevel.QUORUM, true));
+    cluster.settle();
+    cluster.network.wake(stale);
+    assertThat(cluster.node("b").ask(add(1))).isInstanceOf(Outcome.WriteDone.class);
   }
 
   /** Its owner has missed that the number was set, and its clock is behind. */
