@@ -75,6 +75,8 @@ class GrowingFormatsTest {
           Map.entry("server.hint.HintState", "a note: HintFormatTest"),
           Map.entry(
               "server.membership.directory.AtomicFile", "has a checksum: GoldenDirectoryTest"),
+          Map.entry("server.log.LogReplica", "reads what LogFormat writes"),
+          Map.entry("server.log.LogSalvage", "reads what LogFormat writes"),
           Map.entry("server.log.LogTable", "reads what LogFormat writes"),
           Map.entry("server.log.LogTables", "reads what LogFormat writes"),
           Map.entry("server.membership.directory.DirectoryFingerprint", "reads the beginning"),

@@ -87,6 +87,7 @@ class RepairSchedulerTest {
   }
 
   private void compareReturned(ActorRef<RepairScheduler.Command> scheduler) {
+    cluster.settle(); // an exchange that still runs would be due once more
     scheduler.tell(new RepairScheduler.CompareReturned(Set.of()));
     cluster.settle();
   }
