@@ -74,7 +74,7 @@ class FlawsTest extends SimulationTestBase {
               "the time to live of a conditional field brings back what has expired", 3500000073L),
           Map.entry(
               "a lone client's addition is refused for what one owner has not seen replaced",
-              4750000003L),
+              4750000078L),
           Map.entry("an addition brings no time to live", 4000000096L),
           Map.entry("an addition supersedes a time to live that it has not seen", 4000000810L),
           Map.entry("an addition brings back what has expired", 4000000138L),

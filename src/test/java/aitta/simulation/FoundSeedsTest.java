@@ -186,6 +186,8 @@ class FoundSeedsTest extends SimulationTestBase {
     "4750005829, the context of a page named a renewed total, which outlived the delete",
     "4750004561, a number beside the time to live of fields ended only if somebody wrote that down",
     "4750005517, a number that fields had hidden showed again after their expiry",
+    "4750113473, an owner that had missed a value ended the additions to it with an earlier one",
+    "3500203469, a conditional field was expected to outlive a cut-off delete with a later time",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

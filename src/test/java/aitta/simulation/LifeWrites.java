@@ -123,7 +123,8 @@ final class LifeWrites {
       if (other == except || other.isRefused) {
         continue;
       }
-      if (replaces && other.latest() >= field.asked && other.asked < until) {
+      long skew = field.isConditional ? skewOf(other) : 0; // such a field ends by its time
+      if (replaces && other.latest() + skew >= field.asked && other.asked < until) {
         return false;
       }
       if (other.ttl != 0 && other.asked < until && mayEnd(other, field, until)) {

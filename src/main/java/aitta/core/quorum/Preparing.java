@@ -74,10 +74,10 @@ final class Preparing extends WritePhase {
    * them, and goes by what it knows only if they do not answer.
    */
   @Override
-  public void confirmExpiry() {
+  public void confirmExpiry(Key row) {
     hasAskedExpiry = true;
     reading = Reading.EXPIRY;
-    write.add(new WriteStep.ReadRow(write.request.key())); // a field comes with its object
+    write.add(new WriteStep.ReadRow(row));
   }
 
   /**

@@ -149,10 +149,12 @@ final class KeyWrites {
       message.waiting().assigned(new WaitingWrite.Assigned(version));
       return;
     }
-    if ((key.isPart() || write.adds())
-        && message.waiting().mayConfirmExpiry()
-        && ObjectLife.isOver(siblings.newest(key.object()), now)) {
-      message.waiting().assigned(new WaitingWrite.Assigned(NextVersion.Expired.INSTANCE));
+    boolean mayAsk = (key.isPart() || write.adds()) && message.waiting().mayConfirmExpiry();
+    Siblings object = mayAsk ? siblings.newest(key.object()) : Siblings.EMPTY;
+    if (mayAsk && ObjectLife.isOver(object, now)) {
+      // A field comes with the tombstones of its object, and spares others a look at all fields.
+      Key row = object.versions().stream().allMatch(Version::deleted) ? key : key.object();
+      message.waiting().assigned(new WaitingWrite.Assigned(new NextVersion.Expired(row)));
       return;
     }
     Key conflict = parts.conflict(write, now);

@@ -185,7 +185,7 @@ class PlainWriteTest {
   void otherOwnersAreAskedOnceAboutAnExpiryAndNeedNotAnswer() {
     overwrite.steps();
     assertThat(overwrite.at(0).mayConfirmExpiry()).isTrue();
-    overwrite.at(0).confirmExpiry();
+    overwrite.at(0).confirmExpiry(KEY);
     assertThat(overwrite.steps()).containsExactly(new WriteStep.ReadRow(KEY));
     overwrite.at(0).contextRead(ClientContext.NOTHING, false);
     assertThat(overwrite.steps()).containsExactly(new WriteStep.Assign(ClientContext.NOTHING));
