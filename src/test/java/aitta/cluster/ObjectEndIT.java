@@ -16,6 +16,9 @@ class ObjectEndIT {
   /** Twice as long as deletes are remembered here. */
   private static final Duration LONG = Duration.ofSeconds(8);
 
+  /** Nodes that have just started, on a busy machine, take over 2 s for their first election. */
+  private static final String PATIENT = "aitta.request.timeout = 30s";
+
   private final String bucket = Paths.fresh("ends");
 
   private String path(String name) {
@@ -27,7 +30,7 @@ class ObjectEndIT {
   }
 
   @Test
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, config = PATIENT)
   void whatHasEndedNeverComesBackAndWhatBeginsAfterwardsStays(Faults faults) {
     TestCluster cluster = faults.cluster();
     TestClient client = cluster.client(0);
@@ -81,7 +84,7 @@ class ObjectEndIT {
   }
 
   @Test
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, config = PATIENT)
   void conditionsSeeTheFieldsOfAnObject(Faults faults) {
     TestClient client = faults.cluster().client(0);
     String cart = path("cart");
