@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,26 @@ class KeyStreamReaderTest {
     }
   }
 
+  /** Many rounds, as the JDK's threads see the head and the break in either order. */
+  @Test
+  void aBreakRightBehindTheHeadIsOneOfTheStream() {
+    try (RawNode node = new RawNode((number, out) -> begin(out));
+        AittaClient client = node.client(MAX)) {
+      List<CompletableFuture<List<String>>> listings =
+          Stream.generate(
+                  () ->
+                      CompletableFuture.supplyAsync(
+                          () -> read(client, ListOptions.DEFAULT),
+                          task -> new Thread(task).start()))
+              .limit(40)
+              .toList();
+      for (CompletableFuture<List<String>> listing : listings) {
+        assertThatThrownBy(listing::join).hasMessageContaining("breaks off");
+      }
+      assertThat(node.asked()).hasSize(40 * 6);
+    }
+  }
+
   @Test
   void aStreamWithoutProgressFails() {
     try (RawNode node =
@@ -116,7 +137,7 @@ class KeyStreamReaderTest {
       assertThatThrownBy(keys::hasNext)
           .isInstanceOf(NoAnswerException.class)
           .hasMessageContaining("breaks off");
-      assertThat(node.asked()).hasSizeBetween(3, 10);
+      assertThat(node.asked()).hasSize(6);
     }
   }
 

@@ -29,7 +29,7 @@ final class RawNode implements AutoCloseable {
   RawNode(Script script) {
     this.script = script;
     try {
-      server = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
+      server = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -40,32 +40,47 @@ public final class HttpTransport {
    * @return fails with the original exception, without wrappers
    */
   CompletableFuture<HttpReply> send(URI node, HttpCall call, Duration limit) {
-    CompletableFuture<HttpResponse<HttpReply>> exchange =
-        http.sendAsync(request(node, call), info -> body(call, info));
     CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+    CompletableFuture<HttpResponse<HttpReply>> exchange =
+        http.sendAsync(request(node, call), info -> body(call, info, reply));
     exchange.whenComplete(
         (answer, failure) -> {
-          if (failure != null) {
-            reply.completeExceptionally(unwrapped(failure));
-          } else {
+          if (failure == null) {
             reply.complete(answer.body());
+          } else if (!reply.completeExceptionally(unwrapped(failure))) {
+            // Lines have begun, and the JDK may not tell them.
+            reply.thenAccept(begun -> begun.lines().onError(unwrapped(failure)));
           }
         });
     reply.orTimeout(Math.max(1, limit.toMillis()), TimeUnit.MILLISECONDS);
-    reply.whenComplete((done, failure) -> exchange.cancel(true)); // no effect if it has ended
+    reply.whenComplete(
+        (done, failure) -> {
+          if (failure != null) {
+            exchange.cancel(true);
+          }
+        });
     return reply;
   }
 
-  /** Reads the body into memory, or line by line if requested and available. */
-  private BodySubscriber<HttpReply> body(HttpCall call, ResponseInfo info) {
+  /**
+   * Reads the body into memory, or line by line if requested and available.
+   *
+   * @param reply completed here if lines follow. Else a break right behind the head would fail the
+   *     request or the lines, by the order of the JDK's threads
+   */
+  private BodySubscriber<HttpReply> body(
+      HttpCall call, ResponseInfo info, CompletableFuture<HttpReply> reply) {
     boolean isLines =
         info.headers().firstValue("Content-Type").filter(HttpCall.LINES::equals).isPresent();
     Supplier<AnswerTooLargeException> refusal =
         () -> new AnswerTooLargeException(call.what(), !call.isRead(), maxBytes);
     if (call.isScan() && info.statusCode() == 200 && isLines) {
-      return BodySubscribers.mapping(
-          new LineBody(maxBytes, refusal),
-          lines -> new HttpReply(info.statusCode(), info.headers(), NOTHING, lines));
+      LineBody lines = new LineBody(maxBytes, refusal);
+      HttpReply begun = new HttpReply(info.statusCode(), info.headers(), NOTHING, lines);
+      if (!reply.complete(begun)) {
+        lines.close(); // too late
+      }
+      return BodySubscribers.mapping(lines, same -> begun);
     }
     return BodySubscribers.mapping(
         new BoundedBody(info, maxBytes, refusal),

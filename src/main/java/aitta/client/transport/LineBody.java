@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -26,6 +27,7 @@ public final class LineBody implements BodySubscriber<LineBody> {
 
   private final BlockingQueue<Object> arrived = new ArrayBlockingQueue<>(MAX_WAITING);
   private final ByteArrayOutputStream line = new ByteArrayOutputStream(256);
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
   private final int longest;
   private final Supplier<? extends RuntimeException> refusal;
   private List<ByteBuffer> buffers = List.of();
@@ -65,12 +67,19 @@ public final class LineBody implements BodySubscriber<LineBody> {
 
   @Override
   public void onError(Throwable failure) {
-    arrive(failure);
+    end(failure);
   }
 
   @Override
   public void onComplete() {
-    arrive(END);
+    end(END);
+  }
+
+  /** A failure may be told twice: by the body, and by the exchange. */
+  private void end(Object how) {
+    if (!hasEnded.getAndSet(true)) {
+      arrive(how);
+    }
   }
 
   private void arrive(Object next) {
