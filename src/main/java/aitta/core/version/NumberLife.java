@@ -68,19 +68,21 @@ final class NumberLife {
     long written = version.lastModifiedMillis();
     long until = version.expiresAtMillis();
     if (!(version.additions() instanceof Total)) {
-      until = until == 0 ? ObjectValues.withFields(version, versions).expiresAtMillis() : until;
+      until = ObjectValues.withFields(version, versions).expiresAtMillis();
       return new Life(written, until == 0 ? NEVER : until);
     }
     long since = version.askedMillis();
-    if (isDeletedWithin(new Life(since, written))) {
-      since = written;
-      until = version.ownExpiryMillis();
+    if (versions.stream().anyMatch(one -> isDeleteBetween(since, one, version))) {
+      return version.ownExpiryMillis() == 0 ? null : new Life(written, version.ownExpiryMillis());
     }
     return until == 0 ? null : new Life(since, until);
   }
 
-  private boolean isDeletedWithin(Life life) {
-    return versions.stream().anyMatch(one -> isDelete(one) && life.has(one.lastModifiedMillis()));
+  /** By timestamps: a total that an owner has objected to follows the delete in its millisecond. */
+  private static boolean isDeleteBetween(long sinceMillis, Version version, Version total) {
+    return isDelete(version)
+        && sinceMillis < version.lastModifiedMillis()
+        && version.timestamp() < total.timestamp();
   }
 
   private static boolean isDelete(Version version) {
@@ -88,7 +90,8 @@ final class NumberLife {
   }
 
   private boolean isStale(Life life) {
-    return life.until() != NEVER && isDeletedWithin(life);
+    return life.until() != NEVER
+        && versions.stream().anyMatch(one -> isDelete(one) && life.has(one.lastModifiedMillis()));
   }
 
   private boolean isEnd(long millis) {

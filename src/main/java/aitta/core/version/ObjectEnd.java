@@ -84,15 +84,19 @@ public final class ObjectEnd {
 
   /**
    * When a version makes its object expire, ms since 1970; 0 for never. The expiry of a value does
-   * not count if it has a sibling without one.
+   * not count if it has a sibling without one, or ends earlier with the fields beside it.
    */
   private static long expiryBy(List<Version> versions, Version version) {
+    long expires = version.expiresAtMillis();
+    if (expires == 0 || version.deleted() || versions.size() == 1) {
+      return expires;
+    }
     boolean isOutlived =
-        version.expiresAtMillis() != 0
-            && !version.deleted()
-            && versions.stream()
-                .anyMatch(one -> !one.deleted() && one.expiresAtMillis() == 0 && endsLife(one));
-    return isOutlived ? 0 : version.expiresAtMillis();
+        versions.stream()
+            .anyMatch(one -> !one.deleted() && one.expiresAtMillis() == 0 && endsLife(one));
+    boolean endsWithFields =
+        endsLife(version) && ObjectValues.withFields(version, versions).expiresAtMillis() < expires;
+    return isOutlived || endsWithFields ? 0 : expires;
   }
 
   /** Whether a version only says when the fields of an object end. */
@@ -251,11 +255,11 @@ public final class ObjectEnd {
    *
    * @param sent the field, with what its writer knows of the object
    */
-  public boolean isMissedBy(Siblings sent, long nowMillis) {
+  public boolean isMissedBy(Siblings sent) {
     Siblings known = sent.related().object();
     long expires = known == null ? 0 : of(known).expiresAtMillis();
-    boolean isLost = expires > nowMillis && expires > expiresAtMillis;
     long newest = sent.highestTimestamp();
+    boolean isLost = expires > HybridTime.millis(newest) && expires > expiresAtMillis;
     return (isLost || newest < replacedAt)
         && sent.versions().stream()
             .filter(one -> one.timestamp() == newest && (isLost || !one.deleted()))

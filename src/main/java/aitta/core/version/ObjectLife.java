@@ -92,14 +92,16 @@ public final class ObjectLife {
   /** Whether nothing of the object's row is live any more, since it has expired. */
   public static boolean isOver(Siblings object, long nowMillis) {
     long expires = ObjectEnd.of(object).expiresAtMillis();
-    List<Version> versions = object.versions();
-    boolean hasStaleValue = // it has expired, too, though a delete has missed it
-        !object.hasLive(nowMillis)
-            && versions.stream()
-                .anyMatch(one -> !one.deleted() && !Numbers.isBeaten(one, versions));
-    return (expires != 0 || hasStaleValue)
-        && expires <= nowMillis
+    return expires <= nowMillis
+        && (expires != 0 || hasStaleValue(object, nowMillis))
         && ClientView.of(object, true, nowMillis) == ClientView.Nothing.INSTANCE;
+  }
+
+  /** Whether a value has expired whose expiry is not that of the object: a delete has missed it. */
+  private static boolean hasStaleValue(Siblings object, long nowMillis) {
+    List<Version> versions = object.versions();
+    return versions.stream().anyMatch(one -> !one.deleted() && !Numbers.isBeaten(one, versions))
+        && !object.hasLive(nowMillis);
   }
 
   /**

@@ -92,7 +92,7 @@ final class KeyWrites {
         joined.versions().size() > 1 || hasFields || hasUnseenTotals(current, incoming);
     boolean isObjectLast = !state.isWaiting(key) && state.isWaiting(key.object());
     ObjectEnd end = key.isPart() ? ObjectEnd.of(siblings.newest(key.object())) : null;
-    boolean lacksObject = end != null && end.isMissedBy(incoming, shared.clock().millis());
+    boolean lacksObject = end != null && end.isMissedBy(incoming);
     pending.waitFor(
         isObjectLast ? key.object() : key, // where the field was there before
         new PendingAcknowledgements.Waiter(

@@ -352,4 +352,24 @@ class ObjectEndTest {
     assertThat(ClientView.of(row, false, 1200)).isEqualTo(new ClientView.One(value));
     assertThat(ClientView.of(row, true, 1200)).isEqualTo(new ClientView.One(value));
   }
+
+  @Test
+  void aValueThatFieldsHideEndsWithThemThoughItsOwnExpiryIsLater() {
+    Siblings row = written(97, 800, 5000).join(b.live(1000, 900).row);
+    assertThat(ObjectEnd.of(row).expiresAtMillis()).isEqualTo(1000);
+    assertThat(row.hasLive(999)).isTrue();
+    assertThat(row.hasLive(1000)).isFalse();
+    assertThat(isShown(row, 1100, 6000)).as("a field of the next object").isTrue();
+  }
+
+  /** A relies on a time to live that B has deleted; its field may arrive after that time. */
+  @Test
+  void aFieldHasMissedTheDeleteOfTheTimeToLiveThatItWasWrittenIn() {
+    b.row = a.live(1000, 800).row;
+    ObjectEnd deleted = ObjectEnd.of(b.delete(850).row);
+    Version field = Life.version(new Dot(99, 1), HybridTime.ofMillis(900), false, "x");
+    assertThat(deleted.isMissedBy(Siblings.of(field).withObject(a.row))).isTrue();
+    Siblings later = Siblings.of(field.writtenAt(HybridTime.ofMillis(1000)));
+    assertThat(deleted.isMissedBy(later.withObject(a.row))).isFalse();
+  }
 }
