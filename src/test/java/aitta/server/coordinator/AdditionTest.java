@@ -180,6 +180,25 @@ class AdditionTest {
     assertThat(cluster.node("b").ask(add(1))).isInstanceOf(Outcome.WriteDone.class);
   }
 
+  /** What only its disk has may have been deleted, and the tombstone be collected since. */
+  @Test
+  void anOwnerThatAsksTakesNoRowFromOneThatIsCatchingUp() {
+    cluster.takeAway("c");
+    cluster.network.silence(new NodeId("a"));
+    cluster.node("b").ask(FakeReplicas.putAt("old", ConsistencyLevel.ONE, true));
+    cluster.settle();
+    cluster.network.wake(new NodeId("a"));
+    cluster.node("b").replica.setCaughtUp(false);
+    var nothing = Request.Supersedes.Nothing.INSTANCE;
+    cluster
+        .node("a")
+        .ask(FakeReplicas.write("words", nothing, null, ConsistencyLevel.ONE, true, false));
+    assertThat(cluster.node("a").ask(add(1))).isInstanceOf(Outcome.QuorumNotMet.class);
+    cluster.settle();
+    Siblings stored = cluster.node("a").replica.stored(FakeReplicas.KEY);
+    assertThat(FakeReplicas.valuesOf(stored)).containsExactly("words");
+  }
+
   /** Its owner has missed that the number was set, and its clock is behind. */
   @ParameterizedTest
   @ValueSource(strings = {"a", "d"})

@@ -13,9 +13,11 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientView;
+import aitta.core.version.Dot;
 import aitta.core.version.Precondition;
 import aitta.core.version.Related;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
@@ -361,6 +363,22 @@ class ConditionalTest {
     cluster.elect("b");
     assertThat(cluster.node("b").ask(putIf("other", NOTHING_LIVE)))
         .isInstanceOf(Outcome.PreconditionFailed.class);
+  }
+
+  /** The owners tell of the field only when the leader asks them. */
+  @Test
+  void aReadThatTheLeaderDecidesTellsOfFieldsAsAnyOtherDoes() {
+    cluster.network.holdWhere((to, envelope) -> FakeNetwork.isStore(envelope));
+    cluster.node("a").ask(within(putIf("half", NOTHING_LIVE), Duration.ofMillis(300)));
+    cluster.network.lose();
+    long later = cluster.node("a").replica.stored(KEY).highestTimestamp() + 1;
+    Version field = Writes.set(Dot.FIRST_RANDOM, 1, "field").versions().get(0).writtenAt(later);
+    Related fields = Related.toFields(Siblings.of(field).context(), field);
+    cluster.nodes.values().forEach(node -> node.replica.hasFields(fields));
+    var done =
+        (Outcome.ReadDone) cluster.node("a").ask(FakeReplicas.read(ConsistencyLevel.ALL, true));
+    assertThat(done.hasFields()).isTrue();
+    assertThat(done.siblings().related()).isEqualTo(Related.NOTHING);
   }
 
   @Test

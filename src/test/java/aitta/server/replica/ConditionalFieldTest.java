@@ -9,6 +9,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Newest;
 import aitta.core.version.ObjectEnd;
+import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
@@ -35,6 +36,17 @@ class ConditionalFieldTest {
       get(replica.assign(Writes.delete(CART)).stored());
       assertThat(ObjectEnd.of(replica.fetch(CART)).hasEnded(field, 0)).isTrue();
     }
+  }
+
+  /** The next leader has only been told of the field, so its clock has not seen it. */
+  @Test
+  void aConditionalDeleteEndsAFieldOfALeaderWhoseClockWasAhead() {
+    Siblings read = Siblings.EMPTY.with(Related.toFields(Siblings.of(field).context(), field));
+    Dot dot = new Dot(Dot.CONDITIONAL, 2);
+    Siblings deleted =
+        VersionAssignment.conditional(read, Writes.delete(CART), dot, 0, System.currentTimeMillis())
+            .siblings();
+    assertThat(ObjectEnd.of(deleted).hasEnded(field, 0)).isTrue();
   }
 
   @Test
