@@ -252,6 +252,15 @@ class BatchTest {
         .containsExactlyInAnyOrder(Key.of("b", "visits"), scores.inRanking("bob"));
   }
 
+  /** An import brings back what an export has read. */
+  @Test
+  void aRankingTakesASumThatIsLongerThanWhatCanBeAdded() throws Exception {
+    String sum = "1" + "0".repeat(40) + "." + "1".repeat(38);
+    JsonNode results =
+        batch(put("scores", sum, "ranking", "ann"), put("scores", sum + "1", "ranking", "bob"));
+    assertThat(statuses(results)).containsExactly("204", "400");
+  }
+
   @Test
   void valuesThatDoNotFitTheirFieldAreRefusedAlone() throws Exception {
     JsonNode results =

@@ -122,7 +122,7 @@ record BatchRequests(
     if (value.length > settings.maxValueBytes() * (key.kind() == PartKind.STREAM ? 4L : 1L)) {
       throw BodySink.tooLarge(settings.maxValueBytes());
     }
-    if (!FieldValues.isExtremeScore(key, value) || !backend.properties(key.bucket()).strong()) {
+    if (!FieldValues.isExportedScore(key, value, backend.properties(key.bucket()).strong())) {
       FieldValues.check(key, value);
     }
     byte[] stored = PartText.stored(key, value);

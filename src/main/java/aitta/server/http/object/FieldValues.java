@@ -13,13 +13,19 @@ final class FieldValues {
   /** Scores beyond decimal numbers, as sorted sets of Redis have them. */
   private static final Pattern EXTREME = Pattern.compile("-?(inf|\\d\\.\\d{1,17}E-?\\d{1,3})");
 
+  /** Scores that additions can make: a sum may be longer than each of its numbers. */
+  private static final Pattern SUM = Pattern.compile("-?\\d{1,60}(\\.\\d{1,38})?");
+
   private FieldValues() {}
 
-  /** Whether a value is such a score. An export has them, and a strong bucket takes them again. */
-  static boolean isExtremeScore(Key key, byte[] value) {
+  /**
+   * Whether a value is a score that an export of such a bucket may have. A batch takes it again.
+   */
+  static boolean isExportedScore(Key key, byte[] value, boolean isStrong) {
     return key.kind() == PartKind.RANKING
-        && value.length <= Numbers.MAX_LENGTH
-        && EXTREME.matcher(new String(value, StandardCharsets.US_ASCII)).matches();
+        && (isStrong ? EXTREME : SUM)
+            .matcher(new String(value, StandardCharsets.US_ASCII))
+            .matches();
   }
 
   /** Refuses a value that does not fit its kind of field. */
