@@ -74,6 +74,23 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     return ClientView.of(siblings, bucket.latest(), bucket.expiryMillis(clock.getAsLong()));
   }
 
+  /**
+   * View for the client of a write. If its version has expired by now, as it was just before: an
+   * addition is told a sum that has it.
+   */
+  private ClientView viewAfter(Outcome.WriteDone done) {
+    Version written = done.siblings().shown(0).find(done.dot());
+    long now = bucket.expiryMillis(clock.getAsLong());
+    if (written == null || written.deleted() || written.isLive(now)) {
+      return ClientView.of(done.siblings(), bucket.latest(), now);
+    }
+    ClientView last =
+        ClientView.of(done.siblings(), bucket.latest(), written.expiresAtMillis() - 1);
+    return last == ClientView.Nothing.INSTANCE // it came so late that it was never live
+        ? new ClientView.One(done.siblings().find(done.dot()))
+        : last;
+  }
+
   private static Version find(ClientView view, String etag) {
     List<Version> versions =
         view instanceof ClientView.One one
@@ -95,8 +112,8 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     String quorum = quorum(done.answered(), done.n());
     if (wantsBody) {
       long now = clock.getAsLong();
-      ClientView view = view(done.siblings());
-      if (view != ClientView.Nothing.INSTANCE) { // else it has already expired or been superseded
+      ClientView view = viewAfter(done);
+      if (view != ClientView.Nothing.INSTANCE) { // else it has already been superseded
         return shown(view, done.siblings().seen(), quorum, () -> SiblingsForm.orJson(accept), now);
       }
     }
@@ -131,14 +148,15 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
    */
   BatchAnswer.Result toOperation(Outcome outcome, BatchItem.Kind kind) {
     if (outcome instanceof Outcome.ReadDone done) {
-      return read(done.siblings());
+      return read(done.siblings(), view(done.siblings()));
     }
     if (outcome instanceof Outcome.PartsRead fields) {
       return FieldAnswers.toOperation(fields, this);
     }
     if (outcome instanceof Outcome.WriteDone done) {
-      BatchAnswer.Result sum = kind == BatchItem.Kind.ADD ? read(done.siblings()) : null;
-      if (sum != null && sum.status() == 200) { // else it has already expired or been superseded
+      BatchAnswer.Result sum =
+          kind == BatchItem.Kind.ADD ? read(done.siblings(), viewAfter(done)) : null;
+      if (sum != null && sum.status() == 200) { // else it has already been superseded
         return sum;
       }
       String etag = kind == BatchItem.Kind.DELETE ? null : done.dot().etag();
@@ -153,9 +171,8 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     return BatchAnswer.Result.of(OutcomeAnswers.refusal(outcome).problem());
   }
 
-  private BatchAnswer.Result read(Siblings siblings) {
+  private BatchAnswer.Result read(Siblings siblings, ClientView view) {
     long now = clock.getAsLong();
-    ClientView view = view(siblings);
     ClientContext seen = siblings.seen(now);
     if (view == ClientView.Nothing.INSTANCE) {
       return BatchAnswer.Result.of(404, null, siblings.isEmpty() ? null : token(seen));

@@ -7,13 +7,19 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.PartPage;
 import aitta.core.quorum.Request;
+import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
+import aitta.core.version.Dot;
+import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.server.http.RawConnection;
 import aitta.server.http.RunningEdge;
 import aitta.server.http.message.HttpDates;
+import aitta.server.replica.VersionAssignment;
+import aitta.server.replica.Writes;
 import aitta.server.settings.BucketSamples;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -316,6 +322,54 @@ class ObjectRoutesTest {
             "PUT " + KEY + "?return=body", "two", "Aitta-Context: none", "Accept: text/html");
     assertThat(beside.status()).isEqualTo(300);
     assertThat(beside.header("aitta-context")).isEqualTo(get().header("aitta-context"));
+  }
+
+  /** Adds 2 for a second, long ago, so the answer comes when that is over. */
+  private static Outcome addedLongAgo(Key key, Siblings held, long assignedMillis) {
+    Request.Write write = Writes.until(Writes.addition(key, "2"), 2000);
+    AssignedVersion made = add(Dot.FIRST_RANDOM, held, write, assignedMillis);
+    return new Outcome.WriteDone(made.siblings(), made.dot(), made.siblings().seen(), 2, 3);
+  }
+
+  private static AssignedVersion add(long writer, Siblings held, Request.Write write, long now) {
+    Dot life = new Dot(writer + 9, 1);
+    return (AssignedVersion)
+        VersionAssignment.withExpiry(
+            write,
+            held,
+            write.untilMillis(),
+            now,
+            until ->
+                write.key().isPart()
+                    ? ObjectLife.updated(Siblings.EMPTY, Siblings.EMPTY, () -> life, until, 0, now)
+                    : held,
+            own ->
+                VersionAssignment.onFallback(
+                    writer, own, write, ClientContext.NOTHING, 0, now, Writes.NO_LIMITS));
+  }
+
+  /** Another owner has added 5 before, at 500 ms. */
+  @ParameterizedTest
+  @CsvSource({
+    "/add,3000,1000,7", // it goes on with that number
+    "/add,900,1000,2", // that had expired
+    "/add,2500,3000,2", // so had this addition when it got its version
+    "/map/f/add,1500,1000,7"
+  })
+  void additionThatHasExpiredByItsAnswerIsToldItsSum(
+      String path, long fiveUntil, long assigned, String sum) throws Exception {
+    Key key = path.equals("/add") ? Key.of("b", "k") : Key.of("b", "k").inMap("f");
+    Request.Write five = Writes.until(Writes.addition(key, "5"), fiveUntil);
+    Siblings held = add(Dot.FIRST_RANDOM + 1, Siblings.EMPTY, five, 500).siblings();
+    Outcome done = addedLongAgo(key, held, assigned);
+    edge.backend.script = request -> CompletableFuture.completedFuture(done);
+    RawConnection.Answer answer = edge.ask("POST " + KEY + path + "?number=2&ttl=1s");
+    assertThat(answer.status()).isEqualTo(200);
+    assertThat(answer.text()).isEqualTo(sum);
+    String batch =
+        "{\"operations\":[{\"op\":\"add\",\"bucket\":\"b\",\"key\":\"k\",\"number\":\"2\"}]}";
+    assertThat(edge.askWithBody("POST /v1/batch", batch, "Content-Type: application/json").text())
+        .contains("\"status\":200", Base64.getEncoder().encodeToString(answer.body()));
   }
 
   @Test
