@@ -116,7 +116,7 @@ final class FieldAnswers {
       ClientView view = ClientView.of(part.siblings(), latest, nowMillis);
       if (part.key().kind() == kind && view != ClientView.Nothing.INSTANCE) {
         fields.add(field(part.key(), view, nowMillis));
-        expires = view instanceof ClientView.One one ? one.version().expiresAtMillis() : expires;
+        expires = expiryOf(view);
       }
     }
     FieldPage document =
@@ -129,6 +129,13 @@ final class FieldAnswers {
                     new String(PartOrder.next(page.last()), StandardCharsets.ISO_8859_1))
                 : null);
     return new Shown(document, expires);
+  }
+
+  /** Expiry of a live field, which is that of its object; a tombstone among siblings has none. */
+  private static long expiryOf(ClientView field) {
+    return field instanceof ClientView.Several several
+        ? several.versions().stream().mapToLong(Version::expiresAtMillis).reduce(0, Math::max)
+        : ((ClientView.One) field).version().expiresAtMillis();
   }
 
   private static PartKind kindOf(PartPage page, long nowMillis) {

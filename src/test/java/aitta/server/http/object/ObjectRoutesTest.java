@@ -372,6 +372,26 @@ class ObjectRoutesTest {
         .contains("\"status\":200", Base64.getEncoder().encodeToString(answer.body()));
   }
 
+  /** An export gives its fields the expiry that their page tells. */
+  @Test
+  void pageWhoseFieldsAllHaveSiblingsTellsWhenItsObjectEnds() throws Exception {
+    long now = System.currentTimeMillis();
+    Key key = Key.of("b", "k").inMap("f");
+    Request.Write write = Writes.until(Writes.add(key, "v"), now + 3_600_000);
+    Siblings one = add(Dot.FIRST_RANDOM, Siblings.EMPTY, write, now).siblings();
+    Siblings both = one.join(add(Dot.FIRST_RANDOM + 1, Siblings.EMPTY, write, now).siblings());
+    Outcome read =
+        new Outcome.PartsRead(
+            new PartPage(List.of(new PartPage.Part(key, both)), new byte[0]),
+            2,
+            3,
+            ClientContext.NOTHING);
+    edge.backend.script = request -> CompletableFuture.completedFuture(read);
+    RawConnection.Answer page = edge.ask("GET " + KEY + "/map");
+    assertThat(page.text()).contains("siblings");
+    assertThat(page.header("aitta-expires")).isEqualTo(HttpDates.header(now + 3_600_000));
+  }
+
   @Test
   void expiryIsShownAndHonoured() throws Exception {
     edge.askWithBody("PUT " + KEY + "?ttl=1h", "x");
