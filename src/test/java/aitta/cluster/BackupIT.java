@@ -17,6 +17,7 @@ import aitta.client.WriteResult;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,12 +39,20 @@ import org.junit.jupiter.api.Test;
 class BackupIT {
   private static final int KEYS = 600;
   private static final Key QUEUE = Key.of("redis-0", "queue");
+  private static final Key VISITS = Key.of("sums", "visits");
+  private static final Key TODAY = Key.of("sums", "today");
+  private static final Key ANN = Key.of("sums", "scores").inRanking("ann");
+  private static final Key CART = Key.of("sums", "cart");
+  private static final WriteOptions PATIENT = // an addition is not repeated
+      WriteOptions.DEFAULT.timeout(Duration.ofSeconds(20));
+  private static final BigDecimal LARGE = new BigDecimal("9".repeat(40));
   private static final int WRITERS = 3;
 
   private Path folder;
   private final AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
   private String seenTwo;
   private String seenLock;
+  private String seenEnd;
   private final int[] before = new int[WRITERS];
 
   private static AittaClient clientOf(TestCluster cluster) {
@@ -92,6 +101,7 @@ class BackupIT {
     folder = cluster.home().resolve("backups");
     try (AittaClient client = clientOf(cluster)) {
       fillOddThings(client);
+      fillNumbers(client);
       AtomicBoolean stop = new AtomicBoolean();
       List<CompletableFuture<Void>> writers = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
@@ -113,6 +123,10 @@ class BackupIT {
       assertThat(aitta.out().lines()).hasSize(4);
       assertThat(aitta.run("backup monday")).isEqualTo(1);
       assertThat(aitta.err()).contains("already");
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> client.get(CART) instanceof ReadResult.Missing);
+      seenEnd = client.get(CART).context();
       CommandLineRun noon = new CommandLineRun(urls(cluster));
       assertThat(noon.run("backup noon --no-wait")).isZero();
       await()
@@ -137,6 +151,20 @@ class BackupIT {
       client.put(numbered(i), Value.text("value " + i));
       acknowledged.incrementAndGet(writer);
     }
+  }
+
+  private static void fillNumbers(AittaClient client) {
+    client.add(CART.inMap("old"), BigDecimal.ONE, PATIENT.ttl(Duration.ofSeconds(1)));
+    WriteOptions days = PATIENT.ttl(Duration.ofDays(9));
+    for (int i = 0; i < 3; i++) {
+      add(client, VISITS, 2);
+      client.add(TODAY, new BigDecimal("0.5"), days);
+      client.add(ANN, LARGE, days);
+    }
+  }
+
+  private static BigDecimal add(AittaClient client, Key key, int number) {
+    return client.add(key, BigDecimal.valueOf(number), PATIENT);
   }
 
   private void fillOddThings(AittaClient client) {
@@ -188,6 +216,7 @@ class BackupIT {
       assertThat(aitta.out().lines().toList().get(1).strip()).endsWith(" " + buckets);
       check(client);
       takeNewWrites(client);
+      exportAndImportNumbers(aitta, client, cluster.home().resolve("sums.ndjson"));
       assertThat(aitta.run("restore " + monday + " --merge --no-verify --from-range 3 -o json"))
           .isZero();
       assertThat(text(client, Key.of("odd", "two"))).containsExactly("both"); // joined, not put
@@ -198,6 +227,27 @@ class BackupIT {
           .isZero();
       assertThat(((ReadResult.Fields) client.get(QUEUE)).fields()).hasSize(1);
       restorePart(aitta, monday, client);
+    }
+  }
+
+  /** The import replaces what was added since the export; an old context ends nothing of it. */
+  private void exportAndImportNumbers(CommandLineRun aitta, AittaClient client, Path file) {
+    add(client, CART.inMap("new"), 4);
+    client.delete(CART, WriteOptions.DEFAULT.after(seenEnd));
+    assertThat(aitta.run("export sums " + file)).as(aitta.err()).isZero();
+    List.of(VISITS, TODAY, ANN, CART.inMap("new")).forEach(key -> add(client, key, 100));
+    assertThat(aitta.run("import sums " + file + " --verify")).as(aitta.err()).isZero();
+    client.delete(CART, WriteOptions.DEFAULT.after(seenEnd));
+    assertThat(client.fields(CART).toList()).hasSize(1);
+    assertThat(add(client, CART.inMap("new"), 1)).isEqualByComparingTo("5");
+    assertThat(add(client, VISITS, 1)).isEqualByComparingTo("7");
+    assertThat(add(client, TODAY, 1)).isEqualByComparingTo("2.5");
+    assertThat(add(client, ANN, 3)).isEqualByComparingTo("3e40");
+    assertThat(((ReadResult.Found) client.get(VISITS)).version().expires()).isNull();
+    Instant end = Instant.now().plus(Duration.ofDays(9));
+    for (Key key : List.of(TODAY, ANN)) {
+      assertThat(((ReadResult.Found) client.get(key)).version().expires())
+          .isBetween(end.minus(Duration.ofHours(1)), end);
     }
   }
 

@@ -8,6 +8,7 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
+import aitta.core.version.ContextTokens;
 import aitta.core.version.ContextTransplant;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
@@ -89,6 +90,26 @@ class NumberBackupTest {
     Siblings restored = restored(write(A, five, Writes.addition(KEY, "5"), made));
     assertThat(shown(restored)).isEqualTo("5");
     assertThat(shown(restored.join(deleted))).isEqualTo("nothing");
+  }
+
+  /** The backup has only the total of B, who has missed that A began the number until 1000. */
+  @Test
+  void aContextFromBeforeTheRestoreStillEndsWhatItsClientHasSeenExpire() throws Exception {
+    Siblings brief = write(A, Siblings.EMPTY, Writes.until(Writes.addition(KEY, "5"), 1000));
+    Siblings restored = restored(write(B, Siblings.EMPTY, Writes.addition(KEY, "2")));
+    String token = new ContextTokens(List.of(SavedNode.SECRET)).encode(KEY, brief.seen(1000));
+    ClientContext seen =
+        new ContextTokens(List.of(new byte[16], SavedNode.SECRET)).decode(KEY, token);
+    var put = // not as latest, which would hide the total by its time
+        VersionAssignment.onFallback(
+            C,
+            restored,
+            Writes.put(KEY, "10", seen),
+            ClientContext.NOTHING,
+            0,
+            2000,
+            Writes.NO_LIMITS);
+    assertThat(shown(((AssignedVersion) put).siblings())).isEqualTo("10");
   }
 
   @Test
