@@ -68,7 +68,7 @@ final class NumberLife {
     long written = version.lastModifiedMillis();
     long until = version.expiresAtMillis();
     if (!(version.additions() instanceof Total)) {
-      until = ObjectValues.withFields(version, versions).expiresAtMillis();
+      until = until == 0 ? ObjectValues.withFields(version, versions).expiresAtMillis() : until;
       return new Life(written, until == 0 ? NEVER : until);
     }
     long since = version.askedMillis();

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * What the row of an object says of its fields: which have ended with it, and when the others will.
@@ -84,19 +85,25 @@ public final class ObjectEnd {
 
   /**
    * When a version makes its object expire, ms since 1970; 0 for never. The expiry of a value does
-   * not count if it has a sibling without one, or ends earlier with the fields beside it.
+   * not count if it has a sibling without one. That of fields does not count if they hide a value
+   * that expires later: of two expiries that were set at once the later holds.
    */
   private static long expiryBy(List<Version> versions, Version version) {
     long expires = version.expiresAtMillis();
-    if (expires == 0 || version.deleted() || versions.size() == 1) {
+    if (expires == 0 || versions.size() == 1) {
       return expires;
     }
+    Stream<Version> values = versions.stream().filter(one -> !one.deleted() && endsLife(one));
     boolean isOutlived =
-        versions.stream()
-            .anyMatch(one -> !one.deleted() && one.expiresAtMillis() == 0 && endsLife(one));
-    boolean endsWithFields =
-        endsLife(version) && ObjectValues.withFields(version, versions).expiresAtMillis() < expires;
-    return isOutlived || endsWithFields ? 0 : expires;
+        version.deleted()
+            ? values.anyMatch(
+                one ->
+                    one.timestamp() < version.timestamp()
+                        && one.expiresAtMillis() > expires
+                        && !isStale(versions, one)
+                        && !Numbers.isBeaten(one, versions))
+            : values.anyMatch(one -> one.expiresAtMillis() == 0);
+    return isOutlived ? 0 : expires;
   }
 
   /** Whether a version only says when the fields of an object end. */

@@ -8,8 +8,8 @@ final class ObjectValues {
 
   /**
    * Gives values the expiry of the fields beside them, if these got it later. Not beside a value
-   * with an earlier expiry of its own: it may be that one that was prolonged. Numbers have a rule
-   * of their own, see {@link NumberLife}. Leaves out conditional writes that a newer version of a
+   * that has an expiry of its own: it may be that one that was prolonged. Numbers have a rule of
+   * their own, see {@link NumberLife}. Leaves out conditional writes that a newer version of a
    * {@code latest} bucket hides.
    */
   static Siblings shown(Siblings object) {
@@ -22,14 +22,9 @@ final class ObjectValues {
           object.context(), NumberLife.shown(versions), object.newest(), object.related());
     }
     List<Version> left = versions.stream().filter(one -> !hasLost(one, versions)).toList();
-    long fieldsEnd =
-        left.stream()
-            .filter(ObjectEnd::isTimeToLive)
-            .mapToLong(Version::expiresAtMillis)
-            .reduce(0, Math::max);
     boolean endWithFields =
-        fieldsEnd != 0
-            && left.stream().noneMatch(one -> !one.deleted() && expiresBefore(one, fieldsEnd));
+        left.stream().anyMatch(ObjectEnd::isTimeToLive)
+            && left.stream().allMatch(one -> one.deleted() || one.expiresAtMillis() == 0);
     return new Siblings(
         object.context(),
         endWithFields ? left.stream().map(version -> withFields(version, left)).toList() : left,
@@ -42,26 +37,18 @@ final class ObjectValues {
     return value.dot().writer() == Dot.CONDITIONAL && Numbers.isBeaten(value, beside);
   }
 
-  /**
-   * Gives a value the expiry that fields beside it got later, unless its own is earlier. A puts a
-   * value until 12:00. B has missed that, and puts a field until 10:00, which hides the value: both
-   * end at 10:00.
-   */
   static Version withFields(Version value, List<Version> beside) {
     long written = HybridTime.millis(value.timestamp());
-    long expires = 0;
+    long expires = value.expiresAtMillis();
     for (Version other : beside) {
       boolean isOfAll =
           !value.deleted()
               && ObjectEnd.isTimeToLive(other)
-              && written <= ObjectEnd.askedMillis(other);
+              && written <= ObjectEnd.askedMillis(other)
+              && value.timestamp() < other.timestamp();
       expires = isOfAll ? Math.max(expires, other.expiresAtMillis()) : expires;
     }
-    return expires == 0 || expiresBefore(value, expires) ? value : value.expiringAt(expires);
-  }
-
-  private static boolean expiresBefore(Version value, long millis) {
-    return value.expiresAtMillis() != 0 && value.expiresAtMillis() < millis;
+    return value.expiringAt(expires);
   }
 
   /**

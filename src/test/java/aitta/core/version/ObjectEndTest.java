@@ -354,12 +354,19 @@ class ObjectEndTest {
   }
 
   @Test
-  void aValueThatFieldsHideEndsWithThemThoughItsOwnExpiryIsLater() {
+  void fieldsLastAsLongAsAValueThatTheyHideAndThatExpiresLater() {
     Siblings row = written(97, 800, 5000).join(b.live(1000, 900).row);
-    assertThat(ObjectEnd.of(row).expiresAtMillis()).isEqualTo(1000);
-    assertThat(row.hasLive(999)).isTrue();
-    assertThat(row.hasLive(1000)).isFalse();
-    assertThat(isShown(row, 1100, 6000)).as("a field of the next object").isTrue();
+    assertThat(ObjectEnd.of(row).expiresAtMillis()).isEqualTo(5000);
+    assertThat(isShown(row, 950, 4999)).isTrue();
+    assertThat(isShown(row, 950, 5000)).isFalse();
+    assertThat(isShown(row.join(a.delete(850).row), 950, 1000)).as("a deleted value").isFalse();
+  }
+
+  @Test
+  void aValueThatFollowsATimeToLiveInItsMillisecondDoesNotEndWithIt() {
+    a.delete(900).live(1000, 900);
+    Version value = Life.version(new Dot(99, 1), a.row.highestTimestamp() + 1, false, "x");
+    assertThat(a.row.join(Siblings.of(value)).hasLive(1000)).isTrue();
   }
 
   /** A relies on a time to live that B has deleted; its field may arrive after that time. */
