@@ -107,7 +107,7 @@ public final class DataPlane implements Part {
   private void look(NodeContext context, JournalMonitor journal) {
     storage.disk().look();
     if (storage.tables().noteDamage()) {
-      restart(context, "damaged tables have to be dropped");
+      restart(context, "damage has stopped all writes");
     } else if (storage.disk().isStuck()) {
       restart(context, "the storage accepts no writes until it is opened again");
     } else if (journal.hasStopped()) {

@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * are recorded before the store is closed, dropped when it is opened again, and forgotten once new
  * ones have replaced them. If all tables are lost, the data directory counts as copied, as the
  * journal may still hold older replicas.
+ *
+ * <p>A node with the only copies drops nothing, as nobody could fill new tables. It does without
+ * compaction until, at a start, all its tables can be read and written anew.
  */
 final class DurableState {
   private static final Logger LOG = LoggerFactory.getLogger(DurableState.class);
@@ -53,6 +56,14 @@ final class DurableState {
       List<String> noted = directory.damagedTables().orElse(null);
       Set<TableId> dropped = new TreeSet<>();
       StateStore rescued;
+      if (noted != null && hasOnlyCopies(directory)) {
+        if (!StateRescue.rewrite(path, settings) && !StateRescue.isMissing(path)) {
+          rescued = StateRescue.openUncompacted(path, settings, () -> distrust(directory));
+          return new DurableState(directory, rescued, dropped);
+        }
+        directory.forgetDamagedTables();
+        noted = null;
+      }
       if (noted != null && noted.isEmpty() && !StateRescue.isMissing(path)) {
         distrust(directory);
         rescued = StateRescue.openEmpty(path, settings, WHOLE);
@@ -70,6 +81,13 @@ final class DurableState {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static boolean hasOnlyCopies(DataDirectory directory) throws IOException {
+    return directory
+        .ring()
+        .filter(ring -> ring.replicas() == 1 || ring.members().size() == 1)
+        .isPresent();
   }
 
   /** Records the loss on disk, before empty tables could be taken for complete ones. */
@@ -160,7 +178,7 @@ final class DurableState {
       all.clear();
     }
     LOG.error(
-        "The storage accepts no writes any more; {} will be dropped: {}",
+        "The storage accepts no writes any more; {} will be dropped, if other nodes have copies: {}",
         all.isEmpty() ? "all tables" : all,
         damage.getMessage());
     if (!all.isEmpty()) {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,21 @@ public final class StateRescue {
    */
   public static StateStore open(
       Path directory, StateSettings settings, Set<TableId> without, Runnable beforeLoss) {
+    return open(directory, settings, without, true, beforeLoss);
+  }
+
+  /** The same for a store that keeps its damaged tables: compaction would stop all writes. */
+  public static StateStore openUncompacted(
+      Path directory, StateSettings settings, Runnable beforeLoss) {
+    return open(directory, settings, Set.of(), false, beforeLoss);
+  }
+
+  private static StateStore open(
+      Path directory,
+      StateSettings settings,
+      Set<TableId> without,
+      boolean compacts,
+      Runnable beforeLoss) {
     if (!ManifestCheck.isWhole(directory)) {
       LOG.error(
           "The list of files of the state in {} is incomplete: newer data may be missing."
@@ -45,15 +61,48 @@ public final class StateRescue {
       beforeLoss.run();
     }
     try {
-      return StateStore.open(directory, settings, without);
+      return StateStore.open(directory, settings, without, compacts);
     } catch (CorruptionException e) {
       beforeLoss.run();
       return openEmpty(directory, settings, e.getMessage());
     }
   }
 
-  /** Moves the current store away and opens an empty one. Keeps only the latest moved one. */
-  public static StateStore openEmpty(Path directory, StateSettings settings, String why) {
+  /**
+   * Gets rid of damaged files without losing a row: puts a copy in the place of a closed store. To
+   * be repeated after a crash.
+   *
+   * @return false if a table still has damage, or there is no room; the store stays as it is
+   */
+  public static boolean rewrite(Path directory, StateSettings settings) throws IOException {
+    Path copy = directory.resolveSibling(directory.getFileName() + ".rewritten");
+    if (Files.exists(directory)) { // else a crash came between the two moves
+      Folders.delete(copy);
+      if (!ManifestCheck.isWhole(directory)) {
+        return false; // a copy would hide that
+      }
+      try {
+        StateCopy.make(directory, copy, settings);
+      } catch (RocksDBException | StorageException e) {
+        Folders.delete(copy);
+        LOG.error(
+            "The state cannot be written anew: {}. Nothing is dropped, but without compaction it"
+                + " grows and gets slower. Restore a backup; or accept the loss, then restart.",
+            e.getMessage());
+        return false;
+      }
+      Path old = moveAway(directory);
+      LOG.warn("The state was written anew, without its damaged files. {} may be deleted.", old);
+    } else if (!Files.exists(copy)) {
+      return false;
+    }
+    Files.move(copy, directory);
+    Folders.force(directory.toAbsolutePath().getParent());
+    return true;
+  }
+
+  /** Returns where the store is now. Keeps only the latest moved one. */
+  private static Path moveAway(Path directory) {
     Path movedTo =
         directory.resolveSibling(directory.getFileName() + DAMAGED + System.currentTimeMillis());
     try {
@@ -65,6 +114,12 @@ public final class StateRescue {
     } catch (IOException e) {
       throw new StorageException("moving the damaged state away from " + directory + ": " + e, e);
     }
+    return movedTo;
+  }
+
+  /** Moves the current store away and opens an empty one. */
+  public static StateStore openEmpty(Path directory, StateSettings settings, String why) {
+    Path movedTo = moveAway(directory);
     LOG.error(
         "The state of this node cannot be used: {}. It was moved to {}, and the node begins with an"
             + " empty one, filled from other replicas. Delete that folder once they have caught up; with no"

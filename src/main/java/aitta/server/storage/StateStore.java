@@ -80,10 +80,18 @@ public final class StateStore implements RowStore, AutoCloseable {
    * @param without the damaged tables: {@link CorruptionException#tables} of a failed write
    */
   public static StateStore open(Path directory, StateSettings settings, Set<TableId> without) {
+    return open(directory, settings, without, true);
+  }
+
+  /**
+   * @param compacts false to leave all files as they are, so that a damaged one stops no writes
+   */
+  static StateStore open(
+      Path directory, StateSettings settings, Set<TableId> without, boolean compacts) {
     StoreDirectory.prepare(directory);
     NativeLibrary.load(directory);
     RocksOptions rocksOptions = new RocksOptions(settings);
-    rocksOptions.options().setDisableAutoCompactions(!without.isEmpty());
+    rocksOptions.options().setDisableAutoCompactions(!compacts || !without.isEmpty());
     StateStore store;
     try {
       RocksDB rocks = RocksDB.open(rocksOptions.options(), directory.toString());

@@ -34,7 +34,8 @@
  *       room.
  *   <li>Damage found by a read: only that table fails. Drop it and flush.
  *   <li>Damage found by compaction: all writes fail. Close the store and open it without the tables
- *       that {@link aitta.server.storage.CorruptionException} names.
+ *       that {@link aitta.server.storage.CorruptionException} names; or without compaction, if they
+ *       are the only copies.
  *   <li>Damage found at the start: the store does not open. {@link
  *       aitta.server.storage.StateRescue} moves it away and begins an empty one.
  * </ul>

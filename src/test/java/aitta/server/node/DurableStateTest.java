@@ -1,9 +1,13 @@
 package aitta.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
 import aitta.server.membership.directory.DataDirectory;
+import aitta.server.storage.CorruptionException;
 import aitta.server.storage.RowChange;
 import aitta.server.storage.StateSettings;
 import aitta.server.storage.StateStore;
@@ -13,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,6 +122,77 @@ class DurableStateTest {
     }
     assertThat(directory.isIncomplete()).isTrue();
     assertThat(directory.damagedTables()).isEmpty();
+  }
+
+  @Test
+  void onlyCopiesStayAndTakeWritesUntilTheDamagedOneIsGivenUp() throws IOException {
+    beAlone();
+    TableId damaged = TableId.log(1);
+    TableId sound = TableId.log(2);
+    try (StateStore store = open().store()) {
+      Random random = new Random(1);
+      for (int row = 1; row <= 100; row++) {
+        byte[] value = new byte[1000];
+        random.nextBytes(value);
+        store.apply(
+            damaged, row, List.of(RowChange.put(new byte[] {(byte) row}, value)), new byte[0]);
+      }
+      apply(store, sound, 1);
+    }
+    damageLargestFile();
+    directory.keepDamagedTables(List.of(damaged.persistenceId(), sound.persistenceId()));
+    DurableState kept = open();
+    try (StateStore store = kept.store()) {
+      assertThat(store.tables()).contains(damaged, sound);
+      assertThatThrownBy(
+              () ->
+                  IntStream.rangeClosed(1, 100)
+                      .forEach(row -> store.get(damaged, new byte[] {(byte) row})))
+          .isInstanceOf(CorruptionException.class);
+      for (int seqNr = 2; seqNr <= 40; seqNr++) { // more files than compaction would allow
+        apply(store, sound, seqNr);
+        store.flush();
+      }
+      kept.replaced();
+      store.drop(damaged);
+    }
+    assertThat(directory.damagedTables()).isPresent();
+    try (StateStore store = open().store()) {
+      assertThat(store.tables()).containsExactly(FIRST, FIRST.next(), sound);
+      assertThat(store.mark(sound).orElseThrow().seqNr()).isEqualTo(40);
+      assertThat(store.get(sound, new byte[] {1})).hasSize(9);
+    }
+    assertThat(directory.damagedTables()).isEmpty();
+    assertThat(directory.id()).isEqualTo(directoryId);
+  }
+
+  @Test
+  void rewrittenStateIsPutInPlaceAfterACrash() throws IOException {
+    beAlone();
+    directory.keepDamagedTables(List.of());
+    Files.move(home.resolve("state"), home.resolve("state.rewritten"));
+    try (StateStore store = open().store()) {
+      assertThat(store.tables()).containsExactly(FIRST, FIRST.next());
+    }
+    assertThat(directory.id()).isEqualTo(directoryId);
+  }
+
+  private void beAlone() throws IOException {
+    directory.keepRing(
+        Ring.create("ring", List.of(new RingMember(new NodeId("n1"), "zone", 1)), 16, 3));
+  }
+
+  private void damageLargestFile() throws IOException {
+    try (Stream<Path> files = Files.list(home.resolve("state"))) {
+      Path largest =
+          files
+              .filter(file -> file.toString().endsWith(".sst"))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
+              .orElseThrow();
+      byte[] bytes = Files.readAllBytes(largest);
+      bytes[bytes.length / 2] ^= 1;
+      Files.write(largest, bytes);
+    }
   }
 
   @Test
