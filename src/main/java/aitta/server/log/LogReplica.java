@@ -360,8 +360,9 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       return row != null
           && LogFormat.readState(new Input(row)).table() == HardState.Table.COPYING
           && !LogSalvage.isUnfinished(shared.store(), table);
-    } catch (CorruptionException e) {
-      return false;
+    } catch (CorruptionException e) { // a first copy counts as applied only with its last part
+      return !shared.members().apply(table.range()).before().isEmpty()
+          && shared.store().mark(table).map(LogTable::appliedAt).orElse(0L) == 0;
     }
   }
 

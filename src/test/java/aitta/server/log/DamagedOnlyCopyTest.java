@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.log.HardState;
+import aitta.core.log.Members;
 import aitta.core.log.Position;
 import aitta.core.model.Key;
+import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.Ranking;
@@ -17,6 +19,7 @@ import aitta.server.storage.DiskFullException;
 import aitta.server.storage.RowScan;
 import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
+import aitta.server.storage.TableMark;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -25,12 +28,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log of a range's single owner, some of whose rows cannot be read. */
 class DamagedOnlyCopyTest {
@@ -43,6 +49,8 @@ class DamagedOnlyCopyTest {
   private volatile Predicate<String> isDamaged = row -> false;
   private volatile boolean canDrop = true;
   private volatile boolean isNextMarkDamaged;
+  private volatile boolean isNothingApplied;
+  private Members members = new Members(1, List.of(LogUnderTest.SELF), List.of());
   private int keysOfRedis;
   private volatile HardState state; // read instead of the stored one; null for that
   private final AtomicInteger drops = new AtomicInteger();
@@ -158,6 +166,17 @@ class DamagedOnlyCopyTest {
     assertThat(log.states.isDamaged(RANGE)).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void newOwnerThatCannotReadItsStateKeepsOnlyATableThatItHasGotWhole(boolean isWhole) {
+    members = new Members(2, List.of(LogUnderTest.SELF), List.of(new NodeId("before")));
+    isNothingApplied = !isWhole;
+    isDamaged = row -> row.equals("\0h");
+    start(TABLE);
+    await().atMost(PATIENCE).until(() -> drops.get() > 0 || log.states.isDamaged(RANGE));
+    assertThat(log.states.isDamaged(RANGE)).isEqualTo(isWhole);
+  }
+
   @Test
   void logStartsThoughTheMarkOfItsNextTableCannotBeRead() {
     isNextMarkDamaged = true;
@@ -190,7 +209,7 @@ class DamagedOnlyCopyTest {
 
   private void start(TableId table) {
     LostLogs lost = new LostLogs(List.of(), ranges -> {}, this::drop);
-    log = new LogUnderTest(system, damagedStore(), table, lost);
+    log = new LogUnderTest(system, damagedStore(), table, lost, members);
   }
 
   private TableId drop(TableId table) {
@@ -213,6 +232,9 @@ class DamagedOnlyCopyTest {
           }
           Object result = method.invoke(system.store(), arguments);
           boolean isOfTable = arguments != null && TABLE.equals(arguments[0]);
+          if (isOfTable && isNothingApplied && method.getName().equals("mark")) {
+            return ((Optional<?>) result).map(mark -> new TableMark(1, new byte[] {0, 0}));
+          }
           if (isOfTable && method.getName().equals("get")) {
             check((byte[]) arguments[1]);
             if (state != null && Arrays.equals(LogTable.STATE, (byte[]) arguments[1])) {

@@ -47,7 +47,7 @@ final class LogUnderTest {
   static final int RANGE = 3;
   static final long MAX_BYTES = 1 << 20; // of the entries of all logs
   static final String EVENTUAL = "eventual";
-  private static final NodeId SELF = new NodeId("self");
+  static final NodeId SELF = new NodeId("self");
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   final LogStatistics statistics = new LogStatistics();
@@ -100,7 +100,15 @@ final class LogUnderTest {
    * @param store through which the log sees that of the system
    */
   LogUnderTest(TestSystem system, RowStore store, TableId table, LostLogs lost, NodeId... others) {
-    List<NodeId> owners = Stream.concat(Stream.of(SELF), Stream.of(others)).toList();
+    this(
+        system,
+        store,
+        table,
+        lost,
+        new Members(1, Stream.concat(Stream.of(SELF), Stream.of(others)).toList(), List.of()));
+  }
+
+  LogUnderTest(TestSystem system, RowStore store, TableId table, LostLogs lost, Members members) {
     this.system = system;
     this.table = table;
     Peers peers =
@@ -112,7 +120,7 @@ final class LogUnderTest {
             clock,
             peers,
             new Random(1),
-            range -> new Members(1, owners, List.of()),
+            range -> members,
             new ForAll(commands),
             new LedWrites(bucket -> !bucket.equals(EVENTUAL), led::add),
             lost,
