@@ -349,7 +349,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
 
   private boolean hasOnlyCopy() {
     return shared.members().apply(table.range()).owners().equals(List.of(shared.self()))
-        && shared.store().mark(table).isPresent()
+        && LogSalvage.exists(shared.store(), table)
         && !isHalfCopied();
   }
 
@@ -362,7 +362,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
           && !LogSalvage.isUnfinished(shared.store(), table);
     } catch (CorruptionException e) { // a first copy counts as applied only with its last part
       return !shared.members().apply(table.range()).before().isEmpty()
-          && shared.store().mark(table).map(LogTable::appliedAt).orElse(0L) == 0;
+          && LogSalvage.applied(shared.store(), table) == 0;
     }
   }
 

@@ -33,6 +33,9 @@ final class LogSalvage {
   /** Stands for a term that cannot be read: half of all there are, and more for each table. */
   private static final long UNKNOWN_TERM = 1 << 26;
 
+  /** The same for an index. */
+  private static final long UNKNOWN_INDEX = 1L << 42;
+
   private enum Phase {
     BEGIN,
     FLUSH,
@@ -57,7 +60,7 @@ final class LogSalvage {
     stored = new StoredRows(damaged, store);
     rows = new Overlay(stored);
     objects = new Salvage(rows, this::isDamage);
-    phase = store.mark(damaged).isPresent() ? Phase.BEGIN : Phase.COPY;
+    phase = exists(store, damaged) ? Phase.BEGIN : Phase.COPY;
   }
 
   /** The table after this one if a salvage is known to have begun: that is not taken back. */
@@ -97,14 +100,14 @@ final class LogSalvage {
       } else {
         objects.next(copy).forEach(row -> changes.add(new RowChange(row.name(), row.value())));
       }
-      long applied = applied(table);
+      long applied = LogTable.appliedAt(store.mark(table).orElseThrow());
       return LogTable.event(changes, applied, applied);
     }
   }
 
   /** A single owner has decided all entries on its disk: those that can be read count. */
   private RowsChanged first() {
-    long last = applied(damaged);
+    long last = applied(store, damaged);
     long millis = LogTable.millisIn(readable(LogTable.MILLIS));
     for (byte[] entry; (entry = readable(LogTable.row(last + 1))) != null; last++) {
       if (LogFormat.readEntry(new Input(entry)).content() instanceof Change change) {
@@ -137,8 +140,22 @@ final class LogSalvage {
         new HardState(base.epoch(), base.term(), null, Position.START, table, false));
   }
 
-  private long applied(TableId of) {
-    return LogTable.appliedAt(store.mark(of).orElse(TableMark.NONE));
+  /** Whether a table has had an event, even if its mark cannot be read. */
+  static boolean exists(RowStore store, TableId table) {
+    try {
+      return store.mark(table).isPresent();
+    } catch (CorruptionException e) {
+      return true;
+    }
+  }
+
+  /** Index of the last entry that a table has applied; one behind it if that cannot be read. */
+  static long applied(RowStore store, TableId table) {
+    try {
+      return LogTable.appliedAt(store.mark(table).orElse(TableMark.NONE));
+    } catch (CorruptionException e) {
+      return UNKNOWN_INDEX + ((long) table.taken() << 32);
+    }
   }
 
   /** Reads a row of the damaged table; null if there is none, or it cannot be read. */

@@ -48,7 +48,7 @@ class DamagedOnlyCopyTest {
   private LogUnderTest log;
   private volatile Predicate<String> isDamaged = row -> false;
   private volatile boolean canDrop = true;
-  private volatile boolean isNextMarkDamaged;
+  private volatile TableId withDamagedMark; // null for none
   private volatile boolean isNothingApplied;
   private Members members = new Members(1, List.of(LogUnderTest.SELF), List.of());
   private int keysOfRedis;
@@ -178,8 +178,20 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
+  void tableWhoseMarkCannotBeReadIsSalvaged() {
+    start(TABLE);
+    await().atMost(PATIENCE).until(() -> log.rows().stream().anyMatch(row -> row.endsWith("last")));
+    system.stop(log.actor);
+    withDamagedMark = TABLE;
+    isDamaged = row -> row.equals("\0h");
+    start(TABLE);
+    acceptLoss();
+    expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
+  }
+
+  @Test
   void logStartsThoughTheMarkOfItsNextTableCannotBeRead() {
-    isNextMarkDamaged = true;
+    withDamagedMark = TABLE.next();
     start(TABLE);
     assertThat(log.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
   }
@@ -225,10 +237,8 @@ class DamagedOnlyCopyTest {
     return proxy(
         RowStore.class,
         (proxy, method, arguments) -> {
-          if (isNextMarkDamaged
-              && method.getName().equals("mark")
-              && TABLE.next().equals(arguments[0])) {
-            throw Corruptions.of(TABLE.next());
+          if (method.getName().equals("mark") && arguments[0].equals(withDamagedMark)) {
+            throw Corruptions.of(withDamagedMark);
           }
           Object result = method.invoke(system.store(), arguments);
           boolean isOfTable = arguments != null && TABLE.equals(arguments[0]);
