@@ -10,6 +10,13 @@ import org.rocksdb.RocksDB;
 final class LiveFiles {
   private LiveFiles() {}
 
+  /** Tables with which a file begins. */
+  static Set<TableId> firstTables(RocksDB rocks) {
+    Set<TableId> found = new TreeSet<>();
+    rocks.getLiveFilesMetaData().forEach(live -> found.add(RowKeys.table(live.smallestKey())));
+    return found;
+  }
+
   /**
    * Tables that may have rows in {@code file}: those of its first and last key, and those of {@code
    * known} between. Empty if it is not a table file in use; blob files are not.

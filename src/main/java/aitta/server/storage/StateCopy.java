@@ -8,7 +8,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteOptions;
 
-/** Copies a store row by row. Unlike compaction, that passes over the rows of dropped tables. */
+/** Copies a store row by row. Unlike compaction, that reads little of dropped tables. */
 final class StateCopy {
   private StateCopy() {}
 

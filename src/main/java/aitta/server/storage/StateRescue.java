@@ -72,7 +72,7 @@ public final class StateRescue {
    * Gets rid of damaged files without losing a row: puts a copy in the place of a closed store. To
    * be repeated after a crash.
    *
-   * @return false if a table still has damage, or there is no room; the store stays as it is
+   * @return false if a table still has damage, or there is no room; the store keeps its rows
    */
   public static boolean rewrite(Path directory, StateSettings settings) throws IOException {
     Path copy = directory.resolveSibling(directory.getFileName() + ".rewritten");
@@ -82,6 +82,9 @@ public final class StateRescue {
         return false; // a copy would hide that
       }
       try {
+        try (StateStore store = StateStore.open(directory, settings, Set.of(), false)) {
+          store.dropLeftovers();
+        }
         StateCopy.make(directory, copy, settings);
       } catch (RocksDBException | StorageException e) {
         Folders.delete(copy);

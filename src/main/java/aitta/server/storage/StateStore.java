@@ -348,6 +348,19 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
   }
 
+  /** Drops again the tables that have a file but no mark: damage has kept it from being freed. */
+  void dropLeftovers() {
+    for (TableId table : LiveFiles.firstTables(rocks)) {
+      try {
+        if (mark(table).isEmpty()) {
+          drop(table);
+        }
+      } catch (CorruptionException e) {
+        // It may be in use, so it stays.
+      }
+    }
+  }
+
   private void begin(Set<TableId> without) throws RocksDBException {
     CopiedCheckpoint.deleteLeftoverLinks(directory);
     if (!without.isEmpty()) {

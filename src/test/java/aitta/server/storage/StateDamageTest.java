@@ -137,6 +137,25 @@ class StateDamageTest {
     }
   }
 
+  /** A flush that damage ends may have stored the drop, but frees no files. */
+  @Test
+  void fileOfADroppedTableDoesNotKeepTheStoreFromBeingRewritten() throws Exception {
+    TableId damaged = TableId.range(1, 1);
+    compact();
+    flip(directory.resolve(fileOf(damaged)), 10);
+    try (RocksOptions options = new RocksOptions(SETTINGS);
+        RocksDB rocks =
+            RocksDB.open(options.options().setDisableAutoCompactions(true), directory.toString())) {
+      rocks.deleteRange(RowKeys.start(damaged), RowKeys.end(damaged));
+      rocks.syncWal();
+    }
+    assertThat(StateRescue.rewrite(directory, SETTINGS)).isTrue();
+    try (StateStore store = StateStore.open(directory, SETTINGS)) {
+      assertThat(store.tables()).doesNotContain(damaged).hasSize(TABLES - 1);
+      readAll(store, TableId.range(0, 1));
+    }
+  }
+
   @Test
   void missingTableFileIsNamed() throws Exception {
     Path victim = files(directory, ".sst").get(0);
