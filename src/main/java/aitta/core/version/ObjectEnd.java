@@ -96,14 +96,18 @@ public final class ObjectEnd {
     Stream<Version> values = versions.stream().filter(one -> !one.deleted() && endsLife(one));
     boolean isOutlived =
         version.deleted()
-            ? values.anyMatch(
-                one ->
-                    one.timestamp() < version.timestamp()
-                        && one.expiresAtMillis() > expires
-                        && !isStale(versions, one)
-                        && !Numbers.isBeaten(one, versions))
+            ? values.anyMatch(one -> outlasts(versions, one, version))
             : values.anyMatch(one -> one.expiresAtMillis() == 0);
     return isOutlived ? 0 : expires;
+  }
+
+  /** Whether a value is older than a time to live, and ends the fields later in its place. */
+  private static boolean outlasts(List<Version> versions, Version value, Version timeToLive) {
+    long expires = expiryBy(versions, value);
+    return value.timestamp() < timeToLive.timestamp()
+        && expires > timeToLive.expiresAtMillis()
+        && cutShort(versions, askedMillis(value), expires) == expires
+        && !Numbers.isBeaten(value, versions);
   }
 
   /** Whether a version only says when the fields of an object end. */

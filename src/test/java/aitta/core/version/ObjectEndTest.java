@@ -359,7 +359,9 @@ class ObjectEndTest {
     assertThat(ObjectEnd.of(row).expiresAtMillis()).isEqualTo(5000);
     assertThat(isShown(row, 950, 4999)).isTrue();
     assertThat(isShown(row, 950, 5000)).isFalse();
-    assertThat(isShown(row.join(a.delete(850).row), 950, 1000)).as("a deleted value").isFalse();
+    for (Siblings other : List.of(a.delete(850).row, written(98, 850, 880), written(98, 700, 0))) {
+      assertThat(isShown(row.join(other), 950, 1000)).as("beside %s", other).isFalse();
+    }
   }
 
   @Test
