@@ -350,8 +350,11 @@ public final class HttpFront implements Part, Backend {
   @Override
   public CompletionStage<Done> stop() {
     HttpEdge bound = edge;
-    return bound == null
-        ? CompletableFuture.completedFuture(Done.getInstance())
+    if (bound == null) {
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
+    return redis == null // a port of theirs was in use
+        ? bound.stop(STOPS)
         : redis.stop(STOPS).thenCombine(bound.stop(STOPS), (one, other) -> other);
   }
 
