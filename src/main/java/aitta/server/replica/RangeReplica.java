@@ -288,7 +288,8 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   private Behavior<Command> onFindDead(FindDead message) {
     List<DeadKey> dead = List.of();
     try {
-      dead = replica == null ? dead : replica.deadKeys(message.max());
+      // After a collection, a table that is being salvaged would count as outdated.
+      dead = replica == null || tables.salvage() != null ? dead : replica.deadKeys(message.max());
     } catch (StorageException | MalformedException e) {
       onStorageError(e);
     }
@@ -346,10 +347,8 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   private void onStorageError(RuntimeException e) {
     getContext().getLog().error("range {}, table {}: {}", range, tables.inUse(), e.getMessage());
     if (Refusals.isDamage(e)) {
-      long collections =
-          replica == null ? tables.collectionsOnDisk() : replica.status().collections();
       closeReplica("its table is replaced");
-      replaceTable(e.getMessage(), collections, true);
+      replaceTable(e.getMessage(), tables.collectionsOnDisk(), true);
     }
   }
 
@@ -381,9 +380,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
       getContext().getLog().info("range {}: {}", range, salvage);
       tables.endSalvage();
       dropReplaced();
-      return this;
-    }
-    if (shared.disk().refusal() == null) {
+    } else if (shared.disk().refusal() == null) {
       replica.salvage(salvage.next());
     }
     timers.startSingleTimer(Due.SALVAGE, SALVAGE_PAUSE);

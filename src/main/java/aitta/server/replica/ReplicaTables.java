@@ -1,6 +1,7 @@
 package aitta.server.replica;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.NodeId;
 import aitta.server.storage.StorageException;
 import aitta.server.storage.TableId;
 import java.util.ArrayList;
@@ -27,11 +28,15 @@ final class ReplicaTables {
 
   private final ReplicaSetup shared;
   private final List<TableId> replaced;
+  private final List<TableId> toSalvage = new ArrayList<>(); // of those; the first is being read
   private TableId inUse;
   private Origin origin;
   private TableSalvage salvage; // null for none
 
   /**
+   * A single owner goes on with a salvage that a restart has broken off, as nobody else has those
+   * keys. It leaves out tables that missed a tombstone collection: they would undo deletes.
+   *
    * @param tables all tables, in order; the last one is in use
    * @param fresh whether the range never had data, if the last table has no event yet
    */
@@ -39,7 +44,13 @@ final class ReplicaTables {
     this.shared = shared;
     this.replaced = new ArrayList<>(tables.subList(0, tables.size() - 1));
     this.inUse = tables.get(tables.size() - 1);
-    this.origin = new Origin(fresh, false, 0);
+    List<NodeId> owners = shared.ownership().replicaSets().apply(inUse.range()).owners();
+    if (owners.equals(List.of(shared.self()))) {
+      replaced.stream()
+          .filter(old -> collectionsOnDisk(old) >= collectionsOnDisk(inUse))
+          .forEach(toSalvage::add);
+    }
+    this.origin = new Origin(fresh, !toSalvage.isEmpty(), 0);
   }
 
   TableId inUse() {
@@ -51,9 +62,10 @@ final class ReplicaTables {
     return origin;
   }
 
-  /** Reports that the table in use has, or may have, its first event. */
+  /** Reports that the log has started: the table in use has, or may have, its first event. */
   void begun() {
     origin = new Origin(false, false, 0);
+    startSalvage(); // from its beginning: the log before may not have written the last keys
   }
 
   /**
@@ -71,7 +83,18 @@ final class ReplicaTables {
     replaced.add(old);
     inUse = old.next();
     origin = new Origin(false, isSalvaged, collections);
-    salvage = isSalvaged ? new TableSalvage(old, shared.store(), shared.ranges()) : null;
+    if (isSalvaged) {
+      toSalvage.add(old);
+    } else {
+      toSalvage.clear();
+    }
+  }
+
+  private void startSalvage() {
+    salvage =
+        toSalvage.isEmpty()
+            ? null
+            : new TableSalvage(toSalvage.get(0), shared.store(), shared.ranges());
   }
 
   /**
@@ -79,10 +102,14 @@ final class ReplicaTables {
    * journal has.
    */
   long collectionsOnDisk() {
+    return collectionsOnDisk(inUse);
+  }
+
+  private long collectionsOnDisk(TableId table) {
     try {
       return shared
           .store()
-          .mark(inUse)
+          .mark(table)
           .map(mark -> SavedReplicas.collectionsOf(mark.note()))
           .orElse(0L);
     } catch (StorageException | MalformedException e) {
@@ -95,8 +122,10 @@ final class ReplicaTables {
     return salvage;
   }
 
+  /** Ends the running salvage, and starts the next one, if any. */
   void endSalvage() {
-    salvage = null;
+    toSalvage.remove(0);
+    startSalvage();
   }
 
   /**
@@ -104,7 +133,7 @@ final class ReplicaTables {
    * caught up.
    */
   void dropReplaced() {
-    if (salvage == null) {
+    if (toSalvage.isEmpty()) {
       List<TableId> old = List.copyOf(replaced);
       replaced.clear();
       old.forEach(shared.disk().discard());

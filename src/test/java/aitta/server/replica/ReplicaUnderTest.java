@@ -17,6 +17,7 @@ import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -98,7 +99,11 @@ final class ReplicaUnderTest {
                 compared::add),
             new ReplicaSetup.Published(statistics, peerPositions, cache, new ChangeSignals()),
             new LogStarts(new SecureRandom().nextLong()));
-    behavior = RangeReplica.create(List.of(TABLE), fresh, shared);
+    List<TableId> tables = new ArrayList<>(List.of(TABLE));
+    while (system.store().tables().contains(tables.get(tables.size() - 1).next())) {
+      tables.add(tables.get(tables.size() - 1).next());
+    }
+    behavior = RangeReplica.create(tables, fresh, shared);
     actor = system.spawn(behavior);
     inbox = new Inbox<>(actor, RangeReplica.Arrived::new);
   }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.ring.AcceptorState;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
@@ -44,6 +45,7 @@ class WholeRangeTest {
   private static final long PEER = 1L << 20;
   private static final int RANGE = TABLE.range();
   private static final Key KEY = Key.of("bucket", "key");
+  private static final Key OTHER = Key.of("bucket", "other");
   private static final ReplicaStatus ELSEWHERE =
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
 
@@ -425,6 +427,76 @@ class WholeRangeTest {
     replica.awaitCaughtUp();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
     assertThat(system.store().tables()).contains(TableId.range(RANGE, TABLE.taken() + 1));
+  }
+
+  @Test
+  void aSingleOwnerGoesOnWithItsSalvageAfterARestart() {
+    get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
+    replica.diskFull.set(true); // holds the salvage up
+    damage(TABLE);
+    restartAlone();
+    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
+  }
+
+  @Test
+  void damageDuringASalvageDoesNotEndIt() {
+    get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
+    replica.diskFull.set(true);
+    damage(TABLE);
+    damage(TABLE.next());
+    replica.diskFull.set(false);
+    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    await().until(() -> replica.discarded.equals(List.of(TABLE, TABLE.next())));
+    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
+  }
+
+  @Test
+  void anOutdatedTableIsNotSalvagedByAnOwnerThatIsLeftAlone() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
+    long incarnation = replica.replica().status().incarnation();
+    get(replica.ask(new RangeMessage.Compare(1, RANGE, ofMark(2), 0)));
+    awaitOtherIncarnation(incarnation);
+    restartAlone();
+    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void noTombstoneIsOfferedForCollectionDuringASalvage() {
+    get(replica.assign(Writes.delete(OTHER)).stored());
+    awaitDead();
+    for (int batch = 0; batch < 50; batch++) {
+      String bucket = "bucket-" + batch;
+      storeSets(
+          ELSEWHERE,
+          IntStream.range(0, 64)
+              .mapToObj(i -> new KeySiblings(Key.of(bucket, "k" + i), Writes.set(PEER, 1, "x")))
+              .toArray(KeySiblings[]::new));
+    }
+    damage(TABLE);
+    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.awaitCaughtUp();
+    await().pollInterval(Duration.ofMillis(1)).until(() -> !dead().isEmpty());
+    assertThat(replica.discarded).containsExactly(TABLE);
+  }
+
+  /** Has a request meet a damaged row, and waits for the next table. */
+  private void damage(TableId table) {
+    long incarnation = replica.replica().status().incarnation();
+    TableMark mark = system.store().mark(table).orElseThrow();
+    RowChange damage = new RowChange(RowNames.of(KEY), new byte[] {9, 9, 9});
+    system.store().apply(table, mark.seqNr() + 1, List.of(damage), mark.note());
+    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    awaitOtherIncarnation(incarnation);
+  }
+
+  private void restartAlone() {
+    system.close();
+    system = TestSystem.real(dir);
+    ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
+    replica = ReplicaUnderTest.knowing(system, "directory-1", alone);
+    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
   }
 
   private List<DeadKey> dead() {
