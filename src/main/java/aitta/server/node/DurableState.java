@@ -1,5 +1,7 @@
 package aitta.server.node;
 
+import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
 import aitta.server.membership.directory.DataDirectory;
 import aitta.server.storage.CorruptionException;
 import aitta.server.storage.StateRescue;
@@ -59,6 +61,9 @@ final class DurableState {
       if (noted != null && hasOnlyCopies(directory)) {
         if (!StateRescue.rewrite(path, settings) && !StateRescue.isMissing(path)) {
           rescued = StateRescue.openUncompacted(path, settings, () -> distrust(directory));
+          if (rescued.tables().isEmpty()) { // it did not open, and was replaced
+            directory.forgetDamagedTables();
+          }
           return new DurableState(directory, rescued, dropped);
         }
         directory.forgetDamagedTables();
@@ -83,11 +88,14 @@ final class DurableState {
     }
   }
 
+  /** Former owners do not count: a ring of two would name its first node as such for ever. */
   private static boolean hasOnlyCopies(DataDirectory directory) throws IOException {
-    return directory
-        .ring()
-        .filter(ring -> ring.replicas() == 1 || ring.members().size() == 1)
-        .isPresent();
+    Ring ring = directory.ring().orElse(null);
+    List<NodeId> alone = List.of(directory.node());
+    return ring != null
+        && (ring.replicas() == 1
+            || ring.members().size() == 1
+            || ring.replicaSets().stream().anyMatch(set -> set.owners().equals(alone)));
   }
 
   /** Records the loss on disk, before empty tables could be taken for complete ones. */

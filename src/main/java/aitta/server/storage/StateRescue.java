@@ -76,7 +76,9 @@ public final class StateRescue {
    */
   public static boolean rewrite(Path directory, StateSettings settings) throws IOException {
     Path copy = directory.resolveSibling(directory.getFileName() + ".rewritten");
-    if (Files.exists(directory)) { // else a crash came between the two moves
+    Path part = directory.resolveSibling(directory.getFileName() + ".rewriting");
+    Folders.delete(part);
+    if (!isMissing(directory)) { // else a crash may have come between the last two moves
       Folders.delete(copy);
       if (!ManifestCheck.isWhole(directory)) {
         return false; // a copy would hide that
@@ -85,31 +87,35 @@ public final class StateRescue {
         try (StateStore store = StateStore.open(directory, settings, Set.of(), false)) {
           store.dropLeftovers();
         }
-        StateCopy.make(directory, copy, settings);
+        StateCopy.make(directory, part, settings);
       } catch (RocksDBException | StorageException e) {
-        Folders.delete(copy);
+        Folders.delete(part);
         LOG.error(
             "The state cannot be written anew: {}. Nothing is dropped, but without compaction it"
-                + " grows and gets slower. Restore a backup; or accept the loss, then restart.",
+                + " grows and gets slower. If the disk is full, make room. If it is damage, restore a"
+                + " backup from before it; or read all data, accept the loss, and restart. If this"
+                + " message comes again, export the data and import it into an empty node.",
             e.getMessage());
         return false;
       }
-      Path old = moveAway(directory);
+      Files.move(part, copy);
+      Path old = moveAway(directory, false);
       LOG.warn("The state was written anew, without its damaged files. {} may be deleted.", old);
     } else if (!Files.exists(copy)) {
       return false;
     }
+    Folders.delete(directory); // an emptied one
     Files.move(copy, directory);
     Folders.force(directory.toAbsolutePath().getParent());
     return true;
   }
 
-  /** Returns where the store is now. Keeps only the latest moved one. */
-  private static Path moveAway(Path directory) {
+  /** Returns where the store is now. */
+  private static Path moveAway(Path directory, boolean deletesEarlier) {
     Path movedTo =
         directory.resolveSibling(directory.getFileName() + DAMAGED + System.currentTimeMillis());
     try {
-      for (Path earlier : earlier(directory)) {
+      for (Path earlier : deletesEarlier ? earlier(directory) : List.<Path>of()) {
         Folders.delete(earlier);
       }
       Files.move(directory, movedTo);
@@ -120,9 +126,9 @@ public final class StateRescue {
     return movedTo;
   }
 
-  /** Moves the current store away and opens an empty one. */
+  /** Moves the current store away, in the place of those moved earlier, and opens an empty one. */
   public static StateStore openEmpty(Path directory, StateSettings settings, String why) {
-    Path movedTo = moveAway(directory);
+    Path movedTo = moveAway(directory, true);
     LOG.error(
         "The state of this node cannot be used: {}. It was moved to {}, and the node begins with an"
             + " empty one, filled from other replicas. Delete that folder once they have caught up; with no"

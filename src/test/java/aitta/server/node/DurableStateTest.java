@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.membership.directory.DataDirectory;
@@ -15,6 +16,9 @@ import aitta.server.storage.TableId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchService;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
@@ -24,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DurableStateTest {
   private static final TableId FIRST = TableId.inEpoch(3, 1);
@@ -175,6 +181,71 @@ class DurableStateTest {
       assertThat(store.tables()).containsExactly(FIRST, FIRST.next());
     }
     assertThat(directory.id()).isEqualTo(directoryId);
+  }
+
+  @Test
+  void stateThatDoesNotOpenOutlastsLaterRewrites() throws IOException {
+    beAlone();
+    directory.keepDamagedTables(List.of(FIRST.persistenceId()));
+    Files.delete(home.resolve("state").resolve("CURRENT"));
+    open().store().close();
+    List<Path> moved = folders("state.damaged-");
+    assertThat(directory.damagedTables()).as("that was about the other store").isEmpty();
+    directory.keepDamagedTables(List.of());
+    open().store().close();
+    assertThat(folders("state.damaged-")).hasSize(2).containsAll(moved);
+  }
+
+  @Test
+  void emptiedFolderIsNotRewrittenAsIfItWereWhole() throws IOException {
+    beAlone();
+    directory.keepDamagedTables(List.of());
+    delete(home.resolve("state"));
+    Files.createDirectory(home.resolve("state"));
+    open().store().close();
+    assertThat(directory.isIncomplete()).isTrue();
+  }
+
+  @Test
+  void partOfACopyIsNeverPutInPlace() throws Exception {
+    beAlone();
+    directory.keepDamagedTables(List.of());
+    List<String> made = new ArrayList<>();
+    try (WatchService watch = home.getFileSystem().newWatchService()) {
+      home.register(watch, StandardWatchEventKinds.ENTRY_CREATE);
+      open().store().close();
+      watch.take().pollEvents().forEach(event -> made.add(event.context().toString()));
+    }
+    String begun = made.stream().filter(name -> name.startsWith("state.")).findFirst().get();
+    Files.move(home.resolve("state"), home.resolve(begun)); // killed, and the state was removed
+    directory.keepDamagedTables(List.of());
+    try (StateStore store = open().store()) {
+      assertThat(store.tables()).isEmpty();
+    }
+    assertThat(directory.isIncomplete()).isTrue();
+    assertThat(home.resolve(begun)).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15, true", "16, false"})
+  void tablesStayUntilANewNodeSharesAllRanges(int shared, boolean stays) throws IOException {
+    beAlone();
+    List<NodeId> both = List.of(new NodeId("n1"), new NodeId("n2"));
+    Ring grown = directory.ring().orElseThrow().withMember(new RingMember(both.get(1), "zone", 1));
+    for (int range = 0; range < shared; range++) {
+      grown = grown.withReplicaSets(new ReplicaSet(range, 2, both, both.subList(0, 1)));
+    }
+    directory.keepRing(grown);
+    directory.keepDamagedTables(List.of(FIRST.persistenceId()));
+    try (StateStore store = open().store()) {
+      assertThat(store.tables().contains(FIRST)).isEqualTo(stays);
+    }
+  }
+
+  private List<Path> folders(String prefix) throws IOException {
+    try (Stream<Path> files = Files.list(home)) {
+      return files.filter(file -> file.getFileName().toString().startsWith(prefix)).toList();
+    }
   }
 
   private void beAlone() throws IOException {

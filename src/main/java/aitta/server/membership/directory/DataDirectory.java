@@ -168,6 +168,10 @@ public final class DataDirectory implements Closeable {
     return path;
   }
 
+  public NodeId node() {
+    return identity.node();
+  }
+
   /** Random id of this directory. A wiped or copied directory gets a new one. */
   public String id() {
     return identity.id();
