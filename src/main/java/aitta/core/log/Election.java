@@ -11,6 +11,12 @@ import java.util.Set;
 final class Election {
   private static final int TURN_MILLIS = 100;
 
+  /**
+   * How often the pause between two trials doubles. Else the trials of hundreds of ranges keep busy
+   * nodes from answering any.
+   */
+  private static final int DOUBLINGS = 3;
+
   private Election() {}
 
   /** Goes on without a leader until there is another one. */
@@ -21,7 +27,9 @@ final class Election {
 
   /**
    * Waits until it is this owner's turn to stand: the first one that can be reached begins. In a
-   * new log it begins at once, as nobody can lead, and others wait for what they were asked.
+   * new log it begins at once, as nobody can lead, and others wait for what they were asked. The
+   * others leave it more time then: all logs of a cluster may begin at once, on nodes that are
+   * slow.
    */
   static void await(RangeLog log) {
     long before =
@@ -30,8 +38,11 @@ final class Election {
             .filter(owner -> !log.isGone(owner))
             .count();
     before += log.isReluctant() ? log.members.owners().size() : 0;
-    boolean isAtOnce = before == 0 && log.state.term() == 0;
-    log.wakeIn(isAtOnce ? 0 : before * TURN_MILLIS + log.random.nextInt(TURN_MILLIS / 2));
+    if (log.state.term() == 0) {
+      log.wakeIn(before * RangeLog.ANSWER_MILLIS / 2);
+    } else {
+      log.wakeIn((before * TURN_MILLIS + log.random.nextInt(TURN_MILLIS / 2)) << log.trials);
+    }
   }
 
   /** Waits some time in which others may get ahead, so that not all stand at once. */
@@ -58,7 +69,8 @@ final class Election {
       return;
     }
     if (isTrial) { // it may be repeated soon: others are about to start, or to lose their leader
-      log.wakeIn(TURN_MILLIS / 2 + log.random.nextInt(TURN_MILLIS / 2));
+      log.wakeIn((TURN_MILLIS / 2 + log.random.nextInt(TURN_MILLIS / 2)) << log.trials);
+      log.trials = Math.min(DOUBLINGS, log.trials + 1);
     } else {
       log.state = log.state.vote(log.state.term() + 1, log.self);
     }

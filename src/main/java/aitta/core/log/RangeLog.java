@@ -57,6 +57,7 @@ public final class RangeLog {
   Map<NodeId, Promise> promises; // those of the other owners
   int lossAcceptedIn; // epoch; 0 for none since the start
   long wakeAt = Long.MIN_VALUE / 2; // at once
+  int trials; // since it last knew a leader, up to a few; they make its elections slower
   private Set<NodeId> gone = Set.of();
   private boolean isReluctant;
   private HeldReplies held = HeldReplies.NONE;
@@ -307,6 +308,7 @@ public final class RangeLog {
       leader.end(this);
     }
     phase = next;
+    trials = leader().isPresent() ? 0 : trials;
   }
 
   void follow(NodeId leader) {

@@ -30,6 +30,12 @@ final class LeaderCoordinator implements Coordinator {
   /** Time without an answer after which the others are told that the leader may be gone. */
   private static final Duration SUSPECT_AFTER = Duration.ofMillis(500);
 
+  /**
+   * The same for one whose node answers other requests meanwhile, and is probably only busy. At
+   * most half of the time that is left: the question may be lost.
+   */
+  private static final Duration SUSPECT_BUSY_AFTER = Duration.ofSeconds(2);
+
   /** The same for one that only another owner can reach: it may have died, unnoticed there. */
   private static final Duration SUSPECT_UNREACHABLE_AFTER = Duration.ofMillis(100);
 
@@ -91,8 +97,10 @@ final class LeaderCoordinator implements Coordinator {
   private void ask(NodeId leader) {
     Route route = shared.routes().of(request.key());
     NodeId known = leader == null ? shared.leaders().of(route.range()) : leader;
-    boolean isGood =
-        known != null && (route.reachable().contains(known) || leader != null && mayAskAnother());
+    boolean isGood = // a former owner would keep the request, and wait for a leader
+        leader == null
+            ? known != null && route.isOwner(known) && route.reachable().contains(known)
+            : route.reachable().contains(leader) || mayAskAnother();
     NodeId asked = isGood ? known : search.next(route, shared.health()::isSilent);
     if (asked == null) {
       pause(route);
@@ -139,7 +147,7 @@ final class LeaderCoordinator implements Coordinator {
     NodeId from = message.from();
     PeerMessage.Reply reply = message.reply();
     trace.add("answer of", from);
-    shared.health().answered(from);
+    shared.health().answeredAsLeader(from, shared.clock().nanos());
     if (reply.id() != id) {
       onEarlierLeader(from, reply); // it came while another owner was asked
     } else if (reply instanceof PeerMessage.Forwarded answer) {
@@ -225,15 +233,17 @@ final class LeaderCoordinator implements Coordinator {
   private final class Asking extends Phase {
     private final NodeId asked;
     private final boolean wasReachable; // as this node saw it then
+    private final long busyUntilNanos;
     private long suspectAtNanos;
 
     Asking(Route route, NodeId asked) {
       super(route);
       this.asked = asked;
       this.wasReachable = route.reachable().contains(asked);
+      long now = shared.clock().nanos();
       this.suspectAtNanos =
-          shared.clock().nanos()
-              + (wasReachable ? SUSPECT_AFTER : SUSPECT_UNREACHABLE_AFTER).toNanos();
+          now + (wasReachable ? SUSPECT_AFTER : SUSPECT_UNREACHABLE_AFTER).toNanos();
+      this.busyUntilNanos = now + Math.min(SUSPECT_BUSY_AFTER.toNanos(), (deadlineNanos - now) / 2);
     }
 
     void refused(PeerMessage.Reply reply) {
@@ -258,7 +268,7 @@ final class LeaderCoordinator implements Coordinator {
     void wake(long now, boolean isLate) {
       boolean isGone =
           wasReachable && !shared.routes().of(request.key()).reachable().contains(asked);
-      boolean isSilent = !isLate && now - suspectAtNanos >= 0;
+      boolean isSilent = !isLate && now - suspectAtNanos >= 0 && !isBusy(now);
       if (isGone || isSilent) {
         shared.leaders().learn(route.range(), null); // for those that come now
         shared.health().silent(asked, now);
@@ -279,6 +289,12 @@ final class LeaderCoordinator implements Coordinator {
       } else {
         wakeAfter(CHECK_INTERVAL.toNanos());
       }
+    }
+
+    private boolean isBusy(long now) {
+      return wasReachable
+          && now - busyUntilNanos < 0
+          && shared.health().hasAnsweredAsLeader(asked, now - SUSPECT_AFTER.toNanos());
     }
 
     /** Tells the other owners that the leader does not answer this node. */

@@ -20,6 +20,7 @@ public final class PeerHealth {
   private static final class Peer {
     final UsualLatency latency = new UsualLatency(10_000);
     volatile boolean silent;
+    volatile Long ledNanos; // time of its last answer as a leader; null for none
     final AtomicLong triedNanos = new AtomicLong(); // time of the last timeout or trial
   }
 
@@ -55,6 +56,18 @@ public final class PeerHealth {
     if (peer != null) {
       peer.silent = false;
     }
+  }
+
+  /** Records an answer of a node that was asked as the leader of a range. */
+  void answeredAsLeader(NodeId node, long nowNanos) {
+    peer(node).ledNanos = nowNanos;
+    answered(node);
+  }
+
+  /** Whether a node has given such an answer after a time. */
+  boolean hasAnsweredAsLeader(NodeId node, long sinceNanos) {
+    Long last = peer(node).ledNanos;
+    return last != null && last - sinceNanos > 0;
   }
 
   /** Records that a node has not answered in its usual time. */

@@ -16,7 +16,9 @@ final class Clones {
   private static final List<Field> COMPARED =
       FIELDS.stream()
           .filter(
-              f -> !List.of("random", "wakeAt", "disk", "held", "reaction").contains(f.getName()))
+              f ->
+                  !List.of("random", "wakeAt", "trials", "disk", "held", "reaction")
+                      .contains(f.getName()))
           .toList();
 
   private Clones() {}

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConditionalTest {
@@ -286,6 +287,38 @@ class ConditionalTest {
     cluster.takeAway("a");
     cluster.elect("b");
     assertThat(cluster.get(outcome)).isInstanceOf(Outcome.WriteDone.class);
+  }
+
+  /** Else a node that is slow loses each write half way, and gets it again. */
+  @ParameterizedTest
+  @CsvSource({"2, 10", "20, 20"})
+  void aLeaderThatAnswersOtherRequestsIsWaitedForLonger(int timeoutSeconds, int tenthsWaited) {
+    FakeReplicas.Node d = cluster.node("d");
+    var last = (Outcome.WriteDone) d.ask(putIf("0", NOTHING_LIVE));
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof PeerMessage.AskLeader);
+    var write = putIf("slow", matches(etagOf(last)));
+    var outcome = d.submit(within(write, Duration.ofSeconds(timeoutSeconds)));
+    for (int tenths = 1; tenths <= tenthsWaited + 3; tenths++) {
+      d.shared.health().answeredAsLeader(cluster.node("a").id, d.clock.nanos());
+      cluster.pass(Duration.ofMillis(100));
+      if (tenths == tenthsWaited - 2) {
+        assertThat(cluster.network.heldCount()).as("questions").isOne();
+      }
+    }
+    assertThat(cluster.network.heldCount()).as("questions, as one may be lost").isEqualTo(2);
+    cluster.network.release();
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.WriteDone.class);
+  }
+
+  @Test
+  void aLeaderThatIsNoOwnerAnyMoreIsNotAsked() {
+    FakeReplicas.Node b = cluster.node("b");
+    NodeId former = cluster.node("d").id;
+    b.shared.leaders().learn(b.shared.routes().of(KEY).range(), former);
+    cluster.network.holdWhere((to, envelope) -> to.equals(former));
+    assertThat(b.ask(putIf("v", NOTHING_LIVE))).isInstanceOf(Outcome.WriteDone.class);
+    assertThat(cluster.network.heldCount()).isZero();
   }
 
   private static boolean isAskingBack(Envelope envelope) {
