@@ -71,17 +71,30 @@ final class NumberLife {
       until = until == 0 ? ObjectValues.withFields(version, versions).expiresAtMillis() : until;
       return new Life(written, until == 0 ? NEVER : until);
     }
-    long since = version.askedMillis();
-    if (versions.stream().anyMatch(one -> isDeleteBetween(since, one, version))) {
-      return version.ownExpiryMillis() == 0 ? null : new Life(written, version.ownExpiryMillis());
+    Version total = afterDeletes(version, versions);
+    until = total.expiresAtMillis();
+    return until == 0 ? null : new Life(total.askedMillis(), until);
+  }
+
+  /**
+   * Gives a total the life that its own addition has asked for, if the one that it carries was
+   * deleted before. Returns other versions as they are.
+   */
+  static Version afterDeletes(Version version, List<Version> versions) {
+    if (!(version.additions() instanceof Total)
+        || versions.stream().noneMatch(one -> isDeleteBefore(one, version))) {
+      return version;
     }
-    return until == 0 ? null : new Life(since, until);
+    long until = version.ownExpiryMillis();
+    return version
+        .expiringAt(until)
+        .inLife(ObjectEnd.recordedBy(version), version.lastModifiedMillis(), until);
   }
 
   /** By timestamps: a total that an owner has objected to follows the delete in its millisecond. */
-  private static boolean isDeleteBetween(long sinceMillis, Version version, Version total) {
+  private static boolean isDeleteBefore(Version version, Version total) {
     return isDelete(version)
-        && sinceMillis < version.lastModifiedMillis()
+        && total.askedMillis() < version.lastModifiedMillis()
         && version.timestamp() < total.timestamp();
   }
 

@@ -75,7 +75,8 @@ public final class ObjectEnd {
   public static ObjectEnd of(Siblings object) {
     long replacedAt = object.newest().timestamp();
     long expires = 0;
-    for (Version version : object.versions()) {
+    for (Version held : object.versions()) {
+      Version version = NumberLife.afterDeletes(held, object.versions());
       boolean isStale = isStale(object.versions(), version);
       expires = isStale ? expires : Math.max(expires, expiryBy(object.versions(), version));
       replacedAt = isTimeToLive(version) ? replacedAt : Math.max(replacedAt, version.timestamp());
@@ -121,7 +122,7 @@ public final class ObjectEnd {
    */
   static boolean isStale(List<Version> versions, Version version) {
     long expires = version.expiresAtMillis();
-    if (expires == 0 || versions.size() == 1 || version.additions() instanceof Total) {
+    if (expires == 0 || versions.size() == 1) {
       return false;
     }
     List<Version> ends =
@@ -179,7 +180,8 @@ public final class ObjectEnd {
 
   static Ended ended(List<Version> versions, long nowMillis) {
     Ended last = Ended.NOTHING;
-    for (Version version : versions) {
+    for (Version held : versions) {
+      Version version = NumberLife.afterDeletes(held, versions);
       Ended recorded = recordedBy(version);
       if (recorded.millis() != 0
           && !(isTimeToLive(version) && hasLivedPast(versions, recorded.millis()))) {
@@ -371,7 +373,8 @@ public final class ObjectEnd {
   /** When a version of a field ends, ms since 1970; 0 for never. */
   private long expiryOf(Version field) {
     long expires = isBefore(field, expiresAtMillis) ? expiresAtMillis : 0;
-    for (Version version : object.versions()) {
+    for (Version held : object.versions()) {
+      Version version = NumberLife.afterDeletes(held, object.versions());
       long end = version.expiresAtMillis();
       boolean isEarlier = expires == 0 || end < expires;
       if (isEarlier && isStale(object.versions(), version) && isBefore(field, endedMillis(end))) {

@@ -232,6 +232,20 @@ class ObjectEndTest {
     assertThat(((ClientView.One) shown).version().value()).asString().isEqualTo("3");
   }
 
+  /** A has missed the delete; fields begin at an owner that has missed what A added. */
+  @ParameterizedTest
+  @ValueSource(longs = {920, 960})
+  void theExpiryOfADeletedNumberIsNotThatOfTheNextFields(long added) {
+    Dot dot = new Dot(97, 1);
+    Version total =
+        Life.version(dot, HybridTime.ofMillis(added), false, "5")
+            .with(new Additions.Total(dot))
+            .inLife(ObjectEnd.Ended.NOTHING, 900, 1000);
+    Siblings row = Siblings.of(total).join(b.delete(940).row);
+    assertThat(ObjectEnd.of(row).expiresAtMillis()).isZero();
+    assertThat(isShown(row, 980, 5000)).isTrue();
+  }
+
   @Test
   void aNewObjectHasNoTimeToLive() {
     a.live(1000, 900).live(0, 1500);
