@@ -57,6 +57,9 @@ public final class ConditionalRound {
    * Some owners have live fields of the object, and others none: wait a moment for the rest. A and
    * B have acknowledged the delete of the last field, which C is still writing. By A and C the
    * object would be there; by A and B it is not, and these are a quorum, too.
+   *
+   * <p>Or the rest may spare a {@link Renew}: the renewed version would be a sibling of the next
+   * write whose client has read it under its old dot.
    */
   public enum WaitBriefly implements Step {
     INSTANCE
@@ -151,16 +154,19 @@ public final class ConditionalRound {
     if (precondition.holds(ClientView.of(current, latest, nowMillis))) {
       return new Write(current);
     }
-    if (isAtQuorum(siblings -> siblings.includes(current))) {
+    if (count(siblings -> siblings.includes(current)) >= quorum) {
       return new Fail(current);
     }
     long decided = current.context().highestOf(Dot.CONDITIONAL);
-    return isAtQuorum(siblings -> siblings.context().highestOf(Dot.CONDITIONAL) == decided)
-        ? new Spread(current)
-        : new Renew(current);
+    long knowing = count(siblings -> siblings.context().highestOf(Dot.CONDITIONAL) == decided);
+    if (knowing >= quorum) {
+      return new Spread(current);
+    }
+    boolean mayBeNeedless = !hasWaited && knowing + silent().size() >= quorum;
+    return mayBeNeedless ? WaitBriefly.INSTANCE : new Renew(current);
   }
 
-  private boolean isAtQuorum(Predicate<Siblings> has) {
-    return read.values().stream().filter(has).count() >= quorum;
+  private long count(Predicate<Siblings> has) {
+    return read.values().stream().filter(has).count();
   }
 }

@@ -96,7 +96,17 @@ class ConditionalRoundTest {
   void aConditionalVersionThatTooFewHaveIsRenewed() {
     round.read(node("a"), Siblings.EMPTY, true);
     round.read(node("b"), DECIDED, true);
+    assertThat(step()).isEqualTo(ConditionalRound.WaitBriefly.INSTANCE);
+    round.waited();
     assertThat(step()).isEqualTo(new ConditionalRound.Renew(DECIDED));
+  }
+
+  @Test
+  void itIsNotWhereTheOwnerThatAnswersLastHasItToo() {
+    round.read(node("a"), Siblings.EMPTY, true);
+    round.read(node("b"), DECIDED, true);
+    round.read(node("c"), DECIDED, true);
+    assertThat(step()).isEqualTo(new ConditionalRound.Fail(DECIDED));
   }
 
   @Test
