@@ -28,7 +28,7 @@ final class CoordinatorScenes {
     Scenes scenes = new Scenes(random, keys);
     CoordinatorScenes all = new CoordinatorScenes(random, scenes);
     if (random.nextBoolean()) {
-      all.lockReadBack();
+      all.lockReadBack(seed / 28 % 4 == 3);
     } else {
       all.replacements();
     }
@@ -39,8 +39,10 @@ final class CoordinatorScenes {
   /**
    * The coordinator fails when it alone has the new version, returns, and fails again once the
    * version was read.
+   *
+   * @param byConditions whether writes find it that it makes fail, and no read repairs it
    */
-  private void lockReadBack() {
+  private void lockReadBack(boolean byConditions) {
     scenes.add(Kind.CONDITIONAL, 1, 0, 0); // prepares the range, if both keys are in one
     scenes.add(Kind.DISTURB, Plan.ANY, Plan.ANY, 0);
     scenes.after(100);
@@ -50,7 +52,14 @@ final class CoordinatorScenes {
     scenes.after(10 + random.nextLong(30));
     scenes.add(Kind.CRASH, 0, 0, 50 + random.nextLong(100));
     scenes.after(200 + random.nextLong(100));
-    scenes.strictReads(0, 1 + random.nextInt(3));
+    if (byConditions) {
+      for (int writes = 0; writes < 3; writes++) {
+        scenes.add(Kind.CONDITIONAL, 0, Plan.ANY, 0);
+        scenes.after(random.nextLong(100));
+      }
+    } else {
+      scenes.strictReads(0, 1 + random.nextInt(3));
+    }
     scenes.after(random.nextLong(50));
     scenes.add(Kind.CRASH, 0, 0, 3_000 + random.nextLong(3_000));
     for (int writes = 0; writes < 8; writes++) {
