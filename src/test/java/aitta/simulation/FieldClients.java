@@ -6,12 +6,15 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.ClientView;
+import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -32,6 +35,8 @@ final class FieldClients {
     private final String value; // null for a delete
     private final long asked;
     private long done = NEVER; // when it was acknowledged
+    private final Set<Sent> forgotten = new HashSet<>(); // earlier writes that it could not know of
+    private Dot dot; // null until it is acknowledged
     private boolean knewAll = true;
 
     Sent(Key key, String value, long asked) {
@@ -57,6 +62,7 @@ final class FieldClients {
       return;
     }
     Sent sent = new Sent(key, value(random, key), cluster.timeline().now());
+    noteForgotten(sent);
     writes.add(sent);
     // An owner that lacks a total can't tell how much of the next one does not count.
     sent.knewAll =
@@ -68,6 +74,12 @@ final class FieldClients {
             < 2;
     boolean isLatest = haveResets() ? isLatest() : !key.isPart() && (cluster.seed() & 1) == 1;
     submit(random, write(key, sent.value, Supersedes.AllKnown.INSTANCE, isLatest), sent);
+  }
+
+  private void noteForgotten(Sent by) {
+    writes.stream()
+        .filter(one -> one.dot != null && ForgottenWrites.isOne(cluster, one.key, one.dot))
+        .forEach(by.forgotten::add);
   }
 
   private boolean haveResets() {
@@ -126,7 +138,9 @@ final class FieldClients {
                               + sent.key
                               + ": "
                               + (outcome instanceof Outcome.WriteDone done ? done.dot() : outcome));
-                  if (outcome instanceof Outcome.WriteDone) {
+                  if (outcome instanceof Outcome.WriteDone done) {
+                    noteForgotten(sent);
+                    sent.dot = done.dot();
                     sent.done = Math.min(sent.done, cluster.timeline().now());
                   }
                 }));
@@ -192,7 +206,8 @@ final class FieldClients {
       for (Sent other : writes) {
         if (other != write && (other.key.equals(key) || other.key.equals(key.object()))) {
           mayBeReplaced |= other.done == NEVER || other.done >= write.asked;
-          if (isShown && other.done != NEVER && other.asked > write.done) {
+          boolean isLater = other.done != NEVER && other.asked > write.done;
+          if (isShown && isLater && !other.forgotten.contains(write)) {
             cluster.wrong(write.value + " of " + key + " was replaced, and is there: " + shown);
           }
         }

@@ -21,7 +21,6 @@ import aitta.simulation.LifeWrites.Sent;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -176,34 +175,12 @@ final class LifeClients {
     }
   }
 
-  /**
-   * A plain write replaces what the owners know that can be reached. A and B acknowledge a field; B
-   * loses its disk, and A is out of reach. B and C then take a delete, which the field survives.
-   */
   private void notesForgotten(Sent by) {
-    if (!by.isConditional && cluster.ledger().isDiskLost()) {
+    if (!by.isConditional) {
       writes.all.stream()
-          .filter(one -> one.isDone() && isForgotten(one))
+          .filter(one -> one.isDone() && ForgottenWrites.isOne(cluster, one.key, one.dot))
           .forEach(by.forgotten::add);
     }
-  }
-
-  /**
-   * Whether a quorum lacks a write, one of them is catching up, and the others are out of reach.
-   */
-  private boolean isForgotten(Sent write) {
-    int range = write.key.range(SimulatedCluster.RANGES);
-    List<SimulatedNode> owners = cluster.ownersOf(write.key);
-    List<SimulatedNode> unaware =
-        owners.stream()
-            .filter(SimulatedNode::isUp)
-            .filter(one -> !one.process().state().held(write.key).context().covers(write.dot))
-            .toList();
-    return unaware.size() > owners.size() / 2
-        && unaware.stream().anyMatch(one -> !one.process().state().isCaughtUp(range))
-        && owners.stream()
-            .filter(other -> !unaware.contains(other))
-            .noneMatch(other -> unaware.stream().allMatch(one -> reaches(one, other)));
   }
 
   private boolean isMissedSomewhere(Sent field) {
@@ -212,10 +189,6 @@ final class LifeClients {
         && cluster.ownersOf(field.key).stream()
             .filter(SimulatedNode::isUp)
             .anyMatch(one -> !one.process().state().held(field.key).context().covers(field.dot));
-  }
-
-  private boolean reaches(SimulatedNode from, SimulatedNode to) {
-    return cluster.isReachable(from, to) && from.believesReachable(to.id);
   }
 
   private long numbers() {
