@@ -91,6 +91,27 @@ final class NumberLife {
         .inLife(ObjectEnd.recordedBy(version), version.lastModifiedMillis(), until);
   }
 
+  /**
+   * Timestamp that puts a total with an expiry after the deletes that its writer has missed; 0 for
+   * none. With a clock that is behind, it would else end with the deleted number.
+   *
+   * @param written the writer's siblings, already joined into {@code held}
+   */
+  static long timestampToExceed(Siblings held, Siblings written) {
+    long timestamp = 0;
+    for (Version version : held.versions()) {
+      if (isDelete(version) && !written.context().covers(version.dot())) {
+        timestamp = Math.max(timestamp, version.timestamp() + 1);
+      }
+    }
+    boolean expires =
+        timestamp != 0
+            && written.versions().stream()
+                .anyMatch(
+                    one -> !one.deleted() && one.expiresAtMillis() != 0 && held.has(one.dot()));
+    return expires ? timestamp : 0;
+  }
+
   /** By timestamps: a total that an owner has objected to follows the delete in its millisecond. */
   private static boolean isDeleteBefore(Version version, Version total) {
     return isDelete(version)

@@ -248,13 +248,14 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
    * Timestamp that a writer must exceed so that its next {@code latest} version wins once it is
    * joined into these siblings: that of the newest here, or one more if both are equal and the
    * writer would lose by its dot. An addition is below a newer value that its writer has missed,
-   * and above everything else.
+   * one that expires also below such a delete, and above everything else.
    *
    * @param written the writer's siblings, already joined into these
    */
   public long timestampToExceed(Siblings written) {
     if (Numbers.isAdditionLast(written.versions)) {
-      return newest.equals(written.newest) ? 0 : newest.timestamp() + 1;
+      long value = newest.equals(written.newest) ? 0 : newest.timestamp() + 1;
+      return Math.max(value, NumberLife.timestampToExceed(this, written));
     }
     boolean losesByDot =
         newest.timestamp() == written.newest.timestamp() && !newest.equals(written.newest);

@@ -246,6 +246,15 @@ class ObjectEndTest {
     assertThat(isShown(row, 980, 5000)).isTrue();
   }
 
+  /** The clock of A is behind. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1000})
+  void anAdditionHasToFollowADeleteThatItHasMissedIfItExpires(long until) {
+    Siblings held = b.delete(940).row.join(a.add("5", 920, until).row);
+    assertThat(held.timestampToExceed(a.row))
+        .isEqualTo(until == 0 ? 0 : HybridTime.ofMillis(940) + 1);
+  }
+
   @Test
   void aNewObjectHasNoTimeToLive() {
     a.live(1000, 900).live(0, 1500);
