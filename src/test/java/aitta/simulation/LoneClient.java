@@ -62,6 +62,7 @@ final class LoneClient {
   private final int valuesInTen;
   private boolean latest;
   private boolean isBusy; // for ever once it has stopped
+  private boolean wasDeleted; // by the last write that has replaced the object
   private int written;
   private SimulatedNode node; // of the present request
 
@@ -153,12 +154,13 @@ final class LoneClient {
 
   /**
    * An addition goes on with the life of the number that its owner knows. One that has missed the
-   * number begins it once more, and one that has missed a touch or a delete keeps the earlier end.
+   * number begins it once more, and one that has missed a touch or a value keeps the earlier end.
    */
   private CompletableFuture<?> add(Key key, long ttl) {
     boolean isUnsure = key == OBJECT && !ownersAgree(key, to -> cluster.isReachable(node, to));
     Request.Content number = content(Integer.toString(++written), ttl);
-    long from = ttl == 0 ? Long.MAX_VALUE : now() + ttl * MILLI - SKEW;
+    long asked = ttl == 0 ? Long.MAX_VALUE : now() + ttl * MILLI - SKEW;
+    long from = isUnsure && !wasDeleted ? Math.min(asked, firstEndKnown()) : asked;
     return write(key, number, Supersedes.OwnTotal.INSTANCE, null)
         .thenRun(
             () -> {
@@ -166,6 +168,17 @@ final class LoneClient {
                 model.mayEndFrom(from);
               }
             });
+  }
+
+  /** Earliest time to come at which some owner may end the object's value. */
+  private long firstEndKnown() {
+    long millis = node.clock.millis();
+    return cluster.ownersOf(OBJECT).stream()
+        .filter(one -> one.isUp() && one.process().hasStarted())
+        .flatMap(one -> one.process().state().held(OBJECT).versions().stream())
+        .filter(one -> !one.deleted() && one.expiresAtMillis() > millis - SKEW / MILLI)
+        .mapToLong(one -> now() + (one.expiresAtMillis() - millis) * MILLI - SKEW)
+        .reduce(Long.MAX_VALUE, Math::min);
   }
 
   private boolean ownersAgree() {
@@ -257,6 +270,7 @@ final class LoneClient {
               }
               if (answer == Answer.DONE && expected == answer) {
                 model.apply(write, asked);
+                wasDeleted = key == OBJECT && !write.adds() ? content == null : wasDeleted;
               }
               boolean areBothRight = // a write can be refused for two reasons
                   answer == Answer.PRECONDITION_FAILED
