@@ -368,7 +368,7 @@ final class FeedReaders {
       }
     }
     Map<Key, List<Dot>> known = new TreeMap<>();
-    long now = owner.clock.millis();
+    long now = latestMillis(reader);
     copy.cursor
         .known()
         .forEach(
@@ -383,11 +383,19 @@ final class FeedReaders {
     return known;
   }
 
+  /** Time of the owner whose clock is ahead: it may have told that a key has expired. */
+  private long latestMillis(Reader reader) {
+    return cluster.ownersOf(reader.range).stream()
+        .mapToLong(owner -> owner.clock.millis())
+        .max()
+        .orElseThrow();
+  }
+
   private void checkIsWhole(SimulatedNode owner, Reader reader, Map<Key, List<Dot>> known) {
     for (Key key : keysOf(reader)) {
       Siblings held = owner.process().state().held(key);
       boolean isLive =
-          ClientView.of(held, isLatest(reader.bucket), owner.clock.millis())
+          ClientView.of(held, isLatest(reader.bucket), latestMillis(reader))
               != ClientView.Nothing.INSTANCE;
       boolean hasFields = !owner.process().state().parts(key).isEmpty(); // told in their place
       if (isLive && !known.containsKey(key) && !hasFields) {

@@ -196,6 +196,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "9619001260, a field was expected to be replaced by owners that could not know of it",
     "4869001965, an addition whose clock was behind a missed delete ended with the number before",
     "4869002393, an owner that had missed a value was expected to know its end",
+    "4370001429, a reader was expected to know a key that had expired at the owner that it asked",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",
