@@ -138,7 +138,8 @@ public final class ConditionalRound {
       return WrongKind.INSTANCE;
     }
     if (read.size() < quorum) {
-      return owners.size() - failed.size() < quorum ? GiveUp.INSTANCE : Wait.INSTANCE;
+      boolean mayDecide = Math.max(read.size(), others.size()) + silent().size() >= quorum;
+      return mayDecide ? Wait.INSTANCE : GiveUp.INSTANCE;
     }
     List<Siblings> withoutFields =
         read.values().stream().filter(one -> one.related().newest().isNone()).toList();

@@ -146,6 +146,15 @@ class ConditionalRoundTest {
   }
 
   @Test
+  void theLastOwnerIsAwaitedThatMayConfirmThatAFieldDoesNotFit() {
+    round.failed(node("a"));
+    round.isOfOtherKind(node("b"));
+    assertThat(step()).isEqualTo(ConditionalRound.Wait.INSTANCE);
+    round.isOfOtherKind(node("c"));
+    assertThat(step()).isEqualTo(ConditionalRound.WrongKind.INSTANCE);
+  }
+
+  @Test
   void aMatchingTagHoldsAgainstTheSingleLiveVersion() {
     String tag = CURRENT.versions().get(0).etag();
     round.read(node("a"), CURRENT, true);
