@@ -65,11 +65,10 @@ final class NumberLife {
     if (version.deleted() || Numbers.isBeaten(version, versions)) {
       return null;
     }
-    long written = version.lastModifiedMillis();
     long until = version.expiresAtMillis();
     if (!(version.additions() instanceof Total)) {
       until = until == 0 ? ObjectValues.withFields(version, versions).expiresAtMillis() : until;
-      return new Life(written, until == 0 ? NEVER : until);
+      return new Life(beginning(version, versions), until == 0 ? NEVER : until);
     }
     Version total = afterDeletes(version, versions);
     until = total.expiresAtMillis();
@@ -88,7 +87,21 @@ final class NumberLife {
     long until = version.ownExpiryMillis();
     return version
         .expiringAt(until)
-        .inLife(ObjectEnd.recordedBy(version), version.lastModifiedMillis(), until);
+        .inLife(ObjectEnd.recordedBy(version), beginning(version, versions), until);
+  }
+
+  /**
+   * From when a life counts that begins with a version, ms since 1970: from the millisecond before,
+   * unless a delete has preceded it in its own. Where a clock is ahead, hybrid time stays in one
+   * millisecond for long, and a delete that follows there has to lie within the life.
+   */
+  private static long beginning(Version first, List<Version> versions) {
+    long since = first.lastModifiedMillis() - 1;
+    for (Version version : versions) {
+      boolean isBefore = isDelete(version) && version.timestamp() < first.timestamp();
+      since = isBefore ? Math.max(since, version.lastModifiedMillis()) : since;
+    }
+    return since;
   }
 
   /**
@@ -193,7 +206,7 @@ final class NumberLife {
    */
   Version carriedBy(Version total, long nowMillis) {
     List<Version> present = present(nowMillis);
-    long since = total.lastModifiedMillis();
+    long since = beginning(total, versions);
     long until = present.isEmpty() ? total.expiresAtMillis() : 0;
     for (Version version : present) {
       Life life = lifeOf(version);

@@ -141,6 +141,24 @@ class NumberLifeTest {
     assertThat(read(1_200)).isEqualTo("1 until 1300");
   }
 
+  /** The clock of a is ahead, so the delete gets the millisecond of the first addition. */
+  @Test
+  void aDeleteInTheMillisecondInWhichANumberBeganEndsItsTimeToLive() {
+    a.add(5, 100, 1_000);
+    exchange();
+    b.write(Writes.delete(KEY), 60);
+    a.add(1, 400, 1_300);
+    assertThat(read(1_200)).isEqualTo("1 until 1300");
+  }
+
+  @Test
+  void aNumberThatBeginsInTheMillisecondOfADeleteKeepsItsFirstTimeToLive() {
+    a.write(Writes.delete(KEY), 100);
+    a.add(5, 100, 1_000);
+    a.add(1, 400, 1_300);
+    assertThat(read(999)).isEqualTo("6 until 1000");
+  }
+
   @Test
   void aNumberWithoutEndThatADeleteHasLeftGetsNoneByAnAddition() {
     b.add(5, 100, 0);
