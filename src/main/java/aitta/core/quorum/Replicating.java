@@ -91,7 +91,9 @@ final class Replicating extends WritePhase {
     next = Next.CONTEXT;
     write.rereads++;
     write.add(
-        lacksObject ? new WriteStep.ReadRow(write.request.key()) : WriteStep.ReadContext.INSTANCE);
+        lacksObject
+            ? new WriteStep.ReadRow(write.request.key().object())
+            : WriteStep.ReadContext.INSTANCE);
   }
 
   @Override

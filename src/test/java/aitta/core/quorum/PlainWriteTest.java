@@ -228,10 +228,10 @@ class PlainWriteTest {
     WriteRound.Stored objection = new WriteRound.Stored(node("b"), true, false, true, 0);
     add.at(0).replied(objection);
     add.at(0).replied(stored("a", false));
-    assertThat(add.steps()).containsExactly(new WriteStep.ReadRow(field));
+    assertThat(add.steps()).containsExactly(new WriteStep.ReadRow(KEY));
     assertThat(add.at(0).waitsForOwners()).isTrue(); // they refuse that read for a moment
     add.at(add.wakeAt()).wake(route(1, "a", "b", "c"));
-    assertThat(add.steps()).containsExactly(new WriteStep.ReadRow(field));
+    assertThat(add.steps()).containsExactly(new WriteStep.ReadRow(KEY));
     add.at(0)
         .contextRead(
             ClientContext.of(Context.ofDot(new Dot(2, 1))), true); // a total that goes on counting
@@ -351,7 +351,7 @@ class PlainWriteTest {
     send(write, A1);
     write.at(0).replied(stored("a", false));
     write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 7));
-    assertThat(write.steps()).containsExactly(new WriteStep.ReadRow(field));
+    assertThat(write.steps()).containsExactly(new WriteStep.ReadRow(KEY));
     write.at(0).contextRead(ClientContext.NOTHING, true);
     assertThat(write.steps())
         .containsExactly(new WriteStep.Assign(new ClientContext(Context.ofDot(A1.dot()), 7)));
