@@ -203,6 +203,11 @@ public sealed interface Request {
       return content == null ? 0 : content.expiresAtMillis();
     }
 
+    /** Whether it is of a field, and gives the object a time to live. */
+    public boolean prolongsObject() {
+      return key.isPart() && untilMillis() != 0;
+    }
+
     /** Whether a plain write only says when the fields of an object end. */
     public boolean givesTimeToLive() {
       return content != null && content.isPresent();

@@ -363,8 +363,10 @@ public final class ObjectEnd {
       if (Numbers.isMarker(version)) {
         kept.add(version); // its totals may go on
       } else if (!hasEnded && !Numbers.renewsReplaced(version, field.versions())) {
+        boolean isHidden = field.isNumber() && Numbers.isBeaten(version, field.versions());
+        long expires = isHidden ? NumberLife.GONE : expiryOf(version);
         // A tombstone with an expiry would pass for a time to live.
-        kept.add(version.deleted() ? version : version.expiringAt(expiryOf(version)));
+        kept.add(version.deleted() ? version : version.expiringAt(expires));
       }
     }
     return new Siblings(field.context(), kept, field.newest());

@@ -38,13 +38,14 @@ public final class ObjectLife {
     Siblings row = object;
     if (isOver(object, nowMillis)) {
       ObjectEnd.Ended ended = ObjectEnd.of(row).ended(nowMillis);
+      Context replaced = allButLastDelete(row);
       // As if it was done in time: others may have begun the next object already.
-      long timestamp = Math.max(lastWrite(row) + 1, HybridTime.ofMillis(ended.millis()));
+      long timestamp = Math.max(lastWrite(row, replaced) + 1, HybridTime.ofMillis(ended.millis()));
       Version end =
           Version.tombstone(dots.get(), timestamp, false)
               .after(ended)
               .with(Numbers.replacedBy(row.versions(), row.context(), List.of()));
-      row = row.write(allButLastDelete(row), end);
+      row = row.write(replaced, end);
     }
     long expires = ObjectEnd.of(row).expiresAtMillis();
     if (known != object) {
@@ -79,14 +80,14 @@ public final class ObjectLife {
   }
 
   /**
-   * Timestamp of the last version that is no expiry. One that is later than the end which is to be
-   * recorded has turned out to be none; a tombstone with its time would pass for a delete.
+   * Timestamp of the last version that an expiry replaces. With the time of a delete that stays, or
+   * of a later expiry that has turned out to be none, it would pass for a client's delete.
    */
-  private static long lastWrite(Siblings object) {
+  private static long lastWrite(Siblings object, Context replaced) {
     return object.versions().stream()
-        .filter(one -> !ObjectEnd.isExpiry(one))
+        .filter(one -> replaced.covers(one.dot()) && !ObjectEnd.isExpiry(one))
         .mapToLong(Version::timestamp)
-        .reduce(object.newest().timestamp(), Math::max);
+        .reduce(0, Math::max);
   }
 
   /** Whether nothing of the object's row is live any more, since it has expired. */
@@ -95,6 +96,20 @@ public final class ObjectLife {
     return expires <= nowMillis
         && (expires != 0 || hasStaleValue(object, nowMillis))
         && ClientView.of(object, true, nowMillis) == ClientView.Nothing.INSTANCE;
+  }
+
+  /**
+   * Whether the writer of a field may have missed that its object had expired. Not so if the field
+   * only comes late, or its writer knows of a value that is not here: then it is this owner that
+   * may have missed a touch.
+   *
+   * @param field with what its writer knows of the object
+   * @param object what this owner has of it, since {@link Related#ends} were joined
+   */
+  public static boolean isEndMissedBy(Siblings field, Siblings object) {
+    Siblings told = field.related().object();
+    return ObjectEnd.of(object).expiresAtMillis() <= HybridTime.millis(field.highestTimestamp())
+        && (told == null || object.includes(told));
   }
 
   /** Whether a value has expired whose expiry is not that of the object: a delete has missed it. */

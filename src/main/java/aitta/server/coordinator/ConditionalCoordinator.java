@@ -243,7 +243,7 @@ final class ConditionalCoordinator implements Coordinator {
       if (isRefusedAsLate(reply)) {
         end(FOR_NEXT_LEADER);
       } else if (reply instanceof PeerMessage.GoOn) {
-        if (write.key().isPart() && write.untilMillis() != 0) {
+        if (write.prolongsObject()) {
           become(new Prolonging()).begin(version);
         } else {
           store(version, false);

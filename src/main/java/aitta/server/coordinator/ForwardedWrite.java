@@ -75,7 +75,7 @@ final class ForwardedWrite extends WriteCoordinator {
   @Override
   Coordinator assigned(AssignedVersion version) {
     if (approved != null && (request.adds() || approved.dot().equals(version.dot()))) {
-      return super.assigned(version);
+      return assigned(version, !request.replacesAll());
     }
     prepared = version;
     Context made = Context.ofDot(version.dot());
@@ -108,14 +108,14 @@ final class ForwardedWrite extends WriteCoordinator {
     if (now() - assignUntil >= 0) {
       return refuse(PeerMessage.Reason.LATE);
     }
-    if (request.replacesAll() || !isOwner()) {
+    if (request.replacesAll() && !request.prolongsObject() || !isOwner()) {
       return assigned(approved, false);
     }
     // If the key has changed, the replica prepares another version, which is asked for again.
     if (request.adds()) {
       assignAsOwner(ClientContext.NOTHING, null, true);
     } else {
-      assignAsOwner(ClientContext.of(approved.superseded()), approved, true);
+      assignAsOwner(ClientContext.of(approved.superseded()), approved, !request.replacesAll());
     }
     return this;
   }

@@ -5,7 +5,6 @@ import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
-import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.ObjectLife;
@@ -72,10 +71,8 @@ final class KeyWrites {
     shared.clock().observe(incoming.highestTimestamp());
     if (key.isPart()) {
       joinObject(key.object(), incoming.related().ends());
-      // Its coordinator may have missed that the object expired. Not so if it only comes late: then
-      // it is this owner that may have missed a touch.
-      long expires = ObjectEnd.of(siblings.newest(key.object())).expiresAtMillis();
-      if (expires <= HybridTime.millis(incoming.highestTimestamp()) && isCaughtUp.getAsBoolean()) {
+      if (isCaughtUp.getAsBoolean()
+          && ObjectLife.isEndMissedBy(incoming, siblings.newest(key.object()))) {
         updateExpiry(key.object(), 0, 0);
       }
       current = siblings.newest(key);
@@ -172,18 +169,17 @@ final class KeyWrites {
               now,
               own -> state.prepareAgain(siblings.newest(key), own, write, message.prepared()));
     }
-    boolean storesNow = message.prepared() == null ? message.storeNow() : outcome != null;
+    boolean storesNow = message.storeNow() && (message.prepared() == null || outcome != null);
     if (outcome == null) {
       boolean endsFields = !key.isPart() && write.replacesAll();
       Related fields = endsFields ? parts.toEnd(key) : Related.NOTHING;
       ClientContext replaced = message.replaced().join(ClientContext.of(fields.fields()));
       // The clock has seen them when they came, but not after a restart.
       long floor = Math.max(above, fields.newest().timestamp());
-      // An overwrite is sent as it was prepared. Other writes are judged again, and may be refused.
       outcome =
           next(
               write,
-              storesNow || write.replacesAll(),
+              storesNow,
               above,
               now,
               own -> state.prepare(held(write, now), own, write, replaced, floor, now));
@@ -216,7 +212,7 @@ final class KeyWrites {
   /**
    * See {@link VersionAssignment#withExpiry}.
    *
-   * @param isFinal whether nothing judges the version after this
+   * @param isFinal whether the version will be sent: one that is only prepared sets no time to live
    */
   private NextVersion next(
       Request.Write write,

@@ -165,8 +165,9 @@ public final class ReplicaState {
   }
 
   /**
-   * Makes a version that was prepared a while ago once more, under its dot. Not for plain
-   * overwrites, nor for additions: the total may have grown since.
+   * Makes a version that was prepared a while ago once more, under its dot. A plain overwrite stays
+   * as it is, with the present row of its object. Not for additions: the total may have grown
+   * since.
    *
    * @return null if the key has got a later version since, whose context covers this dot or which
    *     would lose to it, or if its object has ended: then another version has to be prepared
@@ -174,6 +175,12 @@ public final class ReplicaState {
   public NextVersion prepareAgain(
       Siblings current, Siblings sent, Request.Write write, AssignedVersion prepared) {
     Dot dot = prepared.dot();
+    if (write.replacesAll()) {
+      Siblings same = prepared.siblings().join(Siblings.EMPTY.with(sent.related()));
+      return same.shown(0).has(dot)
+          ? new AssignedVersion(same, dot, prepared.superseded(), prepared.timestamp())
+          : null;
+    }
     if (dot.writer() != writer.id(write)
         || dot.counter() <= current.context().highestOf(dot.writer())
         || prepared.timestamp() <= current.highestTimestamp()) {

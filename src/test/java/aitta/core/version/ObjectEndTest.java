@@ -404,4 +404,30 @@ class ObjectEndTest {
     Siblings later = Siblings.of(field.writtenAt(HybridTime.ofMillis(1000)));
     assertThat(deleted.isMissedBy(later.withObject(a.row))).isFalse();
   }
+
+  @Test
+  void anExpiryBesideALaterDeleteDoesNotPassForADelete() {
+    Siblings delete = b.delete(1100).row;
+    a.row = a.add("1", 900, 1000).row.join(delete);
+    assertThat(a.live(0, 1200).row.versions().stream().filter(ObjectEnd::endsLife))
+        .isEqualTo(delete.versions());
+  }
+
+  /** B has missed that the object has ended early, and that a number has followed. */
+  @Test
+  void anOwnerThatLacksAValueLeavesTheEndToThoseWhoHaveIt() {
+    b.row = a.live(1000, 900).row;
+    Version version = Life.version(new Dot(99, 1), HybridTime.ofMillis(1100), false, "x");
+    Siblings field = Siblings.of(version);
+    assertThat(ObjectLife.isEndMissedBy(field.withObject(a.row), b.row)).isTrue();
+    Siblings number = new Owner(3).add("1", 990, 0).row;
+    assertThat(ObjectLife.isEndMissedBy(field.withObject(number), b.row)).isFalse();
+  }
+
+  @Test
+  void aTotalThatALaterDeleteHidesIsNoLiveField() {
+    Version delete = Version.tombstone(new Dot(99, 1), HybridTime.ofMillis(950), true);
+    Siblings field = a.add("1", 900, 0).row.join(Siblings.of(delete));
+    assertThat(field.withObject(b.delete(800).row).hasLive(1000)).isFalse();
+  }
 }

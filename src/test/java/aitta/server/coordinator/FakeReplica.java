@@ -132,7 +132,7 @@ final class FakeReplica {
       return;
     }
     waiting.assigned(new WaitingWrite.Assigned(outcome));
-    if (outcome instanceof AssignedVersion version) {
+    if (message.storeNow() && outcome instanceof AssignedVersion version) {
       state.store(write.key(), current, version);
       clock.observe(version.timestamp());
       PeerMessage.Stored stored =

@@ -27,11 +27,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica with objects that have fields. */
 class ObjectPartsTest {
@@ -162,13 +165,30 @@ class ObjectPartsTest {
     }
   }
 
-  /** Else its time to live would be that of the next object, and the field gone with the last. */
+  /** The node that has forwarded it may have given up, and another owner have refused it. */
   @Test
-  void aForwardedFieldIsPreparedAnewIfItsObjectHasEndedSince() {
+  void aForwardedOverwriteSetsItsTimeToLiveOnlyOnceItIsApproved() {
     long until = replica.clock.millis() + 3_600_000;
-    Request.Write write = Writes.until(Writes.add(field("apples"), "2"), until);
+    Request.Write write = Writes.until(Writes.put(field("apples"), "2"), until);
     AssignedVersion prepared = replica.forwarded(write, null).outcome();
-    write(Writes.add(field("pears"), "3"));
+    assertThat(write(Writes.add(field("pears"), "3")).hasLive(until)).isTrue();
+
+    AssignedVersion sent = replica.forwarded(write, prepared).outcome();
+
+    assertThat(sent.dot()).isEqualTo(prepared.dot());
+    assertThat(sent.siblings().hasLive(until - 1)).isTrue();
+    assertThat(sent.siblings().hasLive(until)).isFalse();
+  }
+
+  /** Else its time to live would be that of the next object, and the field gone with the last. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aForwardedFieldIsPreparedAnewIfItsObjectHasEndedSince(boolean overwrites) {
+    long until = replica.clock.millis() + 3_600_000;
+    BiFunction<Key, String, Request.Write> kind = overwrites ? Writes::put : Writes::add;
+    Request.Write write = Writes.until(kind.apply(field("apples"), "2"), until);
+    AssignedVersion prepared = replica.forwarded(write, null).outcome();
+    write(kind.apply(field("pears"), "3"));
     write(Writes.delete(OBJECT));
 
     AssignedVersion next = replica.forwarded(write, prepared).outcome();

@@ -252,14 +252,15 @@ final class ReplicaUnderTest {
   /**
    * Asks as for a forwarded write.
    *
-   * @param prepared version to be stored; null to have one prepared
+   * @param prepared version that is approved; null to have one prepared
    */
   NewVersion forwarded(Request.Write write, AssignedVersion prepared) {
     NewVersion assign = new NewVersion(() -> true);
     int epoch = PeerMessage.OfReplica.ANY_EPOCH;
+    boolean storeNow = prepared != null && !write.replacesAll();
     inbox.tell(
         new RangeReplica.AssignVersion(
-            epoch, write, ClientContext.NOTHING, prepared, prepared != null, assign));
+            epoch, write, ClientContext.NOTHING, prepared, storeNow, assign));
     return assign;
   }
 
