@@ -206,6 +206,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "3870054729, the same, with a clock that was behind",
     "4870032602, a write that was prepared and never approved ended the next object",
     "3370024874, a hidden total of a field hid the value of its object from the feed",
+    "4880003371, a delete of a field replaced the context of its object in place of its own",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

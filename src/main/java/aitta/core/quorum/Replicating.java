@@ -91,15 +91,25 @@ final class Replicating extends WritePhase {
     next = Next.CONTEXT;
     write.rereads++;
     write.add(
-        lacksObject
+        isReadingObject()
             ? new WriteStep.ReadRow(write.request.key().object())
             : WriteStep.ReadContext.INSTANCE);
   }
 
+  private boolean isReadingObject() {
+    return lacksObject && !write.hasReadObject;
+  }
+
   @Override
   public void contextRead(ClientContext context, boolean isQuorum) {
-    if (next == Next.CONTEXT) {
-      write.hasReadObject |= lacksObject;
+    if (next != Next.CONTEXT) {
+      return;
+    }
+    boolean isOfObject = isReadingObject();
+    write.hasReadObject |= isOfObject;
+    if (isOfObject && write.request.replacesAll()) {
+      write.add(WriteStep.ReadContext.INSTANCE); // what it replaces is in the row of the field
+    } else {
       nextCheck =
           !isQuorum && write.mayReadAgain()
               ? OverwriteCheck.ofLatecomers()

@@ -352,6 +352,8 @@ class PlainWriteTest {
     write.at(0).replied(stored("a", false));
     write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 7));
     assertThat(write.steps()).containsExactly(new WriteStep.ReadRow(KEY));
+    write.at(0).contextRead(ClientContext.of(Context.upTo(99, 5)), true);
+    assertThat(write.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
     write.at(0).contextRead(ClientContext.NOTHING, true);
     assertThat(write.steps())
         .containsExactly(new WriteStep.Assign(new ClientContext(Context.ofDot(A1.dot()), 7)));
