@@ -38,6 +38,7 @@ final class FieldClients {
     private final Set<Sent> forgotten = new HashSet<>(); // earlier writes that it could not know of
     private Dot dot; // null until it is acknowledged
     private boolean knewAll = true;
+    private boolean isHidden; // from the start, see isBehindValue
 
     Sent(Key key, String value, long asked) {
       this.key = key;
@@ -141,9 +142,22 @@ final class FieldClients {
                   if (outcome instanceof Outcome.WriteDone done) {
                     noteForgotten(sent);
                     sent.dot = done.dot();
+                    sent.isHidden = isLatest() && isBehindValue(sent.key, done);
                     sent.done = Math.min(sent.done, cluster.timeline().now());
                   }
                 }));
+  }
+
+  /**
+   * Whether a field was written by an owner that had missed a value of its object, with an earlier
+   * timestamp. In a {@code latest} bucket the value wins, whichever was acknowledged first.
+   */
+  private boolean isBehindValue(Key key, Outcome.WriteDone done) {
+    return key.isPart()
+        && cluster.ownersOf(key).stream()
+            .filter(one -> one.isUp() && one.process().hasStarted())
+            .flatMap(one -> one.process().state().held(key.object()).versions().stream())
+            .anyMatch(value -> !value.deleted() && value.timestamp() >= done.seen().timestamp());
   }
 
   /** Checks a key of an owner once the cluster is at rest. */
@@ -173,7 +187,7 @@ final class FieldClients {
       if (!addition.key.equals(key)) {
         continue;
       }
-      boolean mayBeReplaced = false;
+      boolean mayBeReplaced = addition.isHidden;
       boolean isReplaced = false;
       for (Sent write : writes) {
         boolean isOfNumber = write.key.equals(key);
@@ -202,7 +216,7 @@ final class FieldClients {
         continue;
       }
       boolean isShown = values.contains(write.value);
-      boolean mayBeReplaced = false;
+      boolean mayBeReplaced = write.isHidden;
       for (Sent other : writes) {
         if (other != write && (other.key.equals(key) || other.key.equals(key.object()))) {
           mayBeReplaced |= other.done == NEVER || other.done >= write.asked;

@@ -254,6 +254,7 @@ final class LoneClient {
     boolean mayBeMissed = !ownersAgree();
     // While one owner is away and another has missed the delete of the last field, that counts.
     boolean mayFindField = key == OBJECT && condition != null && !model.has(key);
+    boolean mayFindOtherKind = key.isPart() && condition != null && mostOwnersHaveOtherKind(key);
     String what = describe(write);
     cluster.tell(told(what));
     return submit(write)
@@ -265,6 +266,7 @@ final class LoneClient {
               boolean isBeside =
                   answer == Answer.DONE && expected == Answer.WRONG_KIND && condition == null;
               if (answer == null
+                  || mayFindOtherKind && answer == Answer.WRONG_KIND && answer != expected
                   || mayBeMissed && (isBeside || mayFindField && answer != expected)) {
                 return new CompletableFuture<>();
               }
@@ -281,6 +283,26 @@ final class LoneClient {
               }
               return model.mayBeOver(now()) ? new CompletableFuture<>() : completedFuture(null);
             });
+  }
+
+  /**
+   * Each owner judges by itself whether a conditional field fits. Two that have missed different
+   * deletes make a quorum that refuses it.
+   */
+  private boolean mostOwnersHaveOtherKind(Key field) {
+    List<SimulatedNode> owners = cluster.ownersOf(field);
+    List<Key> others = FIELDS.stream().filter(one -> one.kind() != field.kind()).toList();
+    long refusing =
+        owners.stream()
+            .filter(one -> one.isUp() && one.process().hasStarted())
+            .map(one -> one.process().state())
+            .filter(state -> others.stream().anyMatch(other -> hasLive(state, other)))
+            .count();
+    return refusing > owners.size() / 2 && !ownersAgree();
+  }
+
+  private boolean hasLive(NodeState state, Key field) {
+    return state.held(field).withObject(state.held(OBJECT)).hasLive(node.clock.millis());
   }
 
   /** Null unless it says whether the write was done. */

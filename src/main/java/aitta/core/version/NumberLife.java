@@ -60,7 +60,14 @@ final class NumberLife {
   /** Finds the life of a version; null if it has none, and follows those of others. */
   private Life lifeOf(Version version) {
     if (ObjectEnd.isTimeToLive(version) && !ObjectEnd.isStale(versions, version)) {
-      return new Life(version.sinceMillis(), version.expiresAtMillis());
+      // It was asked for after all deletes, also those that its writer has missed.
+      long since = version.sinceMillis();
+      for (Version one : versions) {
+        boolean isBefore =
+            isDelete(one) && one.lastModifiedMillis() <= ObjectEnd.askedMillis(version);
+        since = isBefore ? Math.max(since, one.lastModifiedMillis()) : since;
+      }
+      return new Life(since, version.expiresAtMillis());
     }
     if (version.deleted() || Numbers.isBeaten(version, versions)) {
       return null;

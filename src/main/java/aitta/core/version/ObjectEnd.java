@@ -358,6 +358,7 @@ public final class ObjectEnd {
   Siblings of(Siblings field, long nowMillis) {
     long ended = endedMillis(nowMillis);
     List<Version> kept = new ArrayList<>(field.versions().size());
+    boolean losesNotes = false;
     for (Version version : field.versions()) {
       boolean hasEnded = isReplaced(version) || isBefore(version, ended);
       if (Numbers.isMarker(version)) {
@@ -367,9 +368,14 @@ public final class ObjectEnd {
         long expires = isHidden ? NumberLife.GONE : expiryOf(version);
         // A tombstone with an expiry would pass for a time to live.
         kept.add(version.deleted() ? version : version.expiringAt(expires));
+      } else {
+        losesNotes |= version.additions() instanceof Additions.Replaced;
       }
     }
-    return new Siblings(field.context(), kept, field.newest());
+    Siblings left = new Siblings(field.context(), kept, field.newest());
+    // One owner may have the ended value and another the total that goes on: no marker is stored
+    // yet.
+    return losesNotes ? left.join(endedTotals(field, Siblings.EMPTY, List.of())) : left;
   }
 
   /** When a version of a field ends, ms since 1970; 0 for never. */

@@ -97,7 +97,8 @@ public final class VersionAssignment {
     }
     long timestamp = HybridTime.next(Math.max(above, current.highestTimestamp()), nowMillis);
     boolean isOfField = write.key().isPart();
-    List<Version> known = (isOfField ? current : held.join(current)).versions();
+    List<Version> known =
+        isOfField ? withoutReplacedText(current, held) : held.join(current).versions();
     Dot before = made.isEmpty() ? null : new Dot(dot.writer(), made.highestOf(dot.writer()));
     Siblings object = current.related().object();
     if (before != null
@@ -121,6 +122,21 @@ public final class VersionAssignment {
   }
 
   /**
+   * A replica that has not caught up builds on what it has sent itself. A text among that must not
+   * make it refuse an addition if it knows that the text was replaced.
+   */
+  private static List<Version> withoutReplacedText(Siblings sent, Siblings held) {
+    return sent.versions().stream()
+        .filter(
+            one ->
+                one.deleted()
+                    || held.has(one.dot())
+                    || !held.context().covers(one.dot())
+                    || Numbers.parse(one.value()) != null)
+        .toList();
+  }
+
+  /**
    * Assigns a version with a given dot.
    *
    * @param superseded context that it replaces, with its totals
@@ -136,6 +152,12 @@ public final class VersionAssignment {
     long floor = Math.max(Math.max(above, superseded.timestamp()), current.highestTimestamp());
     if (write.givesTimeToLive()) {
       floor = Math.max(floor, ObjectLife.floor(current, superseded.timestamp()));
+    }
+    if (write.content()
+        == null) { // a touched value keeps its timestamp, but the delete follows the touch
+      for (Version version : current.versions()) {
+        floor = Math.max(floor, HybridTime.ofMillis(version.lastModifiedMillis()));
+      }
     }
     List<Additions.ReplacedTotal> totals = superseded.totals();
     Version version =

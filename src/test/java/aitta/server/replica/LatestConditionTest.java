@@ -9,6 +9,7 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import org.junit.jupiter.api.Test;
 
 /** A conditional and a plain write of a {@code latest} bucket that do not know of each other. */
@@ -50,5 +51,12 @@ class LatestConditionTest {
         plain(first, Writes.delete(KEY), 201).join(conditional(Writes.put(KEY, "new"), 200));
     assertThat(both.hasLive(300)).isFalse();
     assertThat(KeyIndex.deadFrom(both)).isEqualTo(201);
+  }
+
+  @Test
+  void aDeleteIsLaterThanATouchThatItHasSeenWhateverItsClockSays() {
+    Siblings touched = conditional(Writes.touch(KEY, 9_000), 250);
+    Siblings deleted = plain(touched, Writes.delete(KEY), 200);
+    assertThat(deleted.versions()).singleElement().returns(250L, Version::lastModifiedMillis);
   }
 }

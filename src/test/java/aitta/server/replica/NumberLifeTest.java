@@ -248,4 +248,14 @@ class NumberLifeTest {
     b.held = b.held.join(c.held);
     assertThat(read(600)).isEqualTo("1 until 1000");
   }
+
+  @Test
+  void aNumberEndsWithFieldsThatBeganBesideItAtAnOwnerThatMissedADelete() {
+    a.held = ObjectLife.updated(a.held, a.held, a.writer::ofObject, 1_000, 0, 100);
+    exchange();
+    b.write(Writes.delete(KEY), 300);
+    b.add(4, 400, 0);
+    a.held = ObjectLife.updated(a.held, a.held, a.writer::ofObject, 2_000, 0, 500);
+    assertThat(read(600)).isEqualTo("4 until 2000");
+  }
 }
