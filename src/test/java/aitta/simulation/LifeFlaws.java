@@ -2,6 +2,8 @@ package aitta.simulation;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.PartPage;
+import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
@@ -319,10 +321,14 @@ final class LifeFlaws {
 
   private static PeerMessage.Reply tellingNoRows(
       SimulatedNode node, PeerMessage.Question question, PeerMessage.Reply reply) {
-    return question instanceof PeerMessage.FetchContext fetch
-            && fetch.whole()
-            && reply instanceof PeerMessage.DataReply data
-        ? new PeerMessage.DataReply(data.id(), Siblings.EMPTY, data.caughtUp())
-        : reply;
+    if (question instanceof PeerMessage.FetchParts fetch
+        && fetch.range().limit() == PartRange.NONE.limit()
+        && reply instanceof PeerMessage.PartsReply rows) {
+      List<PartPage.Part> empty =
+          fetch.parts().stream().map(key -> new PartPage.Part(key, Siblings.EMPTY)).toList();
+      return new PeerMessage.PartsReply(
+          rows.id(), new PartPage(empty, new byte[0]), rows.caughtUp());
+    }
+    return reply;
   }
 }

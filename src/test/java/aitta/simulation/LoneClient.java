@@ -255,6 +255,9 @@ final class LoneClient {
     // While one owner is away and another has missed the delete of the last field, that counts.
     boolean mayFindField = key == OBJECT && condition != null && !model.has(key);
     boolean mayFindOtherKind = key.isPart() && condition != null && mostOwnersHaveOtherKind(key);
+    // Of two expiries the later holds: an owner that has missed a touch prolongs what it knows.
+    boolean mayRevive =
+        write.prolongsObject() && model.isCutShort(asked) && !ownersAgree(OBJECT, any -> true);
     String what = describe(write);
     cluster.tell(told(what));
     return submit(write)
@@ -266,6 +269,7 @@ final class LoneClient {
               boolean isBeside =
                   answer == Answer.DONE && expected == Answer.WRONG_KIND && condition == null;
               if (answer == null
+                  || mayRevive
                   || mayFindOtherKind && answer == Answer.WRONG_KIND && answer != expected
                   || mayBeMissed && (isBeside || mayFindField && answer != expected)) {
                 return new CompletableFuture<>();

@@ -16,6 +16,9 @@ public record PartRange(PartOrder order, byte[] from, byte[] to, int limit) {
   /** Size of the fields after which a page ends early. */
   public static final int MAX_BYTES = 1 << 20;
 
+  /** For a question that names its rows. */
+  public static final PartRange NONE = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1);
+
   /** Whether a position is in it. */
   public boolean has(byte[] position) {
     return Arrays.compareUnsigned(position, from) >= 0

@@ -74,10 +74,10 @@ final class Preparing extends WritePhase {
    * them, and goes by what it knows only if they do not answer.
    */
   @Override
-  public void confirmExpiry(Key row) {
+  public void confirmExpiry() {
     hasAskedExpiry = true;
     reading = Reading.EXPIRY;
-    write.add(new WriteStep.ReadRow(row));
+    write.add(new WriteStep.ReadRow(write.request.key().object()));
   }
 
   /**

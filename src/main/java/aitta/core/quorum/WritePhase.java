@@ -45,12 +45,8 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
     return false;
   }
 
-  /**
-   * Takes the word of this node alone that the object has expired.
-   *
-   * @param row of which other owners may know better
-   */
-  public void confirmExpiry(Key row) {}
+  /** Takes the word of this node alone that the object has expired. */
+  public void confirmExpiry() {}
 
   /** Takes the refusal to assign another version than the first. */
   public void notAssigned() {}

@@ -20,12 +20,10 @@ public sealed interface NextVersion permits AssignedVersion, NextVersion.Rejecte
    */
   record WrongKind(Key present) implements Rejected {}
 
-  /**
-   * The object seems to have expired, and other owners have not been asked about that yet.
-   *
-   * @param row to ask them for
-   */
-  record Expired(Key row) implements Rejected {}
+  /** The object seems to have expired, and other owners have not been asked about that yet. */
+  enum Expired implements Rejected {
+    INSTANCE
+  }
 
   /** An addition that was to be assigned again needs no later time: a write has replaced it. */
   enum NotNeeded implements Rejected {

@@ -262,21 +262,17 @@ public final class ObjectEnd {
   }
 
   /**
-   * Whether a field was written without a write or delete of the object that matters to it: that
-   * has ended the time to live which came with the field, or has a later timestamp. An expiry that
-   * it has cut short ends all that is older, so a slow clock would cost the field its life.
+   * Whether a field was written without a write or delete of the object that is here. Its time to
+   * live, its timestamp and its running total may then be those of the life before.
    *
    * @param sent the field, with what its writer knows of the object
    */
   public boolean isMissedBy(Siblings sent) {
     Siblings known = sent.related().object();
-    long expires = known == null ? 0 : of(known).expiresAtMillis();
     long newest = sent.highestTimestamp();
-    boolean isLost = expires > HybridTime.millis(newest) && expires > expiresAtMillis;
-    return (isLost || newest < replacedAt)
-        && sent.versions().stream()
-            .filter(one -> one.timestamp() == newest && (isLost || !one.deleted()))
-            .anyMatch(one -> !hasEnded(one, 0));
+    return object.versions().stream()
+            .anyMatch(one -> endsLife(one) && (known == null || !known.context().covers(one.dot())))
+        && sent.versions().stream().anyMatch(one -> one.timestamp() == newest && !hasEnded(one, 0));
   }
 
   boolean isReplaced(Version field) {

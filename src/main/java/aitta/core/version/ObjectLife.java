@@ -61,8 +61,7 @@ public final class ObjectLife {
       return row;
     }
     return row.write(
-        timesToLive(row).context(),
-        timeToLive(row, dots.get(), timestamp, Math.max(least, untilMillis)));
+        timesToLive(row).context(), timeToLive(row, dots.get(), timestamp, untilMillis));
   }
 
   /**
@@ -139,8 +138,9 @@ public final class ObjectLife {
         since = Math.max(since, HybridTime.millis(version.timestamp()));
       }
     }
+    // A touch that comes after its own time still ends the object whose time to live it replaces.
     return Version.tombstone(dot, timestamp, false)
-        .expiringAt(untilMillis)
+        .expiringAt(Math.max(untilMillis, written + MOMENT_MILLIS))
         .since(since, ObjectEnd.of(object).ended(0));
   }
 

@@ -19,6 +19,7 @@ final class ConditionalStoring implements ConditionalCoordinator.Phase {
   private final SentVersion sent;
   private final WriteRound round;
   private final UnawareOwners unaware;
+  private boolean isLed = true; // as far as the owners say
 
   ConditionalStoring(
       ConditionalCoordinator coordinator,
@@ -59,6 +60,7 @@ final class ConditionalStoring implements ConditionalCoordinator.Phase {
   public void replied(NodeId from, PeerMessage.Reply reply) {
     if (sent.isAnswered(reply)) {
       if (reply instanceof PeerMessage.LeaderIs) {
+        isLed = false;
         unaware.add(from).forEach(sent::send);
       } else {
         unaware.replied(sent.read(from, reply)).forEach(sent::send);
@@ -88,7 +90,7 @@ final class ConditionalStoring implements ConditionalCoordinator.Phase {
       running.answer(
           fails ? new Outcome.PreconditionFailed(version.siblings()) : sent.done(round.count()));
     } else if (round.isHopeless()) {
-      running.answer(notMet());
+      running.answer(fails && !isLed ? ConditionalCoordinator.FOR_NEXT_LEADER : notMet());
     }
     if (running.isAnswered() && round.isOver()) {
       coordinator.close();

@@ -3,6 +3,8 @@ package aitta.server.coordinator;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ContextRound;
+import aitta.core.quorum.PartPage;
+import aitta.core.quorum.PartRange;
 import aitta.core.quorum.PlainWrite;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
@@ -91,7 +93,11 @@ final class ContextReader {
 
   private void ask(NodeId node) {
     askedNanos.put(node, shared.clock().nanos());
-    PeerMessage.Question question = new PeerMessage.FetchContext(id, key, epoch, fetchesSiblings);
+    List<Key> rows = key.isPart() ? List.of(key.object(), key) : List.of(key);
+    PeerMessage.Question question =
+        fetchesSiblings
+            ? new PeerMessage.FetchParts(id, key.object(), PartRange.NONE, rows, epoch)
+            : new PeerMessage.FetchContext(id, key, epoch, false);
     shared.peers().ask(node, question, shared.budgetMillis(running.deadlineNanos()));
   }
 
@@ -103,7 +109,9 @@ final class ContextReader {
     if (asked != null) {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
-    if (reply instanceof PeerMessage.DataReply data) {
+    if (reply instanceof PeerMessage.PartsReply rows) {
+      take(from, bring(rows), rows.caughtUp());
+    } else if (reply instanceof PeerMessage.DataReply data) {
       take(from, data.siblings(), data.caughtUp());
     } else if (reply instanceof PeerMessage.DigestReply digested) {
       Digest digest = digested.digest();
@@ -115,12 +123,20 @@ final class ContextReader {
     round.asks().forEach(this::ask);
   }
 
-  private void take(NodeId from, Siblings siblings, boolean caughtUp) {
-    Related fields = fetchesSiblings ? Related.NOTHING : siblings.related();
-    if (fetchesSiblings && caughtUp) { // an old disk may have what was deleted and collected
-      PeerMessage.Question store = new PeerMessage.Store(0, key, siblings, epoch);
+  /** Has this node store the row that was asked for, and returns it. */
+  private Siblings bring(PeerMessage.PartsReply reply) {
+    List<PartPage.Part> rows = reply.page().parts();
+    Siblings object = rows.get(0).siblings();
+    Siblings row = key.isPart() ? rows.get(1).siblings().withObject(object) : object;
+    if (reply.caughtUp()) { // an old disk may have what was deleted and collected
+      PeerMessage.Question store = new PeerMessage.Store(0, key, row, epoch);
       shared.peers().ask(shared.self(), store, shared.budgetMillis(running.deadlineNanos()));
     }
+    return row;
+  }
+
+  private void take(NodeId from, Siblings siblings, boolean caughtUp) {
+    Related fields = siblings.related();
     long newest = Math.max(siblings.highestTimestamp(), fields.newest().timestamp());
     ClientContext seen = new ClientContext(siblings.context().join(fields.fields()), newest);
     round.replied(from, seen.withTotalsOf(siblings.versions()), caughtUp);

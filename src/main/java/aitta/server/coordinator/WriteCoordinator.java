@@ -207,8 +207,8 @@ class WriteCoordinator implements Coordinator {
     if (outcome instanceof AssignedVersion version) {
       return assigned(version);
     }
-    if (outcome instanceof NextVersion.Expired expired) {
-      write.at(now()).confirmExpiry(expired.row());
+    if (outcome == NextVersion.Expired.INSTANCE) {
+      write.at(now()).confirmExpiry();
       return follow();
     }
     if (outcome instanceof NextVersion.WrongKind wrong

@@ -143,7 +143,7 @@ public sealed interface PeerMessage {
   /**
    * Asks an owner for fields of an object.
    *
-   * @param parts the fields; empty for a page of {@code range}
+   * @param parts rows of fields, or of the object; empty for a page of {@code range}
    */
   record FetchParts(long id, Key key, PartRange range, List<Key> parts, int epoch)
       implements OfReplica {

@@ -81,7 +81,9 @@ final class KeyWrites {
     if (key.isPart()) {
       parts.fieldChanged(key, current);
     }
-    boolean hasFields = !key.isPart() && parts.dropReplacedFields(key);
+    // Many writes at once may bring the same row of an expired object, with millions of fields.
+    boolean isIdle = id == 0 && current.includes(incoming);
+    boolean hasFields = !key.isPart() && !isIdle && parts.dropReplacedFields(key);
     if (hasFields) {
       besideFields.add(key);
     }
@@ -147,11 +149,8 @@ final class KeyWrites {
       return;
     }
     boolean mayAsk = (key.isPart() || write.adds()) && message.waiting().mayConfirmExpiry();
-    Siblings object = mayAsk ? siblings.newest(key.object()) : Siblings.EMPTY;
-    if (mayAsk && ObjectLife.isOver(object, now)) {
-      // A field comes with the tombstones of its object, and spares others a look at all fields.
-      Key row = object.versions().stream().allMatch(Version::deleted) ? key : key.object();
-      message.waiting().assigned(new WaitingWrite.Assigned(new NextVersion.Expired(row)));
+    if (mayAsk && ObjectLife.isOver(siblings.newest(key.object()), now)) {
+      message.waiting().assigned(new WaitingWrite.Assigned(NextVersion.Expired.INSTANCE));
       return;
     }
     Key conflict = parts.conflict(write, now);

@@ -154,20 +154,28 @@ final class ObjectParts {
     state.pendingParts(object).forEach(part -> pending.put(part, state.pending(part)));
     boolean isAnyLeft = false;
     for (Map.Entry<Key, Siblings> field : pending.entrySet()) {
-      Siblings held = field.getValue();
-      isAnyLeft |= dropEnded(field.getKey(), held, held, expiredMillis).hasMoreThanMarkers();
+      isAnyLeft |= isLeft(field.getKey(), field.getValue(), expiredMillis);
     }
     byte[] from = RowNames.parts(object, null);
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
       while (scan.next()) {
         Key part = RowNames.keyOf(scan.row());
         if (!pending.containsKey(part)) {
-          Siblings held = SiblingsFormat.decode(scan.value());
-          isAnyLeft |= dropEnded(part, held, held, expiredMillis).hasMoreThanMarkers();
+          isAnyLeft |= isLeft(part, SiblingsFormat.decode(scan.value()), expiredMillis);
         }
       }
     }
     return isAnyLeft;
+  }
+
+  /**
+   * Drops what has ended of a field, and says whether anything is left, here or at other owners. A
+   * conditional write ends by its time alone; others may still have what it has replaced.
+   */
+  private boolean isLeft(Key part, Siblings held, long expiredMillis) {
+    return dropEnded(part, held, held, expiredMillis).hasMoreThanMarkers()
+        || held.context().highestOf(Dot.CONDITIONAL) > 0
+            && !siblings.newest(part.object()).context().covers(held.context().withoutMarkers());
   }
 
   /**

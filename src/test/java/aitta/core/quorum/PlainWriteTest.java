@@ -185,11 +185,20 @@ class PlainWriteTest {
   void otherOwnersAreAskedOnceAboutAnExpiryAndNeedNotAnswer() {
     overwrite.steps();
     assertThat(overwrite.at(0).mayConfirmExpiry()).isTrue();
-    overwrite.at(0).confirmExpiry(KEY);
+    overwrite.at(0).confirmExpiry();
     assertThat(overwrite.steps()).containsExactly(new WriteStep.ReadRow(KEY));
     overwrite.at(0).contextRead(ClientContext.NOTHING, false);
     assertThat(overwrite.steps()).containsExactly(new WriteStep.Assign(ClientContext.NOTHING));
     assertThat(overwrite.at(0).mayConfirmExpiry()).isFalse();
+  }
+
+  /** What comes with a field lacks values, and so does not tell what these have replaced. */
+  @Test
+  void theWriteOfAFieldAsksForTheRowOfItsObjectAboutAnExpiry() {
+    PlainWrite field = begin(Writes.put(KEY.inMap("a"), "1"));
+    field.steps();
+    field.at(0).confirmExpiry();
+    assertThat(field.steps()).containsExactly(new WriteStep.ReadRow(KEY));
   }
 
   /** Owner a has a value that was deleted while it was away. */

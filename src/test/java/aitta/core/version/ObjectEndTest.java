@@ -394,15 +394,26 @@ class ObjectEndTest {
     assertThat(a.row.join(Siblings.of(value)).hasLive(1000)).isTrue();
   }
 
-  /** A relies on a time to live that B has deleted; its field may arrive after that time. */
+  /** Its time to live, its timestamp or its running total may be those of the deleted object. */
   @Test
-  void aFieldHasMissedTheDeleteOfTheTimeToLiveThatItWasWrittenIn() {
+  void aFieldHasMissedEveryDeleteThatItsWriterDoesNotKnow() {
     b.row = a.live(1000, 800).row;
     ObjectEnd deleted = ObjectEnd.of(b.delete(850).row);
-    Version field = Life.version(new Dot(99, 1), HybridTime.ofMillis(900), false, "x");
-    assertThat(deleted.isMissedBy(Siblings.of(field).withObject(a.row))).isTrue();
-    Siblings later = Siblings.of(field.writtenAt(HybridTime.ofMillis(1000)));
-    assertThat(deleted.isMissedBy(later.withObject(a.row))).isFalse();
+    Siblings field =
+        Siblings.of(Life.version(new Dot(99, 1), HybridTime.ofMillis(900), false, "x"));
+    assertThat(deleted.isMissedBy(field.withObject(a.row))).isTrue();
+    assertThat(deleted.isMissedBy(field)).isTrue();
+    assertThat(deleted.isMissedBy(field.withObject(b.row))).isFalse();
+    assertThat(ObjectEnd.of(a.row).isMissedBy(field)).as("a time to live").isFalse();
+  }
+
+  /** It was to end the object at 800, and is written at 950, over the next time to live. */
+  @Test
+  void aTouchThatComesAfterItsOwnTimeEndsTheObject() {
+    Siblings row = a.live(5000, 900).row;
+    Version late = ObjectLife.timeToLive(row, new Dot(98, 1), HybridTime.ofMillis(950), 800);
+    assertThat(isShown(row.write(ObjectLife.timesToLive(row).context(), late), 901, 6000))
+        .isFalse();
   }
 
   @Test

@@ -474,4 +474,40 @@ class ConditionalTest {
     assertThat(missed.received()).isEqualTo(1);
     assertThat(missed.detail()).contains("2 more answered").contains("nothing was done");
   }
+
+  /** Only the leader has the plain write that fails the condition, and loses the lead. */
+  @Test
+  void aFailedConditionWhoseReasonCannotBeSpreadGoesToTheNextLeader() {
+    storeAtLeader(Writes.set(1L << 40, 1, "plain"));
+    cluster.network.holdWhere((to, envelope) -> FakeNetwork.isStore(envelope));
+    var outcome = cluster.node("d").submit(putIf("v", matches("other")));
+    cluster.passUntil(() -> outcome.isDone() || cluster.network.heldCount() == 2);
+    cluster.elect("b");
+    cluster.network.release();
+    cluster.passUntil(outcome::isDone);
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.PreconditionFailed.class);
+  }
+
+  /** The renewed version would be a sibling of what the client has written since. */
+  @Test
+  void aVersionIsNotRenewedForAWriteThatNobodyWaitsFor() {
+    Siblings half = Writes.set(Dot.CONDITIONAL, 1, "half");
+    storeAtLeader(half);
+    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Underway);
+    var outcome = cluster.node("d").submit(putIf("v", matches("other")));
+    cluster.passUntil(() -> outcome.isDone() || cluster.network.heldCount() == 1);
+    assertThat(cluster.node("a").replica.stored(KEY)).isEqualTo(half);
+    cluster.network.release();
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.PreconditionFailed.class);
+  }
+
+  private void storeAtLeader(Siblings siblings) {
+    CompletableFuture<PeerMessage.Reply> stored = new CompletableFuture<>();
+    FakeReplicas.Node a = cluster.node("a");
+    a.replica.answer(
+        new PeerMessage.Store(1, KEY, siblings),
+        a.clock.nanos() + 1_000_000_000L,
+        stored::complete);
+    cluster.passUntil(stored::isDone);
+  }
 }

@@ -1,6 +1,7 @@
 package aitta.server.coordinator;
 
 import aitta.core.model.Key;
+import aitta.core.quorum.PartPage;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
@@ -99,6 +100,11 @@ final class FakeReplica {
           fetch.whole() || fields != Related.NOTHING || found.hasAdditions()
               ? new PeerMessage.DataReply(fetch.id(), found.with(fields), caughtUp)
               : new PeerMessage.DigestReply(fetch.id(), found.digest(), caughtUp));
+    } else if (question instanceof PeerMessage.FetchParts fetch) {
+      List<PartPage.Part> rows =
+          fetch.parts().stream().map(key -> new PartPage.Part(key, stored(key))).toList();
+      reply.accept(
+          new PeerMessage.PartsReply(fetch.id(), new PartPage(rows, new byte[0]), caughtUp));
     } else {
       PeerMessage.Store store = (PeerMessage.Store) question;
       join(store.key(), store.siblings(), store.id(), reply);

@@ -61,4 +61,22 @@ class ConditionalFieldTest {
       assertThat(reply.siblings().related().newest()).isEqualTo(new Newest(ahead, field.dot()));
     }
   }
+
+  /** The delete ends the conditional write, but another owner may have just the plain one. */
+  @Test
+  void anOwnerTellsADeleteOfAPlainFieldThatAConditionalOneHasReplaced(@TempDir Path dir) {
+    try (TestSystem system = TestSystem.real(dir)) {
+      ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+      Siblings plain = Writes.set(8, 1, "plain");
+      Siblings replaced = plain.write(plain.context(), field);
+      get(replica.store(APPLES, replaced));
+      Siblings blind = Siblings.of(Version.tombstone(new Dot(7, 1), ahead + 1, false));
+      assertThat(((PeerMessage.Stored) get(replica.store(CART, blind))).concurrent()).isTrue();
+      Siblings informed =
+          blind.write(
+              blind.context().join(replaced.context()),
+              Version.tombstone(new Dot(7, 2), ahead + 2, false));
+      assertThat(((PeerMessage.Stored) get(replica.store(CART, informed))).concurrent()).isFalse();
+    }
+  }
 }
