@@ -223,6 +223,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "4882219362, a leader renewed a version for a write that another one had done",
     "3881038452, a delete missed a field that an unconfirmed conditional write had replaced",
     "4882001122, an owner that had missed a touch was expected not to prolong the object",
+    "4383004214, a version that was renewed for a read escaped a delete",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

@@ -58,8 +58,8 @@ public final class ConditionalRound {
    * B have acknowledged the delete of the last field, which C is still writing. By A and C the
    * object would be there; by A and B it is not, and these are a quorum, too.
    *
-   * <p>Or the rest may spare a {@link Renew}: the renewed version would be a sibling of the next
-   * write whose client has read it under its old dot.
+   * <p>Or the rest may spare a {@link Renew}: a version that is renewed twice would be a sibling of
+   * the next write whose client has read it in between.
    */
   public enum WaitBriefly implements Step {
     INSTANCE

@@ -43,7 +43,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
    * Preguiça et al., 2012, section 5: {@code sync}.
    *
    * <p>Associative up to markers, see {@link Numbers#markersOf}: one may be made that another order
-   * does not need. Clients see none, and the next exchange makes the rows equal.
+   * does not need. Clients see none, and the next exchange makes the rows equal. So it does where
+   * one order keeps a renewed version that another has dropped, see {@link #hasReplacedFirstOf}.
    */
   public Siblings join(Siblings other) {
     if (this == other || other.isEmpty() && other.related == Related.NOTHING) {
@@ -54,17 +55,36 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
     }
     List<Version> kept = new ArrayList<>(versions.size() + other.versions.size());
     for (Version version : versions) {
-      if (!other.context.covers(version.dot()) || other.has(version.dot())) {
+      if (other.context.covers(version.dot())
+          ? other.has(version.dot())
+          : !other.hasReplacedFirstOf(version)) {
         kept.add(version);
       }
     }
     for (Version version : other.versions) {
-      if (!context.covers(version.dot())) {
+      if (!context.covers(version.dot()) && !hasReplacedFirstOf(version)) {
         kept.add(version);
       }
     }
     return normal(
         context.join(other.context), kept, newest.max(other.newest), related.join(other.related));
+  }
+
+  /**
+   * Whether a plain write has replaced a {@linkplain #renewed renewed} version under its first dot.
+   * A and B have c1, and a client deletes it. Meanwhile the leader has read only A and C, and
+   * renews c1 as c2. The delete has seen that very write, so c2 must not stay beside it.
+   */
+  private boolean hasReplacedFirstOf(Version version) {
+    return endsWithFirstOf(context, version) && !has(version.firstDot());
+  }
+
+  /** A context with a later conditional write covers that dot, too, but need not have seen it. */
+  private static boolean endsWithFirstOf(Context seen, Version version) {
+    Dot first = version.firstDot();
+    return isConditional(version)
+        && first.counter() != version.dot().counter()
+        && seen.highestOf(Dot.CONDITIONAL) == first.counter();
   }
 
   /**
@@ -85,7 +105,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
     }
     List<Version> kept = new ArrayList<>(versions.size() + 1);
     for (Version old : versions) {
-      if (!seen.covers(old.dot())) {
+      if (!seen.covers(old.dot()) && !endsWithFirstOf(seen, old)) {
         kept.add(old);
       }
     }
@@ -104,7 +124,13 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
       return this;
     }
     List<Version> shared =
-        versions.stream().filter(version -> other.dots().contains(version.dot())).toList();
+        versions.stream()
+            .filter(
+                one -> other.dots().contains(one.dot()) || other.dots().contains(one.firstDot()))
+            .map(
+                one ->
+                    other.dots().contains(one.dot()) ? one : one.renewed(one.firstDot().counter()))
+            .toList();
     Siblings known = join(new Siblings(other.context(), shared, other.newest()));
     return related.object() == null || other.object() == null
         ? known

@@ -24,8 +24,8 @@ import java.util.Set;
  * decide, this class sends.
  *
  * <pre>
- * Reading ── a new or renewed version ──▶ AwaitingGoOn ──▶ (Prolonging) ──▶ ConditionalStoring
- *    └────── it fails, by plain writes that too few owners have ──────────────────┘
+ * Reading ── the precondition holds ──▶ AwaitingGoOn ──▶ (Prolonging) ──▶ ConditionalStoring
+ *    └────── it fails, by a version that too few owners have ───────────────────┘
  * </pre>
  *
  * <p>Owners answer only while they serve this leader. Where too few do, another one leads by now,
@@ -160,13 +160,12 @@ final class ConditionalCoordinator implements Coordinator {
             VersionAssignment.conditional(
                 current, write, dot(current), shared.clock().hybrid(), now);
         shared.clock().observe(version.timestamp());
-        become(new AwaitingGoOn(version, false)).begin();
+        become(new AwaitingGoOn(version)).begin();
       } else if (step instanceof ConditionalRound.Renew renew) {
         Dot dot = dot(renew.current());
-        become(new AwaitingGoOn(failing(renew.current().renewed(dot.counter()), dot), true))
-            .begin();
+        failWith(renew.current().renewed(dot.counter()), dot);
       } else if (step instanceof ConditionalRound.Spread spread) {
-        store(failing(spread.current(), dot(spread.current())), true);
+        failWith(spread.current(), dot(spread.current()));
       } else if (step instanceof ConditionalRound.Fail fail) {
         end(new Outcome.PreconditionFailed(fail.current()));
       } else if (step == ConditionalRound.WrongKind.INSTANCE) {
@@ -189,9 +188,13 @@ final class ConditionalCoordinator implements Coordinator {
       }
     }
 
-    /** What makes the precondition fail: a strict quorum gets it before the client hears of it. */
-    private static AssignedVersion failing(Siblings current, Dot dot) {
-      return new AssignedVersion(current, dot, current.context(), current.highestTimestamp());
+    /**
+     * Brings what makes the precondition fail to a strict quorum, before the client hears of it.
+     */
+    private void failWith(Siblings current, Dot dot) {
+      AssignedVersion version =
+          new AssignedVersion(current, dot, current.context(), current.highestTimestamp());
+      store(version, true);
     }
 
     /**
@@ -217,16 +220,13 @@ final class ConditionalCoordinator implements Coordinator {
   /**
    * It is known what the write replaces, and the client's node is asked whether to go on. The
    * client may have gone. Or its node A has found this leader B silent, and given the write to C:
-   * if B went on, it would be done twice. Or B would find the condition failed by that very write,
-   * and renew it as a sibling of the client's next one.
+   * if B went on, it would be done twice.
    */
   private final class AwaitingGoOn implements Phase {
     private final AssignedVersion version;
-    private final boolean fails; // whether the version makes the precondition fail
 
-    AwaitingGoOn(AssignedVersion version, boolean fails) {
+    AwaitingGoOn(AssignedVersion version) {
       this.version = version;
-      this.fails = fails;
     }
 
     void begin() {
@@ -243,10 +243,10 @@ final class ConditionalCoordinator implements Coordinator {
       if (isRefusedAsLate(reply)) {
         end(FOR_NEXT_LEADER);
       } else if (reply instanceof PeerMessage.GoOn) {
-        if (write.prolongsObject() && !fails) {
+        if (write.prolongsObject()) {
           become(new Prolonging()).begin(version);
         } else {
-          store(version, fails);
+          store(version, false);
         }
       }
     }

@@ -488,19 +488,6 @@ class ConditionalTest {
     assertThat(cluster.get(outcome)).isInstanceOf(Outcome.PreconditionFailed.class);
   }
 
-  /** The renewed version would be a sibling of what the client has written since. */
-  @Test
-  void aVersionIsNotRenewedForAWriteThatNobodyWaitsFor() {
-    Siblings half = Writes.set(Dot.CONDITIONAL, 1, "half");
-    storeAtLeader(half);
-    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Underway);
-    var outcome = cluster.node("d").submit(putIf("v", matches("other")));
-    cluster.passUntil(() -> outcome.isDone() || cluster.network.heldCount() == 1);
-    assertThat(cluster.node("a").replica.stored(KEY)).isEqualTo(half);
-    cluster.network.release();
-    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.PreconditionFailed.class);
-  }
-
   private void storeAtLeader(Siblings siblings) {
     CompletableFuture<PeerMessage.Reply> stored = new CompletableFuture<>();
     FakeReplicas.Node a = cluster.node("a");
