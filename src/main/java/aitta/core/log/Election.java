@@ -55,8 +55,7 @@ final class Election {
    * for a leader.
    */
   static void stand(RangeLog log, boolean isTrial) {
-    Set<NodeId> reachable = log.members.all();
-    reachable.removeIf(log::isGone);
+    Set<NodeId> reachable = reachable(log);
     if (!reachable.contains(log.self) || !canWin(log, reachable)) {
       log.become(Follower.OF_NOBODY);
       log.wakeAt = RangeLog.NEVER;
@@ -76,6 +75,12 @@ final class Election {
     }
     log.become(new Candidate(isTrial, Set.of(log.self)));
     log.others().forEach(peer -> log.reply(peer, new RequestVote(log.entries.last(), isTrial)));
+  }
+
+  private static Set<NodeId> reachable(RangeLog log) {
+    Set<NodeId> reachable = log.members.all();
+    reachable.removeIf(log::isGone);
+    return reachable;
   }
 
   /**
@@ -98,6 +103,9 @@ final class Election {
     }
     NodeId vote = log.state.vote();
     boolean isFree = request.isTrial() || vote == null || vote.equals(from);
+    if (!isFree && isSplitBy(log, from)) {
+      await(log);
+    }
     if (!isFree || request.last().compareTo(log.newest()) < 0) {
       return;
     }
@@ -107,6 +115,16 @@ final class Election {
       awaitOthers(log);
     }
     log.reply(from, new Vote(request.isTrial()));
+  }
+
+  /**
+   * Whether this owner stands, and cannot win without one who stands, too. A is gone, and B and C
+   * have each voted for themselves: neither need wait for an answer.
+   */
+  private static boolean isSplitBy(RangeLog log, NodeId rival) {
+    Set<NodeId> left = reachable(log);
+    left.remove(rival);
+    return log.phase instanceof Candidate own && !own.isTrial() && !canWin(log, left);
   }
 
   /**

@@ -68,4 +68,17 @@ class ElectionTest {
     tell(new Fact.PeerGone(B));
     assertThat(pauses(3)).containsExactly(1L, 51L, 102L);
   }
+
+  @Test
+  void aSplitVoteIsRepeatedSoonUnlessAThirdOwnerMayDecideIt() {
+    start(A);
+    pauses(1);
+    tell(new Fact.Received(B, new Message(1, 0, new Message.Vote(true))));
+    Message rival = new Message(1, 1, new Message.RequestVote(Position.START, false));
+    tell(new Fact.Received(B, rival));
+    assertThat(log.wakeAt - now).isGreaterThanOrEqualTo(RangeLog.ANSWER_MILLIS);
+    tell(new Fact.PeerGone(C));
+    tell(new Fact.Received(B, rival));
+    assertThat(log.wakeAt - now).isLessThan(100);
+  }
 }
