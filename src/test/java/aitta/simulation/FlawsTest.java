@@ -96,7 +96,7 @@ class FlawsTest extends SimulationTestBase {
           Map.entry("siblings are refused above the limit of a client", 1000000011L),
           Map.entry("a condition is checked against an older value", 1000000000L),
           Map.entry("a condition is checked against an empty value", 1000000000L),
-          Map.entry("a version that makes a condition fail is not written again", 1000094906L),
+          Map.entry("a version that makes a condition fail is not written again", 1000098154L),
           Map.entry("an owner serves an earlier leader, too", 1000048856L),
           Map.entry("a leader does not ask back before a conditional write", 1000002616L),
           Map.entry("a replica counts itself as caught up too early", 26L),

@@ -224,6 +224,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "3881038452, a delete missed a field that an unconfirmed conditional write had replaced",
     "4882001122, an owner that had missed a touch was expected not to prolong the object",
     "4383004214, a version that was renewed for a read escaped a delete",
+    "9134001639, no operator came for a log that was damaged just as a former owner left",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

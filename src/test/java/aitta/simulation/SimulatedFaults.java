@@ -293,4 +293,8 @@ final class SimulatedFaults {
     }
     cluster.detect();
   }
+
+  boolean hasDamagedLog() {
+    return logs.hasDamaged();
+  }
 }
