@@ -123,14 +123,14 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
     if (own.equals(other) || own.lacksVersionOf(other)) {
       return this;
     }
-    List<Version> shared =
-        versions.stream()
-            .filter(
-                one -> other.dots().contains(one.dot()) || other.dots().contains(one.firstDot()))
-            .map(
-                one ->
-                    other.dots().contains(one.dot()) ? one : one.renewed(one.firstDot().counter()))
-            .toList();
+    List<Version> shared = new ArrayList<>();
+    for (Version version : versions) {
+      if (other.dots().contains(version.dot())) {
+        shared.add(version);
+      } else if (other.dots().contains(version.firstDot())) { // not renewed there, nor replaced
+        shared.add(version.renewed(version.firstDot().counter()));
+      }
+    }
     Siblings known = join(new Siblings(other.context(), shared, other.newest()));
     return related.object() == null || other.object() == null
         ? known

@@ -93,12 +93,16 @@ final class ContextReader {
 
   private void ask(NodeId node) {
     askedNanos.put(node, shared.clock().nanos());
-    List<Key> rows = key.isPart() ? List.of(key.object(), key) : List.of(key);
     PeerMessage.Question question =
         fetchesSiblings
-            ? new PeerMessage.FetchParts(id, key.object(), PartRange.NONE, rows, epoch)
+            ? new PeerMessage.FetchParts(id, key.object(), PartRange.NONE, rows(), epoch)
             : new PeerMessage.FetchContext(id, key, epoch, false);
     shared.peers().ask(node, question, shared.budgetMillis(running.deadlineNanos()));
+  }
+
+  /** A field is of no use without its object's row, which comes first. */
+  private List<Key> rows() {
+    return key.isPart() ? List.of(key.object(), key) : List.of(key);
   }
 
   void replied(NodeId from, PeerMessage.Reply reply) {

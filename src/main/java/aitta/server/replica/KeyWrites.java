@@ -82,8 +82,8 @@ final class KeyWrites {
       parts.fieldChanged(key, current);
     }
     // Many writes at once may bring the same row of an expired object, with millions of fields.
-    boolean isIdle = id == 0 && current.includes(incoming);
-    boolean hasFields = !key.isPart() && !isIdle && parts.dropReplacedFields(key);
+    boolean mayEndFields = !key.isPart() && (id != 0 || !current.includes(incoming));
+    boolean hasFields = mayEndFields && parts.dropReplacedFields(key);
     if (hasFields) {
       besideFields.add(key);
     }

@@ -153,8 +153,8 @@ public final class VersionAssignment {
     if (write.givesTimeToLive()) {
       floor = Math.max(floor, ObjectLife.floor(current, superseded.timestamp()));
     }
-    if (write.content()
-        == null) { // a touched value keeps its timestamp, but the delete follows the touch
+    // A touched value keeps its timestamp, but a delete follows the touch.
+    if (write.content() == null) {
       for (Version version : current.versions()) {
         floor = Math.max(floor, HybridTime.ofMillis(version.lastModifiedMillis()));
       }
