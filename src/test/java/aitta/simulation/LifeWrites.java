@@ -239,7 +239,7 @@ final class LifeWrites {
         return false; // the object may have lived longer, or ended earlier
       }
       if (other.endsAll()
-          && other.latest() >= life.asked
+          && other.latest() + skewOf(other) >= life.asked
           && other.asked <= lastWritten(field, life) + skewOf(other)) {
         return false; // the field may belong to the next object
       }

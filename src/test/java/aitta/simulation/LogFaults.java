@@ -36,10 +36,6 @@ final class LogFaults {
     this.crash = crash;
   }
 
-  boolean hasDamaged() {
-    return damagedRange >= 0;
-  }
-
   /** Whether a damaged table is not replaced and filled yet. */
   boolean isMending() {
     return damagedRange >= 0 && !isSound(damagedRange);

@@ -1,5 +1,7 @@
 package aitta.simulation;
 
+import java.util.stream.Stream;
+import java.util.Optional;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,6 +13,13 @@ public final class LongRun {
 
   /** Distance of the seeds: those of one theme mostly follow at the same distance. */
   private static final long STEP = Long.getLong("aitta.simulation.step", 1);
+
+  /** First seeds of the themes that take turns: all, unless some are named, in millions. */
+  private static final List<Long> THEMES =
+      Optional.ofNullable(System.getProperty("aitta.simulation.themes"))
+          .map(some -> Stream.of(some.split(",")).map(one -> Long.parseLong(one) * 1_000_000))
+          .map(Stream::toList)
+          .orElse(Plan.FIRST_SEEDS);
 
   private final boolean allThemes;
   private final long first;
@@ -31,7 +40,7 @@ public final class LongRun {
   /**
    * @param args first seed, number of seeds, number of threads; any fourth argument prints the
    *     trace of each run. With {@code all} before them, the first seed counts from each of {@link
-   *     Plan#FIRST_SEEDS} in turns, and findings are neither shrunk nor end the run.
+   *     #THEMES} in turns, and findings are neither shrunk nor end the run.
    */
   public static void main(String[] args) throws InterruptedException {
     boolean allThemes = args[0].equals("all");
@@ -73,9 +82,9 @@ public final class LongRun {
   }
 
   private long seed(long number) {
-    int themes = Plan.FIRST_SEEDS.size();
+    int themes = THEMES.size();
     return allThemes
-        ? Plan.FIRST_SEEDS.get((int) (number % themes)) + first + number / themes * STEP
+        ? THEMES.get((int) (number % themes)) + first + number / themes * STEP
         : first + number * STEP;
   }
 

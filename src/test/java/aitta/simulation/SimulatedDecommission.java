@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import java.util.function.BooleanSupplier;
 import aitta.server.node.Decommission;
 
 /** Decommissions a leaving node with the steps of {@link Decommission}, without an actor system. */
@@ -10,15 +11,15 @@ final class SimulatedDecommission {
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
   private final RingRegister register;
-  private final NodeState state;
+  private final BooleanSupplier isEmptied;
   private int looksEmptied;
 
   SimulatedDecommission(
-      SimulatedNode node, SimulatedCluster cluster, RingRegister register, NodeState state) {
+      SimulatedNode node, SimulatedCluster cluster, RingRegister register, BooleanSupplier isEmptied) {
     this.node = node;
     this.cluster = cluster;
     this.register = register;
-    this.state = state;
+    this.isEmptied = isEmptied;
   }
 
   /** Takes the next step if possible. To be called every second. */
@@ -26,7 +27,7 @@ final class SimulatedDecommission {
     boolean empty =
         Decommission.mayGo(register.ring(), node.id)
             && Decommission.isHeard(register.ring(), node.id, node::believesReachable)
-            && state.isEmptied();
+            && isEmptied.getAsBoolean();
     looksEmptied = empty ? looksEmptied + 1 : 0;
     if (looksEmptied >= CONVINCED) {
       if (!cluster.flaw().leavesUnheard() && !register.isToldToAll(node::believesReachable)) {

@@ -293,8 +293,4 @@ final class SimulatedFaults {
     }
     cluster.detect();
   }
-
-  boolean hasDamagedLog() {
-    return logs.hasDamaged();
-  }
 }

@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.server.node.LogHandoff;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ListOutcome;
@@ -78,7 +79,10 @@ final class SimulatedProcess {
             peers,
             random);
     this.state = new NodeState(node, parts, disk);
-    this.decommission = new SimulatedDecommission(node, cluster, register, state);
+    LogHandoff handoff = new LogHandoff(parts.owners(), peers);
+    BooleanSupplier isEmptied =
+        () -> state.isEmptied() && handoff.isDone(parts.logs().running().keySet());
+    this.decommission = new SimulatedDecommission(node, cluster, register, isEmptied);
   }
 
   void start(ActorContext<Machine.Order> guardian) {
@@ -92,7 +96,7 @@ final class SimulatedProcess {
 
   /** Whether its actors exist. Before that, nothing says what its disk has. */
   boolean hasStarted() {
-    return root != null;
+    return parts.logs() != null;
   }
 
   boolean runsLogs() {

@@ -145,12 +145,6 @@ final class Simulation {
         present().stream()
             .filter(SimulatedNode::isUp)
             .forEach(node -> node.process().acceptLossWhereNotCaughtUp());
-      } else if (steps >= MAX_REST_STEPS / 3 && faults.hasDamagedLog() && cluster.isMoving()) {
-        // Nodes leave here without waiting for the logs of their successors, so a single damaged
-        // one may need an operator. That excuses no loss.
-        present().stream()
-            .filter(SimulatedNode::isUp)
-            .forEach(node -> node.process().acceptLostLogs());
       }
       unsettled = whatIsUnsettled();
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Its own logs cannot tell: when {A,B,C} has become {A,B,D}, C gives up its table as soon as A and
  * B have everything, and D may copy for long after that.
  */
-final class LogHandoff {
+public final class LogHandoff {
   private static final Logger LOG = LoggerFactory.getLogger(LogHandoff.class);
   private static final int MAX_ASKED = 500; // in one look
   private static final int ANSWER_MILLIS = 5_000;
@@ -33,7 +33,7 @@ final class LogHandoff {
   private final Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
   private int looksWaited;
 
-  LogHandoff(Owners owners, Peers peers) {
+  public LogHandoff(Owners owners, Peers peers) {
     this.owners = owners;
     this.peers = peers;
   }
@@ -44,7 +44,7 @@ final class LogHandoff {
    *
    * @param ranges whose logs this node has
    */
-  boolean isDone(Collection<Integer> ranges) {
+  public boolean isDone(Collection<Integer> ranges) {
     Set<NodeId> awaited = new TreeSet<>();
     boolean isDone = true;
     int asked = 0;
