@@ -149,20 +149,7 @@ final class CounterWrites {
     boolean isOver = life.last() + SKEW < sent.asked;
     boolean isReplaced =
         sent.known.stream()
-            .filter(end -> end.replaces() && end.read == null && end.known.contains(life))
-            .anyMatch(end -> !isOutlived(end, life));
+            .anyMatch(end -> end.replaces() && end.read == null && end.known.contains(life));
     return isDue && !isOver && !isReplaced;
-  }
-
-  /**
-   * Whether a value expires before the time to live that it has replaced, and an addition beside it
-   * has gone on with that. The number then lasts as long as that addition.
-   */
-  private boolean isOutlived(Sent value, Sent life) {
-    boolean isShorter = value.ttl != 0 && value.asked + value.ttl - SKEW < life.last();
-    return isShorter
-        && others(value)
-            .filter(other -> other.kind == Kind.ADD)
-            .anyMatch(other -> !other.known.contains(value) && !value.known.contains(other));
   }
 }

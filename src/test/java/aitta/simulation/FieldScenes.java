@@ -47,6 +47,9 @@ final class FieldScenes {
    * A seed whose clients do what those of this one do: beside strong buckets, themes take turns.
    */
   static long themeOf(long seed) {
+    if (haveStaleOwners(seed)) {
+      return Plan.FIRST_SEED_WITH_ONE_CLIENT;
+    }
     return seed < Plan.FIRST_SEED_WITH_BOTH ? seed : THEMES[Math.floorMod(seed, THEMES.length)];
   }
 
@@ -106,7 +109,11 @@ final class FieldScenes {
   }
 
   static boolean haveOneClient(long seed) {
-    return seed >= Plan.FIRST_SEED_WITH_ONE_CLIENT && seed < Plan.FIRST_SEED_WITH_STRONG;
+    return themeOf(seed) >= Plan.FIRST_SEED_WITH_ONE_CLIENT && seed < Plan.FIRST_SEED_WITH_STRONG;
+  }
+
+  static boolean haveStaleOwners(long seed) {
+    return seed >= Plan.FIRST_SEED_WITH_STALE_OWNERS && seed < Plan.FIRST_SEED_WITH_BURSTS;
   }
 
   static boolean havePages(long seed) {
@@ -115,7 +122,7 @@ final class FieldScenes {
 
   static Plan plan(long seed, SplittableRandom random) {
     if (haveOneClient(seed)) {
-      return turns(seed, random);
+      return haveStaleOwners(seed) ? requests(seed, random) : turns(seed, random);
     }
     if (havePages(seed) || haveCounters(seed) && random.nextBoolean()) {
       return absences(seed, random);
@@ -192,6 +199,17 @@ final class FieldScenes {
       scenes.after(random.nextLong(random.nextInt(4) == 0 ? 20_000 : 3_000));
     }
     int nodes = 3 + random.nextInt(2);
+    return new Plan(seed, nodes, nodes, 3, keys(seed), scenes.actions());
+  }
+
+  /** Requests of a {@link LoneClient}, between which a {@link StaleOwner} comes and goes. */
+  private static Plan requests(long seed, SplittableRandom random) {
+    Scenes scenes = new Scenes(random, keys(seed));
+    for (int requests = 8 + random.nextInt(30); requests > 0; requests--) {
+      scenes.add(Kind.USE_LIFE, 0, Plan.ANY, 0);
+      scenes.after(random.nextInt(3) == 0 ? random.nextLong(1_100, 1_800) : random.nextLong(200));
+    }
+    int nodes = seed % 4 == 1 ? 4 : 3;
     return new Plan(seed, nodes, nodes, 3, keys(seed), scenes.actions());
   }
 

@@ -43,6 +43,9 @@ final class Flaws {
       return name.contains("counter") ? Plan.FIRST_SEED_WITH_COUNTERS : Plan.FIRST_SEED_WITH_RESETS;
     }
     LifeFlaws.addTo(some);
+    if (name.startsWith("a stale owner")) {
+      return Plan.FIRST_SEED_WITH_STALE_OWNERS;
+    }
     if (name.contains("lone client")) {
       return Plan.FIRST_SEED_WITH_ONE_CLIENT;
     }

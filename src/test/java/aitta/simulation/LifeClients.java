@@ -249,7 +249,7 @@ final class LifeClients {
         new Request.Write(
             FieldScenes.LIFE,
             Request.Content.present(millis + sent.ttl / MILLI),
-            new Supersedes.Exactly(ObjectLife.timesToLive(object)),
+            new Supersedes.Exactly(ObjectLife.timesToLive(object, millis)),
             null,
             ConsistencyLevel.QUORUM,
             true,

@@ -72,6 +72,11 @@ final class LifeFlaws {
         "a lone client's addition is refused for what one owner has not seen replaced",
         Flaw.answered(LifeFlaws::tellingNoRows));
     all.put(
+        "a stale owner is not told that it has missed how its object ends",
+        Flaw.answered(
+            (node, question, reply) ->
+                reply instanceof PeerMessage.Stored stored ? withoutObjection(stored) : reply));
+    all.put(
         "a conditional field sets its time to live though it is refused",
         Flaw.asked(LifeFlaws::settingFirst));
     all.put(
@@ -182,6 +187,17 @@ final class LifeFlaws {
     };
   }
 
+  private static PeerMessage.Stored withoutObjection(PeerMessage.Stored stored) {
+    return new PeerMessage.Stored(
+        stored.id(),
+        stored.newestTimestamp(),
+        stored.caughtUp(),
+        stored.concurrent(),
+        false,
+        stored.incarnation(),
+        stored.seqNr());
+  }
+
   private static DeadKey objectOf(SimulatedNode node, DeadKey dead) {
     Key object = dead.key().object();
     return dead.key().isPart()
@@ -206,7 +222,8 @@ final class LifeFlaws {
             Siblings.EMPTY,
             new Dot(Dot.FIRST_RANDOM + 1, expires),
             store.siblings().highestTimestamp() + 1,
-            expires);
+            expires,
+            ObjectEnd.Ended.NOTHING);
     return with(store, store.siblings().write(Context.EMPTY, life));
   }
 

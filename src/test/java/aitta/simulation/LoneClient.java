@@ -59,15 +59,18 @@ final class LoneClient {
   private final SimulatedCluster cluster;
   private final ObjectModel model = new ObjectModel();
   private final Queue<SplittableRandom> waiting = new ArrayDeque<>();
+  private final StaleOwner stale;
+  private final boolean hasStaleOwners;
   private final int valuesInTen;
   private boolean latest;
   private boolean isBusy; // for ever once it has stopped
-  private boolean wasDeleted; // by the last write that has replaced the object
   private int written;
   private SimulatedNode node; // of the present request
 
   LoneClient(SimulatedCluster cluster) {
     this.cluster = cluster;
+    this.stale = new StaleOwner(cluster);
+    this.hasStaleOwners = FieldScenes.haveStaleOwners(cluster.seed());
     SplittableRandom random = new SplittableRandom(cluster.seed()).split();
     this.latest = random.nextBoolean();
     this.valuesInTen = 1 + 4 * random.nextInt(3);
@@ -77,6 +80,9 @@ final class LoneClient {
   void act(SplittableRandom random) {
     waiting.add(random);
     if (!isBusy) {
+      if (hasStaleOwners) {
+        stale.move(random);
+      }
       next();
     }
   }
@@ -100,8 +106,16 @@ final class LoneClient {
     }
   }
 
-  /** Reads the object through every node. */
+  /** Reads the object through every node; again once long times to live are over. */
   void checkAtRest() {
+    readEverywhere();
+    if (hasStaleOwners) {
+      cluster.timeline().runUntil(now() + StaleOwner.MAX_TTL_MILLIS * MILLI);
+      readEverywhere();
+    }
+  }
+
+  private void readEverywhere() {
     if (isBusy || !model.isEndKnown() && model.mayBeOver(now() + MARGIN)) {
       return;
     }
@@ -120,14 +134,14 @@ final class LoneClient {
     if (fit.isEmpty()) {
       return completedFuture(null);
     }
-    node = fit.get(random.nextInt(fit.size()));
+    node = stale.orElse(fit.get(random.nextInt(fit.size())));
     latest ^= random.nextInt(50) == 0; // the bucket gets the other policy
     Key key = random.nextInt(10) < valuesInTen ? OBJECT : FIELDS.get(random.nextInt(FIELDS.size()));
-    long ttl = random.nextInt(3) == 0 ? random.nextLong(700, 3_000) : 0;
+    long ttl = random.nextInt(hasStaleOwners ? 2 : 3) == 0 ? ttlMillis(random) : 0;
     return switch (random.nextInt(12)) {
       case 0, 1 -> read(OBJECT);
       case 2 -> read(key);
-      case 3 -> touch(random.nextLong(700, 3_000));
+      case 3 -> touch(ttlMillis(random));
       case 4 -> write(random.nextBoolean() ? key : OBJECT, null, random);
       case 5 -> write(FIELDS.get(random.nextInt(FIELDS.size())), null, random);
       case 6, 7, 8 -> add(key, ttl);
@@ -136,6 +150,10 @@ final class LoneClient {
         yield write(key, content((isNumber ? "" : "v") + 1000 * ++written, ttl), random);
       }
     };
+  }
+
+  private long ttlMillis(SplittableRandom random) {
+    return hasStaleOwners ? StaleOwner.ttlMillis(random) : random.nextLong(700, 3_000);
   }
 
   private boolean reachesQuorum(SimulatedNode from) {
@@ -152,15 +170,18 @@ final class LoneClient {
         .lasting(ttlMillis == 0 ? null : Duration.ofMillis(ttlMillis), node.clock.millis());
   }
 
-  /**
-   * An addition goes on with the life of the number that its owner knows. One that has missed the
-   * number begins it once more, and one that has missed a touch or a value keeps the earlier end.
-   */
+  /** An owner that has missed the number begins it once more, with the time to live of this one. */
   private CompletableFuture<?> add(Key key, long ttl) {
-    boolean isUnsure = key == OBJECT && !ownersAgree(key, to -> cluster.isReachable(node, to));
+    if (hasStaleOwners && key.isPart() && stale.hasEndedAlone(key)) {
+      return completedFuture(null);
+    }
+    boolean isUnsure =
+        key == OBJECT
+            && ttl != 0
+            && model.has(key)
+            && !ownersAgree(key, to -> cluster.isReachable(node, to));
     Request.Content number = content(Integer.toString(++written), ttl);
-    long asked = ttl == 0 ? Long.MAX_VALUE : now() + ttl * MILLI - SKEW;
-    long from = isUnsure && !wasDeleted ? Math.min(asked, firstEndKnown()) : asked;
+    long from = now() + ttl * MILLI - SKEW;
     return write(key, number, Supersedes.OwnTotal.INSTANCE, null)
         .thenRun(
             () -> {
@@ -168,17 +189,6 @@ final class LoneClient {
                 model.mayEndFrom(from);
               }
             });
-  }
-
-  /** Earliest time to come at which some owner may end the object's value. */
-  private long firstEndKnown() {
-    long millis = node.clock.millis();
-    return cluster.ownersOf(OBJECT).stream()
-        .filter(one -> one.isUp() && one.process().hasStarted())
-        .flatMap(one -> one.process().state().held(OBJECT).versions().stream())
-        .filter(one -> !one.deleted() && one.expiresAtMillis() > millis - SKEW / MILLI)
-        .mapToLong(one -> now() + (one.expiresAtMillis() - millis) * MILLI - SKEW)
-        .reduce(Long.MAX_VALUE, Math::min);
   }
 
   private boolean ownersAgree() {
@@ -231,7 +241,8 @@ final class LoneClient {
                   : write(
                       OBJECT,
                       present,
-                      new Supersedes.Exactly(ObjectLife.timesToLive(shown.own())),
+                      new Supersedes.Exactly(
+                          ObjectLife.timesToLive(shown.own(), node.clock.millis())),
                       null);
             });
   }
@@ -255,9 +266,6 @@ final class LoneClient {
     // While one owner is away and another has missed the delete of the last field, that counts.
     boolean mayFindField = key == OBJECT && condition != null && !model.has(key);
     boolean mayFindOtherKind = key.isPart() && condition != null && mostOwnersHaveOtherKind(key);
-    // Of two expiries the later holds: an owner that has missed a touch prolongs what it knows.
-    boolean mayRevive =
-        write.prolongsObject() && model.isCutShort(asked) && !ownersAgree(OBJECT, any -> true);
     String what = describe(write);
     cluster.tell(told(what));
     return submit(write)
@@ -269,14 +277,12 @@ final class LoneClient {
               boolean isBeside =
                   answer == Answer.DONE && expected == Answer.WRONG_KIND && condition == null;
               if (answer == null
-                  || mayRevive
                   || mayFindOtherKind && answer == Answer.WRONG_KIND && answer != expected
                   || mayBeMissed && (isBeside || mayFindField && answer != expected)) {
                 return new CompletableFuture<>();
               }
               if (answer == Answer.DONE && expected == answer) {
                 model.apply(write, asked);
-                wasDeleted = key == OBJECT && !write.adds() ? content == null : wasDeleted;
               }
               boolean areBothRight = // a write can be refused for two reasons
                   answer == Answer.PRECONDITION_FAILED

@@ -1,11 +1,11 @@
 package aitta.simulation;
 
-import java.util.stream.Stream;
-import java.util.Optional;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Runs many seeds and prints those that fail. */
 public final class LongRun {

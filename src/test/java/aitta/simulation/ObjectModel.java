@@ -29,8 +29,6 @@ final class ObjectModel {
   private final Map<Key, String> rows = new TreeMap<>(); // the value, or the fields
   private long endsFrom = NEVER;
   private long endsBy = NEVER;
-  private long cutShortFrom; // latest end that a touch has replaced by an earlier one
-  private long cutShortTo = NEVER; // earliest of those
 
   Map<Key, String> rows() {
     return new TreeMap<>(rows);
@@ -63,11 +61,6 @@ final class ObjectModel {
   /** Whether it is known by when the object ends, if it does. */
   boolean isEndKnown() {
     return endsBy != UNKNOWN;
-  }
-
-  /** Whether a time is after the end that a touch has set, and before the one it has replaced. */
-  boolean isCutShort(long nanos) {
-    return cutShortTo <= nanos && nanos < cutShortFrom;
   }
 
   /** Whether a key is there; an object also by its fields. */
@@ -112,10 +105,6 @@ final class ObjectModel {
     }
     long until = asked + content.ttlMillis() * LifeWrites.MILLI;
     boolean isShorter = prolongs && endsBy != NEVER && until + SKEW < endsBy;
-    if (write.givesTimeToLive() && endsBy != NEVER && until - SKEW < endsBy) {
-      cutShortTo = Math.min(asked < cutShortFrom ? cutShortTo : NEVER, until - SKEW);
-      cutShortFrom = Math.max(cutShortFrom, endsBy);
-    }
     if (content.ttlMillis() != 0 && !isShorter && !goesOn) {
       endsFrom = until - SKEW;
       endsBy = until + SKEW;

@@ -153,6 +153,9 @@ record Plan(
   /** First seed whose runs may have objects with fields. */
   static final long FIRST_SEED_WITH_FIELDS = 2_000_000_000;
 
+  /** First seed of those with one client, and owners that miss whole lives of its object. */
+  static final long FIRST_SEED_WITH_STALE_OWNERS = 2_750_000_000L;
+
   /** First seed whose runs may have bursts of writes to fields, and end their objects. */
   static final long FIRST_SEED_WITH_BURSTS = 3_000_000_000L;
 
@@ -204,6 +207,7 @@ record Plan(
           FIRST_SEED_WITH_ALL,
           FIRST_SEED_WITH_BACKUPS,
           FIRST_SEED_WITH_FIELDS,
+          FIRST_SEED_WITH_STALE_OWNERS,
           FIRST_SEED_WITH_BURSTS,
           FIRST_SEED_WITH_RESETS,
           FIRST_SEED_WITH_LEASES,
@@ -437,7 +441,9 @@ record Plan(
   /** Whether messages on a cut link wait until it is repaired. */
   boolean holdsMessages() {
     return DelayedMessageScenes.areOf(seed)
-        || seed >= FIRST_SEED_THAT_HOLDS && (seed >> 4 & 1) == 0;
+        || seed >= FIRST_SEED_THAT_HOLDS
+            && (seed >> 4 & 1) == 0
+            && !FieldScenes.haveStaleOwners(seed);
   }
 
   /** Whether a frozen node is a suspended machine, whose monotonic clock stands still. */

@@ -1,7 +1,7 @@
 package aitta.simulation;
 
-import java.util.function.BooleanSupplier;
 import aitta.server.node.Decommission;
+import java.util.function.BooleanSupplier;
 
 /** Decommissions a leaving node with the steps of {@link Decommission}, without an actor system. */
 final class SimulatedDecommission {
@@ -15,7 +15,10 @@ final class SimulatedDecommission {
   private int looksEmptied;
 
   SimulatedDecommission(
-      SimulatedNode node, SimulatedCluster cluster, RingRegister register, BooleanSupplier isEmptied) {
+      SimulatedNode node,
+      SimulatedCluster cluster,
+      RingRegister register,
+      BooleanSupplier isEmptied) {
     this.node = node;
     this.cluster = cluster;
     this.register = register;

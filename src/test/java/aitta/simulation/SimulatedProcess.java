@@ -1,6 +1,5 @@
 package aitta.simulation;
 
-import aitta.server.node.LogHandoff;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ListOutcome;
@@ -12,6 +11,7 @@ import aitta.server.coordinator.Caller;
 import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.coordinator.Coordinators;
 import aitta.server.coordinator.WaitingClients;
+import aitta.server.node.LogHandoff;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
@@ -19,8 +19,11 @@ import aitta.server.peer.ReplicaStatus;
 import aitta.server.replica.RecoveryState;
 import aitta.server.replica.RowNames;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -79,10 +82,20 @@ final class SimulatedProcess {
             peers,
             random);
     this.state = new NodeState(node, parts, disk);
-    LogHandoff handoff = new LogHandoff(parts.owners(), peers);
+    LogHandoff handoff = new LogHandoff(parts.owners(), this::request);
     BooleanSupplier isEmptied =
         () -> state.isEmptied() && handoff.isDone(parts.logs().running().keySet());
     this.decommission = new SimulatedDecommission(node, cluster, register, isEmptied);
+  }
+
+  /** As {@link Peers#request}, whose timeout runs on a real clock. */
+  private CompletionStage<PeerMessage.Reply> request(
+      NodeId to, LongFunction<PeerMessage.Question> question, int millis) {
+    CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
+    long id = peers.open((from, reply) -> answer.complete(reply));
+    peers.ask(to, question.apply(id), millis);
+    cluster.timeline().after(millis * 1_000_000L, () -> answer.complete(null));
+    return answer.whenComplete((reply, failure) -> peers.close(id));
   }
 
   void start(ActorContext<Machine.Order> guardian) {

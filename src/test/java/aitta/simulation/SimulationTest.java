@@ -65,6 +65,12 @@ class SimulationTest {
   }
 
   @Test
+  void anOwnerThatHasMissedWholeLivesOfAnObjectEndsNothingAndRevivesNothing()
+      throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_STALE_OWNERS, SCHEDULES / 3);
+  }
+
+  @Test
   void ownersOfStrongBucketsMayLoseTheirDisks() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_LOST_LOGS, SCHEDULES / 30);
   }

@@ -48,7 +48,7 @@ public final class PlainWrite {
   Route route; // of the owners that the newest version is for
   private WritePhase phase;
   boolean isSlow; // whether owners have had their usual time
-  boolean hasReadObject; // whether a quorum has told of the row of a field's object
+  boolean hasReadObject; // whether a quorum has told of the object's row
   int rereads; // of the context, since the first version
   private long wakeAt;
   private long now;
@@ -196,8 +196,9 @@ public final class PlainWrite {
   }
 
   /**
-   * Whether this owner may have missed a write or delete of the object that matters to a field. A
-   * and B delete an object that was to live for an hour, and C has not heard of that.
+   * Whether this owner may have missed a write or delete of the object that matters to a field or
+   * an addition. A and B delete an object that was to live for an hour, and C has not heard of
+   * that.
    *
    * <ul>
    *   <li>C takes a field for a minute. It sets no time to live, as the object has a longer one,
@@ -207,7 +208,7 @@ public final class PlainWrite {
    * </ul>
    */
   boolean mayLackObject() {
-    return request.key().isPart() && route.isOwner(self) && !hasReadObject;
+    return (request.key().isPart() || request.adds()) && route.isOwner(self) && !hasReadObject;
   }
 
   /**

@@ -29,7 +29,7 @@ final class Replicating extends WritePhase {
   private WriteRound round;
   private Next next = Next.NOTHING;
   private long newerTimestamp; // that the next version has to exceed; 0 for none
-  private boolean lacksObject; // as an owner says: then this version is not the last one
+  private boolean lacksObject; // as an owner says: then the object's row is read first
   private boolean needsNoLaterTime; // see notNeeded
 
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
@@ -57,15 +57,7 @@ final class Replicating extends WritePhase {
     if (!reply.from().equals(write.self)) {
       check.replied(reply);
     }
-    if (next == Next.VERSION || lacksObject) {
-      return;
-    }
-    if (reply instanceof WriteRound.Stored stored
-        && stored.lacksObject()
-        && write.mayLackObject()) {
-      lacksObject = true;
-      newerTimestamp = Math.max(newerTimestamp, stored.newestTimestamp());
-      readContext();
+    if (next == Next.VERSION) {
       return;
     }
     boolean isOutdated =
@@ -76,7 +68,18 @@ final class Replicating extends WritePhase {
     if (isOutdated) { // kept until the check has passed: this owner is considered only once
       newerTimestamp = Math.max(newerTimestamp, ((WriteRound.Stored) reply).newestTimestamp());
     }
-    if (!check.isPassed()) {
+    if (lacksObject) {
+      return;
+    }
+    if (reply instanceof WriteRound.Stored stored
+        && stored.lacksObject()
+        && write.mayLackObject()) {
+      lacksObject = true;
+      if (write.request.key().isPart()) { // a field is written again, after what it has missed
+        newerTimestamp = Math.max(newerTimestamp, stored.newestTimestamp());
+      }
+      readContext();
+    } else if (!check.isPassed()) {
       if (next == Next.NOTHING && (isOutdated || check.isFailed())) {
         readContext();
       }
@@ -109,6 +112,10 @@ final class Replicating extends WritePhase {
     write.hasReadObject |= isOfObject;
     if (isOfObject && write.request.replacesAll()) {
       write.add(WriteStep.ReadContext.INSTANCE); // what it replaces is in the row of the field
+    } else if (isOfObject && !write.request.key().isPart() && newerTimestamp == 0) {
+      lacksObject = false; // this total ends rightly as it is; the next one needed the row
+      write.wakeAfterPatience();
+      answerIfDecided();
     } else {
       nextCheck =
           !isQuorum && write.mayReadAgain()

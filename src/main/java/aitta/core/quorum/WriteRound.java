@@ -66,7 +66,7 @@ public final class WriteRound {
    * An owner has it on disk.
    *
    * @param concurrent whether it has other versions beside it
-   * @param lacksObject whether it has a write or delete of the object that a field must follow
+   * @param lacksObject whether the writer of a field or an addition has missed how its object ends
    * @param newestTimestamp highest timestamp of the key there
    */
   public record Stored(

@@ -133,7 +133,7 @@ public final class Numbers {
 
   /** Whether a client's write or delete, and no expiry, has replaced an addition. */
   public static boolean isDeleted(Dot addition, List<Version> versions) {
-    return isReplaced(addition, versions.stream().filter(one -> !ObjectEnd.isExpiry(one)).toList());
+    return isReplaced(addition, versions.stream().filter(one -> !one.isExpiry()).toList());
   }
 
   private static boolean isReplaced(Dot addition, List<Version> versions) {

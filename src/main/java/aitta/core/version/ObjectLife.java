@@ -1,12 +1,16 @@
 package aitta.core.version;
 
+import aitta.core.version.Lives.Life;
+import aitta.core.version.ObjectEnd.Ended;
+import aitta.core.version.Past.Expiry;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
 /**
  * What the store itself writes to the row of an object: that it has expired, and until when it
- * lives. See {@link ObjectEnd}.
+ * lives. See {@link Lives}.
  */
 public final class ObjectLife {
   /** Time by which an object that has a time to live outlives a write at least. */
@@ -35,18 +39,7 @@ public final class ObjectLife {
       long untilMillis,
       long above,
       long nowMillis) {
-    Siblings row = object;
-    if (isOver(object, nowMillis)) {
-      ObjectEnd.Ended ended = ObjectEnd.of(row).ended(nowMillis);
-      Context replaced = allButLastDelete(row);
-      // As if it was done in time: others may have begun the next object already.
-      long timestamp = Math.max(lastWrite(row, replaced) + 1, HybridTime.ofMillis(ended.millis()));
-      Version end =
-          Version.tombstone(dots.get(), timestamp, false)
-              .after(ended)
-              .with(Numbers.replacedBy(row.versions(), row.context(), List.of()));
-      row = row.write(replaced, end);
-    }
+    Siblings row = isOver(object, nowMillis) ? expired(object, dots.get(), nowMillis) : object;
     long expires = ObjectEnd.of(row).expiresAtMillis();
     if (known != object) {
       expires = Math.min(expires, ObjectEnd.of(known.join(row)).expiresAtMillis());
@@ -54,39 +47,31 @@ public final class ObjectLife {
     if (untilMillis == 0 && (expires <= nowMillis || row.hasLive(nowMillis))) {
       return row; // a total ends with the life that it carries, and needs no moment
     }
-    long newest = Math.max(floor(row, ObjectEnd.of(known).replacedAt()), known.highestTimestamp());
+    long newest = Math.max(row.highestTimestamp(), known.highestTimestamp());
     long timestamp = HybridTime.next(Math.max(above, newest), nowMillis);
     long least = HybridTime.millis(timestamp) + MOMENT_MILLIS;
     if (expires >= Math.max(least, untilMillis - Math.max(0, untilMillis - nowMillis) / 100)) {
       return row;
     }
+    ClientContext replaced = timesToLive(row, 0);
     return row.write(
-        timesToLive(row).context(), timeToLive(row, dots.get(), timestamp, untilMillis));
+        replaced.context(), timeToLive(row, dots.get(), timestamp, untilMillis, replaced.ended()));
   }
 
-  /**
-   * Dots that an expiry replaces. The last delete stays: an owner that has missed it may yet write
-   * down the expiry of the life before, and nothing else would cut that short.
-   */
-  private static Context allButLastDelete(Siblings object) {
-    Version delete =
-        object.versions().stream()
-            .filter(one -> one.deleted() && ObjectEnd.endsLife(one))
-            .reduce((one, other) -> one.isNewerThan(other) ? one : other)
-            .orElse(null);
-    return Context.ofDots(
-        object.versions().stream().filter(one -> one != delete).map(Version::dot).toList());
-  }
-
-  /**
-   * Timestamp of the last version that an expiry replaces. With the time of a delete that stays, or
-   * of a later expiry that has turned out to be none, it would pass for a client's delete.
-   */
-  private static long lastWrite(Siblings object, Context replaced) {
-    return object.versions().stream()
-        .filter(one -> replaced.covers(one.dot()) && !ObjectEnd.isExpiry(one))
-        .mapToLong(Version::timestamp)
-        .reduce(0, Math::max);
+  /** Replaces all of a row by a tombstone that remembers it. */
+  private static Siblings expired(Siblings row, Dot dot, long nowMillis) {
+    Lives lives = Lives.ofFields(row.versions());
+    Ended ended = lives.ended(nowMillis);
+    // As if it was done in time: others may have begun the next object already.
+    long timestamp = Math.max(HybridTime.ofMillis(ended.millis()), lives.writtenAt() + 1);
+    for (Version version : row.versions()) {
+      timestamp = version.isExpiry() ? timestamp : Math.max(timestamp, version.timestamp() + 1);
+    }
+    Version end =
+        Version.tombstone(dot, timestamp, false)
+            .after(ended, lives.past(nowMillis))
+            .with(Numbers.replacedBy(row.versions(), row.context(), List.of()));
+    return row.write(Context.ofDots(row.digest().dots()), end);
   }
 
   /** Whether nothing of the object's row is live any more, since it has expired. */
@@ -122,46 +107,64 @@ public final class ObjectLife {
    * Makes the version that gives the fields of an object a time to live.
    *
    * @param object its siblings; {@link #timesToLive} of them are replaced
+   * @param ended last end that it has to remember for them
    */
-  public static Version timeToLive(Siblings object, Dot dot, long timestamp, long untilMillis) {
+  public static Version timeToLive(
+      Siblings object, Dot dot, long timestamp, long untilMillis, Ended ended) {
     long written = HybridTime.millis(timestamp);
-    // A delete in the same millisecond counts as later, unless it is known here: a node whose clock
-    // is behind gives it that time.
-    long since = Math.max(written - 1, ObjectEnd.of(object).endedMillis(written));
-    if (ObjectEnd.of(object).expiresAtMillis() > written) {
-      for (Version version : ofLastLife(object)) {
-        since = Math.min(since, version.sinceMillis());
-      }
+    // A touch that comes after its own time still ends the object, and is no mere moment.
+    long until = Math.max(untilMillis, written + MOMENT_MILLIS + (untilMillis == 0 ? 0 : 1));
+    Lives lives = Lives.ofFields(object.versions());
+    long since = Math.max(written - 1, lives.ended(written).millis());
+    Expiry before = new Expiry(0, 0);
+    List<Past.Touch> touches = new ArrayList<>();
+    for (Life life : lastLives(object, lives)) {
+      since = lives.expiresAtMillis() > written ? Math.min(since, life.since()) : since;
+      before =
+          new Expiry(
+              Math.max(before.askedAt(), life.askedAt()), Math.max(before.millis(), life.until()));
+      touches.addAll(life.version().past().touches());
     }
-    for (Version version : object.versions()) {
-      if (ObjectEnd.endsLife(version)) { // the present life began no earlier
-        since = Math.max(since, HybridTime.millis(version.timestamp()));
-      }
+    if (until < before.millis()) {
+      touches.add(new Past.Touch(timestamp, before));
     }
-    // A touch that comes after its own time still ends the object whose time to live it replaces.
+    Past past = Past.of(0, touches, before.millis() == 0 ? List.of() : List.of(before));
     return Version.tombstone(dot, timestamp, false)
-        .expiringAt(Math.max(untilMillis, written + MOMENT_MILLIS))
-        .since(since, ObjectEnd.of(object).ended(0));
+        .expiringAt(until)
+        .since(Math.max(since, HybridTime.millis(lives.writtenAt())), ended, past);
   }
 
   /**
-   * Timestamp that a new time to live has to exceed. A write that it follows, but that is not among
-   * its siblings, has to lie in an earlier millisecond; see {@link #timeToLive}.
-   *
-   * @param follows timestamp of such a write, or of one of the siblings
+   * Hybrid time at which a client asked for a time to live. The moment that the store adds by
+   * itself, see {@link #updated}, counts as asked for with the one that it extends.
    */
-  public static long floor(Siblings object, long follows) {
-    boolean isHeld =
-        follows == 0 || object.versions().stream().anyMatch(one -> one.timestamp() == follows);
-    long after = isHeld ? 0 : HybridTime.ofMillis(HybridTime.millis(follows) + 1);
-    return Math.max(object.highestTimestamp(), after);
+  static long askedAt(Version timeToLive) {
+    if (timeToLive.expiresAtMillis() > timeToLive.lastModifiedMillis() + MOMENT_MILLIS) {
+      return timeToLive.timestamp();
+    }
+    List<Expiry> before = timeToLive.past().expiries();
+    return before.isEmpty() ? HybridTime.lastOf(timeToLive.sinceMillis()) : before.get(0).askedAt();
   }
 
-  /** Context of the times to live that a new one replaces, and of nothing else. */
-  public static ClientContext timesToLive(Siblings object) {
-    return new ClientContext(
-        Context.ofDots(ofLastLife(object).stream().map(Version::dot).toList()),
-        object.highestTimestamp());
+  /** Timestamp that a client's write of a row has to exceed: a touched value keeps an old one. */
+  public static long floor(Siblings row) {
+    long floor = row.highestTimestamp();
+    for (Version version : row.versions()) {
+      floor = Math.max(floor, version.modifiedAt());
+    }
+    return floor;
+  }
+
+  /**
+   * Context of the times to live that a new one replaces, with the last end.
+   *
+   * @param nowMillis wall clock; 0 for only an end that is written down
+   */
+  public static ClientContext timesToLive(Siblings object, long nowMillis) {
+    Lives lives = Lives.ofFields(object.versions());
+    List<Dot> dots = lastLives(object, lives).stream().map(life -> life.version().dot()).toList();
+    return new ClientContext(Context.ofDots(dots), object.highestTimestamp())
+        .after(lives.ended(nowMillis));
   }
 
   /**
@@ -169,17 +172,18 @@ public final class ObjectLife {
    * what they have ended: A gives the object 10:00, and B, who has missed that, gives it 12:00 at
    * 11:00. Without the one of A, fields from before 10:00 would be back.
    */
-  private static List<Version> ofLastLife(Siblings object) {
-    List<Version> all =
+  private static List<Life> lastLives(Siblings object, Lives lives) {
+    if (lives.expiresAtMillis() == 0) {
+      return List.of();
+    }
+    List<Life> all =
         object.versions().stream()
-            .filter(
-                one -> ObjectEnd.isTimeToLive(one) && !ObjectEnd.isStale(object.versions(), one))
+            .filter(Version::isTimeToLive)
+            .map(lives::of)
+            .filter(life -> life != null && !life.isCut())
             .toList();
     long since =
-        all.stream()
-            .max(Comparator.comparingLong(Version::expiresAtMillis))
-            .map(Version::sinceMillis)
-            .orElse(0L);
-    return all.stream().filter(one -> one.expiresAtMillis() > since).toList();
+        all.stream().max(Comparator.comparingLong(Life::until)).map(Life::since).orElse(0L);
+    return all.stream().filter(life -> life.until() > since).toList();
   }
 }

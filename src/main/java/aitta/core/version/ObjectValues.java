@@ -23,7 +23,7 @@ final class ObjectValues {
     }
     List<Version> left = versions.stream().filter(one -> !hasLost(one, versions)).toList();
     boolean endWithFields =
-        left.stream().anyMatch(ObjectEnd::isTimeToLive)
+        left.stream().anyMatch(Version::isTimeToLive)
             && left.stream().allMatch(one -> one.deleted() || one.expiresAtMillis() == 0);
     return new Siblings(
         object.context(),
@@ -38,14 +38,10 @@ final class ObjectValues {
   }
 
   static Version withFields(Version value, List<Version> beside) {
-    long written = HybridTime.millis(value.timestamp());
     long expires = value.expiresAtMillis();
     for (Version other : beside) {
       boolean isOfAll =
-          !value.deleted()
-              && ObjectEnd.isTimeToLive(other)
-              && written <= ObjectEnd.askedMillis(other)
-              && value.timestamp() < other.timestamp();
+          !value.deleted() && other.isTimeToLive() && value.timestamp() < ObjectLife.askedAt(other);
       expires = isOfAll ? Math.max(expires, other.expiresAtMillis()) : expires;
     }
     return value.expiringAt(expires);
@@ -60,14 +56,15 @@ final class ObjectValues {
   static List<Version> ofClients(List<Version> versions) {
     long lastWrite =
         versions.stream()
-            .filter(ObjectEnd::endsLife)
+            .filter(Version::isClientWrite)
             .mapToLong(Version::lastModifiedMillis)
             .reduce(0, Math::max);
     return versions.stream()
-        .filter(
-            one ->
-                ObjectEnd.endsLife(one)
-                    || ObjectEnd.isExpiry(one) && one.endedSinceMillis() > lastWrite)
+        .filter(one -> one.isClientWrite() || one.isExpiry() && standsForMillis(one) > lastWrite)
         .toList();
+  }
+
+  private static long standsForMillis(Version expiry) {
+    return Math.max(expiry.lastEnd().sinceMillis(), HybridTime.millis(expiry.past().writtenAt()));
   }
 }

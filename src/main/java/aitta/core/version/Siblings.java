@@ -288,6 +288,19 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
     return losesByDot ? highestTimestamp() + 1 : highestTimestamp();
   }
 
+  /**
+   * Whether the writer of an addition does not know when its number ends. A has missed that it ends
+   * at 10:00, and adds 1 at 9:59. Unless it learns of that, its total would go on at 10:01, with
+   * the 1 and without an end.
+   *
+   * @param written the writer's siblings, already joined into these
+   */
+  public boolean hasOtherEndThan(Siblings written) {
+    return Numbers.isAdditionLast(written.versions)
+        && !written.context.covers(context)
+        && !NumberLife.endSame(versions, written.versions);
+  }
+
   /** Highest timestamp; 0 for none. Later writes of the key must be above it. */
   public long highestTimestamp() {
     long highest = newest.timestamp();
@@ -329,13 +342,20 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
    * @param nowMillis wall clock
    */
   public ClientContext seen(long nowMillis) {
-    return seen().after(ObjectEnd.ended(versions, nowMillis));
+    return seen().after(ended(nowMillis));
   }
 
   private ClientContext seen(Context shown, long timestamp) {
-    return new ClientContext(shown, timestamp)
-        .withTotalsOf(versions)
-        .after(ObjectEnd.ended(versions, 0));
+    return new ClientContext(shown, timestamp).withTotalsOf(versions).after(ended(0));
+  }
+
+  private ObjectEnd.Ended ended(long nowMillis) {
+    for (Version version : versions) {
+      if (version.expiresAtMillis() != 0 || version.more().length > 0) {
+        return Lives.ofFields(versions).ended(nowMillis);
+      }
+    }
+    return ObjectEnd.Ended.NOTHING; // most values
   }
 
   /**

@@ -21,10 +21,11 @@ import java.util.Objects;
  * @param contentEncoding as given by the client; empty for none
  * @param additions what it knows of additions to the key's number; null for nothing
  * @param value shared; must not be written to
- * @param more begins with {@link #sinceMillis()}, {@link #endedSinceMillis()} and {@link
- *     #endedBefore()}, or for the last in a total {@link #askedMillis()} and {@link
- *     #ownExpiryMillis()}, in a value {@link #touchedAt}, as far as they are not 0; then what later
- *     versions of Aitta say of it, kept for them; must not be written to
+ * @param more numbers for {@link Lives}, without zeros at the end: the {@link #lastEnd()}, then in
+ *     a total its {@linkplain #inLife life}, in a value {@link #touchedAt}. A time to live has its
+ *     {@linkplain #since beginning} and a 0 first. Behind four numbers, tombstones of the store
+ *     have a {@link Past}. What later versions of Aitta add is kept for them; must not be written
+ *     to
  */
 public record Version(
     Dot dot,
@@ -40,6 +41,7 @@ public record Version(
     byte[] more) {
   public static final String DEFAULT_TYPE = "application/octet-stream";
   static final byte[] NOTHING = new byte[0];
+  private static final int BEFORE_PAST = 4;
 
   public Version {
     if (deleted && value.length > 0 || expiresAtMillis < 0) {
@@ -144,15 +146,19 @@ public record Version(
 
   /** Copies the version with what has ended before it, see {@link ObjectEnd#endedMillis}. */
   public Version after(ObjectEnd.Ended before) {
-    return withTimes(before.millis(), before.sinceMillis());
+    Version copy = withTimes(before.millis(), before.sinceMillis());
+    // A delete in the millisecond of that end would pass for the expiry itself.
+    return copy.isExpiry() ? copy.writtenAt(HybridTime.ofMillis(before.millis() + 1)) : copy;
   }
 
-  /**
-   * Copies a time to live of fields with what {@link #sinceMillis()} and {@link #endedBefore()}
-   * return.
-   */
-  Version since(long millis, ObjectEnd.Ended before) {
-    return withTimes(millis, 0, before.millis(), before.sinceMillis());
+  /** Copies a tombstone as one that writes an expiry down. */
+  Version after(ObjectEnd.Ended end, Past past) {
+    return withPast(past, end.millis(), end.sinceMillis(), 0, 0);
+  }
+
+  /** Copies a time to live of fields with the beginning of its life, ms since 1970. */
+  Version since(long millis, ObjectEnd.Ended before, Past past) {
+    return withPast(past, millis, 0, before.millis(), before.sinceMillis());
   }
 
   /**
@@ -161,15 +167,17 @@ public record Version(
    *
    * @param untilMillis 0 for no expiry
    */
-  Version inLife(ObjectEnd.Ended before, long askedMillis, long untilMillis) {
-    return withTimes(before.millis(), before.sinceMillis(), askedMillis, expiresAtMillis)
+  Version inLife(ObjectEnd.Ended before, long askedAt, long untilMillis) {
+    long millis = HybridTime.millis(askedAt);
+    long earlier = HybridTime.lastOf(millis) - askedAt; // older builds have whole milliseconds
+    return withTimes(before.millis(), before.sinceMillis(), millis, expiresAtMillis, earlier)
         .expiringAt(untilMillis);
   }
 
-  /** Of a total: since when its number has had this expiry, or none; ms since 1970. */
-  long askedMillis() {
-    long asked = time(2);
-    return asked == 0 ? lastModifiedMillis() : asked;
+  /** Of a total: hybrid time since which its number has had this expiry, or none. */
+  long askedAt() {
+    long millis = time(2);
+    return millis == 0 ? timestamp : HybridTime.lastOf(millis) - time(4);
   }
 
   /** Of a total: the expiry that its last addition has asked for, ms since 1970; 0 for none. */
@@ -190,36 +198,67 @@ public record Version(
     return with(expiresAtMillis, additions, known.toBytes());
   }
 
-  private long time(int index) {
-    if (more.length == 0) {
-      return 0;
-    }
-    Input in = new Input(more);
-    for (int i = 0; i < index && in.remaining() > 0; i++) {
-      in.getVarint();
-    }
-    return in.remaining() == 0 ? 0 : in.getVarint();
+  private Version withPast(Past past, long... millis) {
+    Output known = new Output(64);
+    Arrays.stream(millis).forEach(known::putVarint);
+    past.writeTo(known);
+    return with(expiresAtMillis, additions, known.toBytes());
   }
 
-  /**
-   * When the life of the object began, ms since 1970; 0 if that is not known. See {@link
-   * ObjectEnd}.
-   */
+  private long time(int index) {
+    Input in = behind(index);
+    return in == null ? 0 : in.getVarint();
+  }
+
+  /** What follows so many numbers; null for nothing. */
+  private Input behind(int numbers) {
+    if (more.length <= numbers) {
+      return null;
+    }
+    Input in = new Input(more);
+    for (int i = 0; i < numbers && in.remaining() > 0; i++) {
+      in.getVarint();
+    }
+    return in.remaining() == 0 ? null : in;
+  }
+
+  /** When the life of the object began, ms since 1970; 0 if that is not known. */
   long sinceMillis() {
     return time(0);
   }
 
-  /**
-   * Since when the life that ended at {@link #sinceMillis()} was to end then, ms since 1970; 0 if
-   * that is not known.
-   */
-  long endedSinceMillis() {
-    return time(1);
+  /** The last end by expiry that its writer knew. */
+  ObjectEnd.Ended lastEnd() {
+    int index = isTimeToLive() ? 2 : 0;
+    long millis = time(index);
+    return millis == 0 ? ObjectEnd.Ended.NOTHING : new ObjectEnd.Ended(millis, time(index + 1));
   }
 
-  /** Of a time to live of fields: the last end by expiry that its writer knew. */
-  ObjectEnd.Ended endedBefore() {
-    return new ObjectEnd.Ended(time(2), time(3));
+  Past past() {
+    Input in = deleted ? behind(BEFORE_PAST) : null;
+    return in == null ? Past.NONE : Past.readFrom(in);
+  }
+
+  /** Whether it only says when the fields of an object end. */
+  boolean isTimeToLive() {
+    return deleted && expiresAtMillis != 0;
+  }
+
+  /**
+   * Whether it is the tombstone by which the store has written an expiry down. Those of older
+   * builds have no past, and the time of that expiry.
+   */
+  boolean isExpiry() {
+    return deleted
+        && expiresAtMillis == 0
+        && more.length > 0
+        && (behind(BEFORE_PAST) != null || HybridTime.millis(timestamp) <= sinceMillis());
+  }
+
+  /** Whether it is a client's write or delete: no total, and nothing that the store has written. */
+  boolean isClientWrite() {
+    boolean isOfNumber = additions instanceof Additions.Total || Numbers.isOnlyMarker(this);
+    return !isOfNumber && !isTimeToLive() && !isExpiry();
   }
 
   /** Copies the version without its value. */
@@ -248,13 +287,18 @@ public record Version(
 
   /** Copies a value that was touched later than its timestamp says, at a time in ms since 1970. */
   public Version touchedAt(long millis) {
-    return withTimes(sinceMillis(), endedSinceMillis(), millis);
+    return withTimes(sinceMillis(), time(1), millis);
   }
 
   /** When it was written or touched, ms since 1970. */
   public long lastModifiedMillis() {
     long touched = deleted || additions instanceof Additions.Total ? 0 : time(2);
     return Math.max(touched, HybridTime.millis(timestamp));
+  }
+
+  /** The same as hybrid time. */
+  long modifiedAt() {
+    return Math.max(timestamp, HybridTime.ofMillis(lastModifiedMillis()));
   }
 
   public String etag() {

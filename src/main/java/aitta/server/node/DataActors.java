@@ -113,7 +113,7 @@ final class DataActors {
     local =
         new LocalData(guardian, node, shared, storage, routes, throttling.hints(), this::mayVote);
     logTables = new LogTables(storage.store(), storage::logTable);
-    logHandoff = new LogHandoff(owners, peers);
+    logHandoff = new LogHandoff(owners, peers::request);
     channels = ChannelPlane.start(system, node, peers);
     lostLogs = storage.lostLogs(owners);
     logs =

@@ -4,12 +4,15 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.peer.OwnerMessage;
+import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +29,20 @@ public final class LogHandoff {
   /** Look at which it says whom it waits for. At the first ones nobody has answered yet. */
   private static final int TELLING_LOOK = 5;
 
+  /** Asks one question, as {@link Peers#request} does. */
+  public interface Requests {
+    CompletionStage<PeerMessage.Reply> request(
+        NodeId to, LongFunction<PeerMessage.Question> question, int millis);
+  }
+
   private record Replica(int range, int epoch, NodeId owner) {}
 
   private final Owners owners;
-  private final Peers peers;
+  private final Requests peers;
   private final Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
   private int looksWaited;
 
-  public LogHandoff(Owners owners, Peers peers) {
+  public LogHandoff(Owners owners, Requests peers) {
     this.owners = owners;
     this.peers = peers;
   }

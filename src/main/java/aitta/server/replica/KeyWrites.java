@@ -91,12 +91,13 @@ final class KeyWrites {
         joined.versions().size() > 1 || hasFields || hasUnseenTotals(current, incoming);
     boolean isObjectLast = !state.isWaiting(key) && state.isWaiting(key.object());
     ObjectEnd end = key.isPart() ? ObjectEnd.of(siblings.newest(key.object())) : null;
-    boolean lacksObject = end != null && end.isMissedBy(incoming);
+    boolean lacksObject = end == null ? joined.hasOtherEndThan(incoming) : end.isMissedBy(incoming);
+    long follows = lacksObject && end != null ? end.replacedAt() : 0;
     pending.waitFor(
         isObjectLast ? key.object() : key, // where the field was there before
         new PendingAcknowledgements.Waiter(
             id,
-            Math.max(joined.timestampToExceed(incoming), lacksObject ? end.replacedAt() : 0),
+            Math.max(joined.timestampToExceed(incoming), follows),
             isCaughtUp.getAsBoolean(),
             isConcurrent,
             lacksObject,

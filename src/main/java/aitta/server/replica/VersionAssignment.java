@@ -95,7 +95,7 @@ public final class VersionAssignment {
     if (!made.isEmpty() && made.highestOf(dot.writer()) == 0) {
       return NextVersion.NoTotal.INSTANCE; // by a replica that has started anew
     }
-    long timestamp = HybridTime.next(Math.max(above, current.highestTimestamp()), nowMillis);
+    long timestamp = HybridTime.next(Math.max(above, ObjectLife.floor(current)), nowMillis);
     boolean isOfField = write.key().isPart();
     List<Version> known =
         isOfField ? withoutReplacedText(current, held) : held.join(current).versions();
@@ -149,16 +149,7 @@ public final class VersionAssignment {
       long above,
       long nowMillis,
       Limits limits) {
-    long floor = Math.max(Math.max(above, superseded.timestamp()), current.highestTimestamp());
-    if (write.givesTimeToLive()) {
-      floor = Math.max(floor, ObjectLife.floor(current, superseded.timestamp()));
-    }
-    // A touched value keeps its timestamp, but a delete follows the touch.
-    if (write.content() == null) {
-      for (Version version : current.versions()) {
-        floor = Math.max(floor, HybridTime.ofMillis(version.lastModifiedMillis()));
-      }
-    }
+    long floor = Math.max(Math.max(above, superseded.timestamp()), ObjectLife.floor(current));
     List<Additions.ReplacedTotal> totals = superseded.totals();
     Version version =
         version(
@@ -189,7 +180,7 @@ public final class VersionAssignment {
         write.replacesAll()
             ? held.context()
             : write.givesTimeToLive()
-                ? ObjectLife.timesToLive(held).context()
+                ? ObjectLife.timesToLive(held, 0).context()
                 : write.latest() ? beatenBy(held) : Context.EMPTY;
     return shownTo(write).join(ClientContext.of(known)).join(read).withTotalsOf(held.versions());
   }
@@ -224,7 +215,7 @@ public final class VersionAssignment {
    */
   public static AssignedVersion conditional(
       Siblings current, Request.Write write, Dot dot, long above, long nowMillis) {
-    long floor = Math.max(above, current.highestTimestamp());
+    long floor = Math.max(above, ObjectLife.floor(current));
     floor = Math.max(floor, current.related().newest().timestamp()); // of the fields that it ends
     Siblings object = current.related().object();
     if (object != null) { // a later write of its object ends such a field, see ObjectEnd
@@ -268,7 +259,8 @@ public final class VersionAssignment {
       boolean latest) {
     Request.Content content = write.content();
     if (write.givesTimeToLive()) {
-      return ObjectLife.timeToLive(current, dot, timestamp, content.expiresAtMillis());
+      ObjectEnd.Ended ended = ObjectEnd.of(current).ended(0).orLater(seen);
+      return ObjectLife.timeToLive(current, dot, timestamp, content.expiresAtMillis(), ended);
     }
     Version version =
         content == null

@@ -50,12 +50,12 @@ class ClientViewTest {
   }
 
   @Test
-  void aSumExpiresWithItsLastPart_notWithItsNewest() {
+  void aSumExpiresWithItsLastPart() {
     Version total =
         number(1, NOW - 2, 0, "1")
             .with(new Additions.Total(dotOf(1)))
-            .inLife(ObjectEnd.Ended.NOTHING, NOW - 2, NOW + 900);
-    Siblings both = siblings(total, number(2, NOW - 1, NOW + 100, "2"));
+            .inLife(ObjectEnd.Ended.NOTHING, HybridTime.ofMillis(NOW - 2), NOW + 900);
+    Siblings both = siblings(total, number(2, NOW - 3, NOW + 100, "2"));
     Version sum = ((ClientView.One) ClientView.of(both, false, NOW)).version();
     Version rest = ((ClientView.One) ClientView.of(both, false, NOW + 100)).version();
     assertThat(sum.value()).asString().isEqualTo("3");

@@ -1,8 +1,8 @@
 package aitta.core.version;
 
+import static aitta.core.version.Owner.isShown;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,48 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ObjectEndTest {
   private static final long SEED = new Random().nextLong();
 
-  /** Owner with its own row of the object; times are in ms. */
-  private static final class Owner {
-    private final long writer;
-    private long counter;
-    private Siblings row = Siblings.EMPTY;
-
-    Owner(int number) {
-      this.writer = Dot.FIRST_RANDOM + number;
-    }
-
-    Owner live(long until, long now) {
-      row = ObjectLife.updated(row, row, () -> new Dot(writer, ++counter), until, 0, now);
-      return this;
-    }
-
-    /** Begins a number. */
-    Owner add(String number, long now, long until) {
-      Dot dot = new Dot(writer, ++counter);
-      byte[] sum = number.getBytes(StandardCharsets.US_ASCII);
-      Version total =
-          new Version(dot, HybridTime.ofMillis(now), false, false, until, Numbers.TYPE, "", sum);
-      row = row.write(Context.EMPTY, total.with(new Additions.Total(dot)));
-      return this;
-    }
-
-    Owner delete(long now) {
-      Version end =
-          Version.tombstone(
-                  new Dot(writer, ++counter), HybridTime.next(row.highestTimestamp(), now), false)
-              .after(ObjectEnd.of(row).ended(now));
-      row = row.write(row.context(), end);
-      return this;
-    }
-  }
-
   private final Owner a = new Owner(1);
   private final Owner b = new Owner(2);
-
-  private static boolean isShown(Siblings row, long writtenAt, long now) {
-    Version field = Life.version(new Dot(99, 1), HybridTime.ofMillis(writtenAt), false, "x");
-    return Siblings.of(field).withObject(row).hasLive(now);
-  }
 
   @Test
   void whatIsOlderThanTheExpiryEndsWithItAndNothingElse() {
@@ -240,7 +200,7 @@ class ObjectEndTest {
     Version total =
         Life.version(dot, HybridTime.ofMillis(added), false, "5")
             .with(new Additions.Total(dot))
-            .inLife(ObjectEnd.Ended.NOTHING, 900, 1000);
+            .inLife(ObjectEnd.Ended.NOTHING, HybridTime.ofMillis(900), 1000);
     Siblings row = Siblings.of(total).join(b.delete(940).row);
     assertThat(ObjectEnd.of(row).expiresAtMillis()).isZero();
     assertThat(isShown(row, 980, 5000)).isTrue();
@@ -382,8 +342,10 @@ class ObjectEndTest {
     assertThat(ObjectEnd.of(row).expiresAtMillis()).isEqualTo(5000);
     assertThat(isShown(row, 950, 4999)).isTrue();
     assertThat(isShown(row, 950, 5000)).isFalse();
-    for (Siblings other : List.of(a.delete(850).row, written(98, 850, 880), written(98, 700, 0))) {
-      assertThat(isShown(row.join(other), 950, 1000)).as("beside %s", other).isFalse();
+    assertThat(isShown(row.join(a.delete(850).row), 950, 1000)).isFalse();
+    for (Siblings other : List.of(written(98, 850, 880), written(98, 700, 0))) {
+      assertThat(isShown(row.join(other), 950, 4999)).as("beside %s", other).isTrue();
+      assertThat(isShown(row.join(other), 950, 5000)).as("beside %s", other).isFalse();
     }
   }
 
@@ -411,8 +373,10 @@ class ObjectEndTest {
   @Test
   void aTouchThatComesAfterItsOwnTimeEndsTheObject() {
     Siblings row = a.live(5000, 900).row;
-    Version late = ObjectLife.timeToLive(row, new Dot(98, 1), HybridTime.ofMillis(950), 800);
-    assertThat(isShown(row.write(ObjectLife.timesToLive(row).context(), late), 901, 6000))
+    Version late =
+        ObjectLife.timeToLive(
+            row, new Dot(98, 1), HybridTime.ofMillis(950), 800, ObjectEnd.Ended.NOTHING);
+    assertThat(isShown(row.write(ObjectLife.timesToLive(row, 0).context(), late), 901, 6000))
         .isFalse();
   }
 
@@ -420,8 +384,9 @@ class ObjectEndTest {
   void anExpiryBesideALaterDeleteDoesNotPassForADelete() {
     Siblings delete = b.delete(1100).row;
     a.row = a.add("1", 900, 1000).row.join(delete);
-    assertThat(a.live(0, 1200).row.versions().stream().filter(ObjectEnd::endsLife))
-        .isEqualTo(delete.versions());
+    List<Version> row = a.live(0, 1200).row.versions();
+    assertThat(row).noneMatch(Version::isClientWrite);
+    assertThat(Lives.ofFields(row).writtenAt()).isEqualTo(delete.highestTimestamp());
   }
 
   /** B has missed that the object has ended early, and that a number has followed. */

@@ -16,6 +16,7 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
+import aitta.server.replica.Writes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -178,6 +179,20 @@ class AdditionTest {
     cluster.settle();
     cluster.network.wake(stale);
     assertThat(cluster.node("b").ask(add(1))).isInstanceOf(Outcome.WriteDone.class);
+  }
+
+  /** Else its total would go on after that end, and never have one. */
+  @Test
+  void anOwnerThatHasMissedWhenTheNumberEndsLearnsOfItBeforeItAnswers() {
+    long until = cluster.node("b").clock.millis() + 3_600_000;
+    cluster.network.silence(new NodeId("a"));
+    cluster.node("b").ask(Writes.until(add(5), until));
+    cluster.settle();
+    cluster.network.wake(new NodeId("a"));
+    cluster.node("a").ask(add(1));
+    Siblings next = ((Outcome.WriteDone) cluster.node("a").ask(add(1))).siblings();
+    assertThat(next.versions()).extracting(Version::expiresAtMillis).containsOnly(until);
+    assertThat(sum()).isEqualTo(7);
   }
 
   /** What only its disk has may have been deleted, and the tombstone be collected since. */

@@ -156,7 +156,7 @@ final class FakeReplica {
             joined.timestampToExceed(incoming),
             caughtUp,
             joined.versions().size() > 1,
-            false,
+            !key.isPart() && joined.hasOtherEndThan(incoming),
             0,
             0);
     await(() -> reply.accept(stored), () -> failed(id, reply));

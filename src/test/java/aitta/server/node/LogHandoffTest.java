@@ -43,7 +43,7 @@ class LogHandoffTest {
           (from, question, deadline, reply) -> {},
           this::answer);
   private final LogHandoff handoff =
-      new LogHandoff(new Owners(C, () -> RING, reachable::contains), peers);
+      new LogHandoff(new Owners(C, () -> RING, reachable::contains), peers::request);
 
   private boolean answer(NodeId owner, Envelope envelope) {
     if (envelope.message() instanceof OwnerMessage.AskStands ask) {

@@ -8,6 +8,7 @@ import aitta.core.model.Key;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
+import aitta.core.version.ObjectEnd;
 import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
@@ -155,7 +156,11 @@ class BucketSizesTest {
     write(SET.inSet("m"), version(0, "x"));
     Version end =
         ObjectLife.timeToLive(
-            Siblings.EMPTY, new Dot(-7, 1), HybridTime.ofMillis(NOW), NOW + 2 * HOUR);
+            Siblings.EMPTY,
+            new Dot(-7, 1),
+            HybridTime.ofMillis(NOW),
+            NOW + 2 * HOUR,
+            ObjectEnd.Ended.NOTHING);
     state.join(SET, Siblings.EMPTY, Siblings.of(end));
     assertThat(sizeAt(NOW)).containsExactly(2L, 2L);
     assertThat(sizeAt(NOW + HOUR * 31 / 32)).containsExactly(2L, 2L);

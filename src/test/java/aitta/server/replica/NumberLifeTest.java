@@ -169,12 +169,22 @@ class NumberLifeTest {
   }
 
   @Test
-  void aValueDoesNotOutliveItsOwnExpiry() {
+  void anAdditionAfterAValueThatItsOwnerHasMissedBeginsANumberIfThatHasExpired() {
     a.add(5, 100, 1_000);
     exchange();
     b.write(Writes.until(Writes.put(KEY, "100"), 400), 300);
     a.add(1, 500, 1_400);
-    assertThat(read(600)).isEqualTo("1 until 1000");
+    assertThat(read(600)).isEqualTo("1 until 1400");
+  }
+
+  @Test
+  void anAdditionEndsWithAValueThatItsOwnerHasMissed() {
+    a.add(5, 100, 1_000);
+    exchange();
+    b.write(Writes.until(Writes.put(KEY, "100"), 700), 300);
+    a.add(1, 500, 1_400);
+    assertThat(read(600)).isEqualTo("101 until 700");
+    assertThat(read(700)).isEqualTo("nothing");
   }
 
   /** It sends only what it has written since its start. */
@@ -246,7 +256,7 @@ class NumberLifeTest {
     c.write(Writes.latest(Writes.until(Writes.put(KEY, "100"), 500)), 300);
     a.add(1, 400, 0);
     b.held = b.held.join(c.held);
-    assertThat(read(600)).isEqualTo("1 until 1000");
+    assertThat(read(450)).isEqualTo("101 until 500");
   }
 
   @Test

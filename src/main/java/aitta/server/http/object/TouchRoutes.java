@@ -141,7 +141,7 @@ public record TouchRoutes(
           new Request.Write(
               key,
               Request.Content.present(0).lasting(ttl, clock.getAsLong()),
-              new Request.Supersedes.Exactly(ObjectLife.timesToLive(object)),
+              new Request.Supersedes.Exactly(ObjectLife.timesToLive(object, clock.getAsLong())),
               null,
               ConsistencyLevel.QUORUM,
               true,
