@@ -34,6 +34,9 @@ final class Flaws {
     if (name.startsWith("a log whose damaged table")) {
       return Plan.FIRST_SEED_WITH_LOG_FAULTS;
     }
+    if (name.equals("a decommissioned node accepts hints")) {
+      return Plan.FIRST_SEED_WITH_DEPARTURES;
+    }
     if (name.endsWith("before it is saved")) {
       return Plan.FIRST_SEED_WITH_BACKUPS;
     }

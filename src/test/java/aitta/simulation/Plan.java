@@ -153,6 +153,9 @@ record Plan(
   /** First seed whose runs may have objects with fields. */
   static final long FIRST_SEED_WITH_FIELDS = 2_000_000_000;
 
+  /** First seed of those whose clients write through a node that leaves. */
+  static final long FIRST_SEED_WITH_DEPARTURES = 2_500_000_000L;
+
   /** First seed of those with one client, and owners that miss whole lives of its object. */
   static final long FIRST_SEED_WITH_STALE_OWNERS = 2_750_000_000L;
 
@@ -207,6 +210,7 @@ record Plan(
           FIRST_SEED_WITH_ALL,
           FIRST_SEED_WITH_BACKUPS,
           FIRST_SEED_WITH_FIELDS,
+          FIRST_SEED_WITH_DEPARTURES,
           FIRST_SEED_WITH_STALE_OWNERS,
           FIRST_SEED_WITH_BURSTS,
           FIRST_SEED_WITH_RESETS,
@@ -267,6 +271,9 @@ record Plan(
     }
     if (StrongScenes.areOf(seed)) {
       return StrongScenes.plan(seed, random);
+    }
+    if (DepartureScenes.areOf(seed)) {
+      return DepartureScenes.plan(seed, random);
     }
     if (FieldScenes.areOf(seed)) {
       return FieldScenes.plan(seed, random);

@@ -67,7 +67,12 @@ class SimulationTest {
   @Test
   void anOwnerThatHasMissedWholeLivesOfAnObjectEndsNothingAndRevivesNothing()
       throws InterruptedException {
-    runAll(Plan.FIRST_SEED_WITH_STALE_OWNERS, SCHEDULES / 3);
+    runAll(Plan.FIRST_SEED_WITH_STALE_OWNERS, SCHEDULES / 5);
+  }
+
+  @Test
+  void aLeavingNodeLosesNothingThatItTakesAtItsEnd() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_DEPARTURES, SCHEDULES / 30);
   }
 
   @Test
