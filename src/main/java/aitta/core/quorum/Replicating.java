@@ -27,6 +27,7 @@ final class Replicating extends WritePhase {
   private OverwriteCheck nextCheck = OverwriteCheck.passed(); // of the version after this one
   private NewerVersions newer = new NewerVersions();
   private WriteRound round;
+  private int epoch; // of the owners in that round
   private Next next = Next.NOTHING;
   private long newerTimestamp; // that the next version has to exceed; 0 for none
   private boolean lacksObject; // as an owner says: then the object's row is read first
@@ -37,6 +38,7 @@ final class Replicating extends WritePhase {
     this.version = version;
     this.check = check;
     this.round = write.round();
+    this.epoch = write.route.epoch();
   }
 
   void begin(boolean isStored) {
@@ -115,6 +117,9 @@ final class Replicating extends WritePhase {
     } else if (isOfObject && !write.request.key().isPart() && newerTimestamp == 0) {
       lacksObject = false; // this total ends rightly as it is; the next one needed the row
       write.wakeAfterPatience();
+      if (!round.isMet()) {
+        waitsForOwners(); // they may have changed while it was read
+      }
       answerIfDecided();
     } else {
       nextCheck =
@@ -206,19 +211,19 @@ final class Replicating extends WritePhase {
    * epochs do not add up to a quorum of either.
    */
   private void sendAgain(Route present) {
-    boolean isSame = present.epoch() == write.route.epoch();
     write.route = present;
     if (lacksObject || !check.isPassed()) {
       readContext();
       return;
     }
     write.wakeAfterPatience();
-    if (isSame) {
+    if (present.epoch() == epoch) {
       write.send(round.again());
       answerIfDecided();
     } else {
       newer = new NewerVersions();
       round = write.round();
+      epoch = present.epoch();
       begin(false);
     }
   }

@@ -21,7 +21,7 @@ import java.util.List;
  *   <li>B makes it 11:00 at 9:30, and C writes the end down at 10:00. That lies within the life
  *       from B, so it is none. A life from 10:30 on would bring nothing back.
  *   <li>B deletes the object at 9:30, and begins another one. The first life is <em>cut</em>: at
- *       10:00 it ends only what is from before 9:30, and it prolongs nothing.
+ *       10:00 it ends only what is from before 9:30.
  *   <li>B touches the object at 9:30, until 9:40. The first life is <em>withdrawn</em>, and ends
  *       nothing.
  *   <li>After either, C asks for 12:00 at 9:50. That life cannot go on with the first one, so it
@@ -57,11 +57,11 @@ final class Lives {
     }
 
     private boolean has(long millis) {
-      return !isCut() && since < millis && millis < until;
+      return since < millis && millis < end;
     }
   }
 
-  /** A client's write or delete of the object, and whether its value is still there. */
+  /** A client's write or delete of the object. */
   private record Write(long at, boolean hasValue) {}
 
   private final boolean areOfNumber;
@@ -221,7 +221,7 @@ final class Lives {
       Past past = version.past();
       touches.addAll(past.touches());
       if (past.writtenAt() != 0) {
-        writes.add(new Write(past.writtenAt(), false));
+        writes.add(new Write(past.writtenAt(), true));
       }
     } else if (!Numbers.isBeaten(version, row)) {
       writes.add(new Write(version.modifiedAt(), !version.deleted()));
@@ -257,13 +257,21 @@ final class Lives {
    */
   private void addTotal(Version total) {
     long carriedAt = total.askedAt();
-    long added = total.lastModifiedMillis();
-    if (lastWriteBefore(total.timestamp()) <= carriedAt) {
+    long writtenAt = lastWriteBefore(total.timestamp());
+    if (writtenAt <= carriedAt) {
       add(total, new Expiry(carriedAt, total.expiresAtMillis()));
-    } else if (lives.stream()
-        .noneMatch(one -> one.isOfValue() && one.version().isClientWrite() && one.has(added))) {
+    } else if (!hasValueAt(total.lastModifiedMillis(), writtenAt)) {
       add(total, new Expiry(total.timestamp(), total.ownExpiryMillis()));
     }
+  }
+
+  /** Whether a value was live at a time: one in the row, or that of a write which has expired. */
+  private boolean hasValueAt(long millis, long writtenAt) {
+    return lives.stream()
+        .filter(one -> one.has(millis))
+        .anyMatch(
+            one ->
+                one.isWrittenDown() ? one.askedAt() == writtenAt : one.version().isClientWrite());
   }
 
   /** Any version tells of the last end, to the millisecond; a {@link Past} knows it better. */

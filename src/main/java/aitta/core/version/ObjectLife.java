@@ -58,20 +58,25 @@ public final class ObjectLife {
         replaced.context(), timeToLive(row, dots.get(), timestamp, untilMillis, replaced.ended()));
   }
 
-  /** Replaces all of a row by a tombstone that remembers it. */
+  /** Replaces a row by a tombstone that remembers it. The last delete is one already, and stays. */
   private static Siblings expired(Siblings row, Dot dot, long nowMillis) {
     Lives lives = Lives.ofFields(row.versions());
     Ended ended = lives.ended(nowMillis);
+    List<Version> replaced = new ArrayList<>(row.versions());
+    row.versions().stream()
+        .filter(one -> one.deleted() && one.isClientWrite())
+        .reduce((one, other) -> one.isNewerThan(other) ? one : other)
+        .ifPresent(replaced::remove);
     // As if it was done in time: others may have begun the next object already.
-    long timestamp = Math.max(HybridTime.ofMillis(ended.millis()), lives.writtenAt() + 1);
-    for (Version version : row.versions()) {
+    long timestamp = HybridTime.ofMillis(ended.millis());
+    for (Version version : replaced) {
       timestamp = version.isExpiry() ? timestamp : Math.max(timestamp, version.timestamp() + 1);
     }
     Version end =
         Version.tombstone(dot, timestamp, false)
             .after(ended, lives.past(nowMillis))
             .with(Numbers.replacedBy(row.versions(), row.context(), List.of()));
-    return row.write(Context.ofDots(row.digest().dots()), end);
+    return row.write(Context.ofDots(replaced.stream().map(Version::dot).toList()), end);
   }
 
   /** Whether nothing of the object's row is live any more, since it has expired. */

@@ -60,11 +60,8 @@ final class ObjectValues {
             .mapToLong(Version::lastModifiedMillis)
             .reduce(0, Math::max);
     return versions.stream()
-        .filter(one -> one.isClientWrite() || one.isExpiry() && standsForMillis(one) > lastWrite)
+        .filter(
+            one -> one.isClientWrite() || one.isExpiry() && one.lastEnd().sinceMillis() > lastWrite)
         .toList();
-  }
-
-  private static long standsForMillis(Version expiry) {
-    return Math.max(expiry.lastEnd().sinceMillis(), HybridTime.millis(expiry.past().writtenAt()));
   }
 }

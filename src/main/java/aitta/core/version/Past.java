@@ -12,7 +12,8 @@ import java.util.function.ToLongFunction;
  * it writes an expiry down or sets a time to live. {@link Lives} needs it to judge what comes from
  * an owner that has missed those versions.
  *
- * @param writtenAt timestamp of the last write or delete of the object; 0 for none
+ * @param writtenAt timestamp of the last write of the object; 0 for none. If that was a delete, it
+ *     is still in the row
  * @param touches the last ones that have shortened a life
  * @param expiries of an expiry that is written down: the last ones that have come. Of a time to
  *     live: the one that it takes the place of, if any

@@ -123,6 +123,23 @@ class PlainWriteTest {
     assertThat(overwrite.steps()).containsExactly(WriteStep.End.INSTANCE);
   }
 
+  /** C has said that the owners change, then b that the number has another end. */
+  @Test
+  void anAdditionThatHasReadItsRowStillGoesToTheNewOwners() {
+    Request.Content one = new Request.Content(new byte[] {'1'}, "text/plain", "", 0);
+    var total = Request.Supersedes.OwnTotal.INSTANCE;
+    Duration timeout = Duration.ofSeconds(10);
+    PlainWrite addition =
+        begin(new Request.Write(KEY, one, total, null, ConsistencyLevel.ALL, true, false, timeout));
+    send(addition, A1);
+    addition.at(0).waitsForOwners();
+    addition.at(0).replied(new WriteRound.Stored(node("b"), true, true, true, 0));
+    assertThat(addition.steps()).containsExactly(new WriteStep.ReadRow(KEY));
+    addition.at(0).contextRead(ClientContext.NOTHING, true);
+    addition.at(addition.wakeAt()).wake(route(2, "a", "b", "d"));
+    assertThat(addition.steps()).contains(new SendStore(node("d")));
+  }
+
   /** Both have b1, which a has missed: its a1 would stay beside it. */
   @Test
   void anOverwriteThatHasNotReplacedEnoughGetsAnotherVersion() {

@@ -384,9 +384,8 @@ class ObjectEndTest {
   void anExpiryBesideALaterDeleteDoesNotPassForADelete() {
     Siblings delete = b.delete(1100).row;
     a.row = a.add("1", 900, 1000).row.join(delete);
-    List<Version> row = a.live(0, 1200).row.versions();
-    assertThat(row).noneMatch(Version::isClientWrite);
-    assertThat(Lives.ofFields(row).writtenAt()).isEqualTo(delete.highestTimestamp());
+    assertThat(a.live(0, 1200).row.versions().stream().filter(Version::isClientWrite))
+        .isEqualTo(delete.versions());
   }
 
   /** B has missed that the object has ended early, and that a number has followed. */

@@ -187,6 +187,34 @@ class NumberLifeTest {
     assertThat(read(700)).isEqualTo("nothing");
   }
 
+  @Test
+  void suchAnAdditionStaysEndedOnceTheEndOfTheValueIsWrittenDown() {
+    a.add(5, 100, 1_000);
+    exchange();
+    b.write(Writes.until(Writes.put(KEY, "100"), 400), 200);
+    a.add(1, 300, 1_200);
+    b.add(2, 500, 700);
+    assertThat(read(600)).isEqualTo("2 until 700");
+  }
+
+  @Test
+  void aValueThatHasExpiredIsNoDeleteOfItsSibling() {
+    a.write(Writes.until(Writes.put(KEY, "100"), 1_000), 100);
+    b.write(Writes.until(Writes.put(KEY, "10"), 300), 200);
+    b.add(1, 400, 0);
+    assertThat(read(500)).isEqualTo("101 until 1000");
+  }
+
+  @Test
+  void aLifeThatIsCutStillProlongsWhatWasToEndBefore() {
+    Owner c = new Owner(1L << 42);
+    a.add(1, 100, 150);
+    b.add(10, 120, 1_000);
+    c.write(Writes.until(Writes.put(KEY, "100"), 1_100), 300);
+    b.held = b.held.join(c.held);
+    assertThat(read(400)).isEqualTo("111 until 1100");
+  }
+
   /** It sends only what it has written since its start. */
   @Test
   void anOwnerThatHasNotCaughtUpLeavesTheEndAsItIs() {
