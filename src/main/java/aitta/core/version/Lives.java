@@ -245,8 +245,12 @@ final class Lives {
         since = HybridTime.millis(own.askedAt());
       }
     }
-    // No touch has seen a version that is still there; but a moment is part of what it extends.
-    if (own.askedAt() == version.timestamp() || !isWithdrawn(own, NEVER)) {
+    // A version that is still there was unknown to any touch, unless that names it: a touch can
+    // come without its context, see Related#ends. A moment is part of what it extends.
+    boolean mayBeKnown =
+        own.askedAt() != version.timestamp()
+            || touches.stream().anyMatch(touch -> touch.withdrawn().equals(own));
+    if (!mayBeKnown || !isWithdrawn(own, NEVER)) {
       add(version, new Expiry(since, own.askedAt(), own.millis()));
     }
   }

@@ -173,6 +173,11 @@ public final class ObjectEnd {
         continue;
       }
       if (isReplaced(version) || isBefore(version, ended)) {
+        if (version.additions() instanceof Total
+            && field.has(version.dot())
+            && !hasEnded(version, 0)) {
+          continue; // its expiry may turn out to be none, and a marker cannot be taken back
+        }
         lastEnded.merge(version.dot().writer(), version, BinaryOperator.maxBy(TOTALS_LAST));
       } else if (version.additions() instanceof Total && field.has(version.dot())) {
         goOn.add(version);

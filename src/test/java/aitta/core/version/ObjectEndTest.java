@@ -215,6 +215,16 @@ class ObjectEndTest {
         .isEqualTo(until == 0 ? 0 : HybridTime.ofMillis(940) + 1);
   }
 
+  /** This owner may have missed a prolongation. */
+  @Test
+  void aTotalThatIsStillThereGetsAMarkerOnlyOnceItsEndIsWrittenDown() {
+    Siblings field = new Owner(3).add("4", 950, 0).row.join(b.add("6", 1100, 0).row);
+    ObjectEnd due = ObjectEnd.of(a.live(1000, 900).row);
+    ObjectEnd written = ObjectEnd.of(a.live(0, 1100).row);
+    assertThat(due.endedTotals(field, field, List.of()).versions()).isEmpty();
+    assertThat(written.endedTotals(field, field, List.of()).versions()).hasSize(1);
+  }
+
   @Test
   void aNewObjectHasNoTimeToLive() {
     a.live(1000, 900).live(0, 1500);

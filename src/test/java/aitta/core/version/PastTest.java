@@ -51,6 +51,14 @@ class PastTest {
     assertThat(isShown(both(), 100, 7000)).isFalse();
   }
 
+  /** So it comes with a field, if there is a value in its row. */
+  @Test
+  void aTouchHoldsThatComesWithoutItsContext() {
+    a.row = b.live(9000, 100).row;
+    a.row = Siblings.of(a.touch(300, 200).row.versions().get(0));
+    assertThat(ObjectEnd.of(both()).expiresAtMillis()).isEqualTo(300);
+  }
+
   @Test
   void aTouchKeepsTheEndOfATimeToLiveThatIsOver() {
     assertThat(isShown(a.live(300, 100).touch(9000, 500).row, 100, 600)).isFalse();
