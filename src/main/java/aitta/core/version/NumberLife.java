@@ -48,10 +48,14 @@ final class NumberLife {
     }
     boolean expires =
         timestamp != 0
-            && written.versions().stream()
-                .anyMatch(
-                    one -> !one.deleted() && one.expiresAtMillis() != 0 && held.has(one.dot()));
+            && written.versions().stream().anyMatch(one -> mayExpire(one) && held.has(one.dot()));
     return expires ? timestamp : 0;
+  }
+
+  /** A total without an expiry gets that of its addition, if that has begun the next number. */
+  private static boolean mayExpire(Version version) {
+    return !version.deleted() && version.expiresAtMillis() != 0
+        || version.additions() instanceof Total && version.ownExpiryMillis() != 0;
   }
 
   /** Gives each of the versions of a number the expiry that it has among the others. */
