@@ -161,8 +161,7 @@ public final class Importer {
           .thenCompose(this::compared)
           .thenApply(done -> items);
     }
-    List<BatchOperation> puts =
-        alive.stream().map(item -> put(item, group.begun.containsValue(item), now)).toList();
+    List<BatchOperation> puts = alive.stream().map(item -> put(item, now)).toList();
     return cleared(group, now)
         .thenCompose(done -> client.async().batch(puts))
         .thenCompose(
@@ -205,14 +204,10 @@ public final class Importer {
             });
   }
 
-  /**
-   * Makes the operation that writes an item.
-   *
-   * @param begins whether it is the first field of its object, which has one time to live
-   */
-  private BatchOperation put(Item item, boolean begins, Instant now) {
+  /** Each field brings the time to live of its object: else it would get that of the bucket. */
+  private BatchOperation put(Item item, Instant now) {
     Item.Version version = item.versions().get(0);
-    Duration ttl = item.kind() == null || begins ? left(version, now) : null;
+    Duration ttl = left(version, now);
     return new BatchOperation.Put(item.in(bucket), version.value(), WriteOptions.DEFAULT.ttl(ttl));
   }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -59,8 +60,8 @@ class RedisObjectsTest {
     objects.stream(Key.of("old", "none")).set(new StreamId(7, 0), StreamId.ZERO, 3);
   }
 
-  @Test
-  void listsAndStreamsAreTheSameAfterExportAndImport() throws IOException {
+  @BeforeEach
+  void fillOldBucket() {
     rows.passTo(System.currentTimeMillis());
     for (String bucket : new String[] {"old", "new"}) {
       edge.backend.properties.put(bucket, BucketProperties.of(Map.of("consistency", "strong")));
@@ -76,16 +77,37 @@ class RedisObjectsTest {
           fill(objects);
           return null;
         });
+  }
+
+  /** Exports the old bucket and imports it into the new one; returns the export. */
+  private static String copy() throws IOException {
     String url = "http://127.0.0.1:" + edge.edge.address().getPort();
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     try (AittaClient client = AittaClient.builder().node(url).followRing(false).build()) {
       new Exporter(client, "old", (items, last) -> {}).run(null, null, new NdjsonWriter(lines));
-      assertThat(lines.toString(StandardCharsets.UTF_8))
-          .contains("{\"key\":\"jobs\",\"list\":\"7\",")
-          .contains("{\"key\":\"events\",\"stream\":\"1700000000000-1\",");
       new Importer(client, "new", Format.NDJSON, null, new LeftOut(null), done -> {})
           .run(new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())));
     }
+    return lines.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void anObjectKeepsItsExpiryInABucketWithALongerTimeToLive() throws IOException {
+    edge.backend.properties.put(
+        "new", BucketProperties.of(Map.of("consistency", "strong", "ttl", "30d")));
+
+    copy();
+
+    long left = decide(all -> all.find(Key.of("new", "jobs")).expiresAtMillis() - all.millis());
+    assertThat(Duration.ofMillis(left)).isPositive().isLessThan(Duration.ofDays(1));
+  }
+
+  @Test
+  void listsAndStreamsAreTheSameAfterExportAndImport() throws IOException {
+    assertThat(copy())
+        .contains("{\"key\":\"jobs\",\"list\":\"7\",")
+        .contains("{\"key\":\"events\",\"stream\":\"1700000000000-1\",");
+
     decide(
         objects -> {
           Key jobs = Key.of("new", "jobs");
