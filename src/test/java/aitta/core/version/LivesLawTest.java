@@ -1,10 +1,7 @@
 package aitta.core.version;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -13,25 +10,16 @@ import org.junit.jupiter.api.Test;
  * the fields that a single copy would, whatever the third has missed and writes down by itself.
  */
 class LivesLawTest {
-  private static final long HISTORIES = Long.getLong("aitta.lives.histories", 10_000);
   private static final int OWNERS = 3;
   private static final long SECOND = 1_000;
 
   @Test
   void anyTwoOwnersShowWhatASingleCopyWould() {
-    for (long seed = 0; seed < HISTORIES; seed++) {
-      Run run = new Run(seed);
-      for (int step = 0; step < 20; step++) {
-        run.step();
-        assertThat(run.wrong()).as("seed %d: %s", seed, run.story).isEmpty();
-      }
-    }
+    LawRun.check(Run::new);
   }
 
   /** The rows of one object at its owners, beside a single copy of it. Times are in ms. */
-  private static final class Run {
-    private final SplittableRandom random;
-    private final List<String> story = new ArrayList<>();
+  private static final class Run extends LawRun {
     private final Siblings[] rows = {Siblings.EMPTY, Siblings.EMPTY, Siblings.EMPTY};
     private long counter;
     private long now = SECOND;
@@ -44,10 +32,11 @@ class LivesLawTest {
     private long expires;
 
     Run(long seed) {
-      random = new SplittableRandom(seed);
+      super(seed);
     }
 
-    void step() {
+    @Override
+    protected void step() {
       now += 10 * SECOND;
       if (expires != 0 && expires <= now) {
         expired.addAll(live);
@@ -149,7 +138,8 @@ class LivesLawTest {
       story.add(now / SECOND + ": " + owner + " without " + away + ", " + what + end);
     }
 
-    List<String> wrong() {
+    @Override
+    protected List<String> wrong() {
       List<String> wrong = new ArrayList<>();
       for (int owner = 0; owner < OWNERS; owner++) {
         ObjectEnd end = ObjectEnd.of(rows[owner].join(rows[(owner + 1) % OWNERS]));

@@ -1,11 +1,9 @@
 package aitta.core.version;
 
 import static aitta.core.version.Owner.isShown;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,7 +11,6 @@ import org.junit.jupiter.api.Test;
  * the list of all requests would, of which they remember only a little.
  */
 class PartitionLawTest {
-  private static final long HISTORIES = Long.getLong("aitta.lives.histories", 10_000);
 
   /** A time to live that was set, in ms. */
   private record Asked(long at, long until) {
@@ -24,28 +21,21 @@ class PartitionLawTest {
 
   @Test
   void joinedRowsEndWhatAllRequestsWould() {
-    for (long seed = 0; seed < HISTORIES; seed++) {
-      Run run = new Run(seed);
-      for (int step = 0; step < 20; step++) {
-        run.step();
-        assertThat(run.wrong()).as("seed %d: %s", seed, run.story).isEmpty();
-      }
-    }
+    LawRun.check(Run::new);
   }
 
-  private static final class Run {
-    private final SplittableRandom random;
-    private final List<String> story = new ArrayList<>();
+  private static final class Run extends LawRun {
     private final List<Owner> owners = List.of(new Owner(0), new Owner(1), new Owner(2));
     private final List<Asked> asked = new ArrayList<>(); // since the last delete
     private long deleted;
     private long now;
 
     Run(long seed) {
-      random = new SplittableRandom(seed);
+      super(seed);
     }
 
-    void step() {
+    @Override
+    protected void step() {
       now += 100;
       int index = random.nextInt(owners.size());
       Owner owner = owners.get(index);
@@ -70,7 +60,8 @@ class PartitionLawTest {
     }
 
     /** Judges fields from after the last delete: that may or may not have seen the others. */
-    List<String> wrong() {
+    @Override
+    protected List<String> wrong() {
       long ended =
           asked.stream()
               .mapToLong(Asked::until)

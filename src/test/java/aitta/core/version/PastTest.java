@@ -3,6 +3,7 @@ package aitta.core.version;
 import static aitta.core.version.Owner.isShown;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 /** What a row remembers of replaced versions, against owners that have missed those. */
@@ -83,6 +84,21 @@ class PastTest {
       a.live(now + 9000, now).touch(now + 500, now + 100);
     }
     assertThat(SiblingsFormat.encode(a.row).length).isLessThan(350);
+  }
+
+  /** The bytes are in data directories and backups, so they never change. */
+  @Test
+  void aStoredPastIsRead() {
+    String stored =
+        "010100000000000100010600000200010100000000012c00000024ac02c80100008080280180"
+            + "80a00680809003a846c445028080a006ac02c90180802832280000050000000001900000bc05"
+            + "000a8f0300ac02c801000000";
+    Siblings row = SiblingsFormat.decode(HexFormat.of().parseHex(stored));
+
+    assertThat(row).isEqualTo(a.put(50, 10).live(9000, 100).touch(300, 200).live(700, 400).row);
+    assertThat(row.versions().get(0).past().expiries())
+        .extracting(Past.Expiry::millis)
+        .containsExactly(300L, 50L);
   }
 
   /** Such a row has an expiry at 1000 that was asked for at 900, and no past. */

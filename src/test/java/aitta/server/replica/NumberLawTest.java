@@ -1,18 +1,16 @@
 package aitta.server.replica;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import aitta.core.model.Key;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
+import aitta.core.version.LawRun;
 import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,25 +18,16 @@ import org.junit.jupiter.api.Test;
  * that a single copy would, though additions are taken by owners that have missed writes.
  */
 class NumberLawTest {
-  private static final long HISTORIES = Long.getLong("aitta.lives.histories", 10_000);
   private static final Key KEY = Key.of("bucket", "number");
   private static final int OWNERS = 3;
 
   @Test
   void anyTwoOwnersShowWhatASingleCopyWould() {
-    for (long seed = 0; seed < HISTORIES; seed++) {
-      Run run = new Run(seed);
-      for (int step = 0; step < 20; step++) {
-        run.step();
-        assertThat(run.wrong()).as("seed %d: %s", seed, run.story).isEmpty();
-      }
-    }
+    LawRun.check(Run::new);
   }
 
   /** The rows of one key at its owners, beside a single copy of it. Times are in ms. */
-  private static final class Run {
-    private final SplittableRandom random;
-    private final List<String> story = new ArrayList<>();
+  private static final class Run extends LawRun {
     private final Siblings[] rows = {Siblings.EMPTY, Siblings.EMPTY, Siblings.EMPTY};
     private final ReplicaWriter[] writers = new ReplicaWriter[OWNERS];
     private final boolean latest;
@@ -50,7 +39,7 @@ class NumberLawTest {
     private long expires;
 
     Run(long seed) {
-      random = new SplittableRandom(seed);
+      super(seed);
       latest = random.nextBoolean();
       for (int owner = 0; owner < OWNERS; owner++) {
         writers[owner] = new ReplicaWriter(Writes.NO_LIMITS);
@@ -58,7 +47,8 @@ class NumberLawTest {
       }
     }
 
-    void step() {
+    @Override
+    protected void step() {
       now += 10;
       if (expires != 0 && expires <= now) {
         sum = 0;
@@ -119,7 +109,8 @@ class NumberLawTest {
       story.add(now + ": " + owner + " without " + away + ", " + what + end);
     }
 
-    List<String> wrong() {
+    @Override
+    protected List<String> wrong() {
       String expected = sum == 0 ? "nothing" : sum + " until " + expires;
       List<String> wrong = new ArrayList<>();
       for (int owner = 0; owner < OWNERS; owner++) {
