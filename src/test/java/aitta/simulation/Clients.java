@@ -35,6 +35,7 @@ final class Clients {
   private final ListingClients listings;
   private final FieldClients fields;
   private final CounterClients counters;
+  private final CartClients carts;
   private final LifeClients lives;
   private final LoneClient lone;
   private final boolean isQuiet;
@@ -53,6 +54,7 @@ final class Clients {
     this.keys = plan.keys();
     this.fields = new FieldClients(cluster);
     this.counters = new CounterClients(cluster);
+    this.carts = new CartClients(cluster, keys.get(0));
     this.lives = new LifeClients(cluster);
     this.lone = new LoneClient(cluster);
     this.listings = new ListingClients(cluster, keys);
@@ -166,6 +168,7 @@ final class Clients {
             strict);
       }
       case ADD, WRITE_FIELD, DELETE_OBJECT -> fields.act(action, random, key);
+      case FILL_CART -> carts.act(cluster.nodeOf(action, random), random);
       case USE_LIFE -> {
         if (key.equals(FieldScenes.COUNTER)) {
           counters.act(random);
@@ -448,6 +451,8 @@ final class Clients {
       lives.checkAtRest();
     } else if (key.equals(FieldScenes.COUNTER)) {
       counters.checkAtRest(held);
+    } else if (CartScenes.areOf(cluster.seed())) {
+      carts.checkAtRest(held);
     } else if (key.bucket().equals(FieldScenes.BUCKET)) {
       fields.checkAtRest(key);
     }

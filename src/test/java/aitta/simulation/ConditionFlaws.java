@@ -43,6 +43,20 @@ final class ConditionFlaws {
         "a leader does not ask back before a conditional write",
         AcknowledgementFlaws.goingOnUnasked(PeerMessage.AskLeader.class));
     all.put(
+        "a cart that too few owners have is replaced on a condition",
+        Flaw.asked(
+            (node, question, reply) -> {
+              if (question instanceof PeerMessage.OfLeader led
+                  && led.question() instanceof PeerMessage.FetchContext fetch) {
+                node.lastReadByLeader = fetch.id();
+              } else if (question instanceof PeerMessage.OfLeader led
+                  && led.id() == node.lastReadByLeader) {
+                reply.accept(new PeerMessage.Stored(led.id(), 0));
+                return null;
+              }
+              return question;
+            }));
+    all.put(
         "a version that makes a condition fail is not written again",
         Flaw.asked(
             (node, question, reply) -> {

@@ -108,8 +108,7 @@ final class CounterClients {
           default -> new Request.Content(value, "text/plain", "", expires);
         };
     cluster.tell(() -> "client of " + node.id + ": " + sent);
-    submit(
-        node,
+    node.submit(
         new Request.Write(
             COUNTER,
             content,
@@ -147,8 +146,7 @@ final class CounterClients {
 
   private void read(SimulatedNode node, Consumer<Siblings> then) {
     long asked = now();
-    submit(
-        node,
+    node.submit(
         READ,
         outcome -> {
           if (outcome instanceof Outcome.ReadDone found) {
@@ -156,13 +154,6 @@ final class CounterClients {
             then.accept(found.siblings());
           }
         });
-  }
-
-  private void submit(SimulatedNode node, Request request, Consumer<Outcome> then) {
-    if (node.isUp()) {
-      SimulatedProcess process = node.process();
-      node.run(() -> process.submit(request, () -> true, then));
-    }
   }
 
   private long now() {

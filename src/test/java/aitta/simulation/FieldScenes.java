@@ -87,6 +87,7 @@ final class FieldScenes {
     return seed >= Plan.FIRST_SEED_WITH_BOTH
         || seed >= Plan.FIRST_SEED_WITH_FIELDS
             && seed < Plan.FIRST_SEED_WITH_STRONG
+            && !CartScenes.areOf(seed)
             && !DepartureScenes.areOf(seed)
             && (Math.floorMod(seed, 3) == 1
                 || haveResets(seed)

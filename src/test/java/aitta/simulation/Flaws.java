@@ -34,6 +34,9 @@ final class Flaws {
     if (name.startsWith("a log whose damaged table")) {
       return Plan.FIRST_SEED_WITH_LOG_FAULTS;
     }
+    if (name.startsWith("a cart")) {
+      return Plan.FIRST_SEED_WITH_CARTS;
+    }
     if (name.equals("a decommissioned node accepts hints")) {
       return Plan.FIRST_SEED_WITH_DEPARTURES;
     }

@@ -94,6 +94,7 @@ class FlawsTest extends SimulationTestBase {
           Map.entry("a deletion of all keys overlooks the last one of a page", 1000000328L),
           Map.entry("an owner conceals what an overwrite has not superseded", 1000000552L),
           Map.entry("siblings are refused above the limit of a client", 1000000011L),
+          Map.entry("a cart that too few owners have is replaced on a condition", 2250000310L),
           Map.entry("a condition is checked against an older value", 1000000000L),
           Map.entry("a condition is checked against an empty value", 1000000000L),
           Map.entry("a version that makes a condition fail is not written again", 1000098154L),

@@ -39,6 +39,14 @@ final class NodeAnswers implements LocalHandlers {
     }
   }
 
+  /** The ledger hears of it all the same: it may still come as a hint. */
+  private boolean isLostVersion(PeerMessage.Question question) {
+    return question instanceof PeerMessage.OfLeader led
+        ? isLostVersion(led.question())
+        : question instanceof PeerMessage.Store
+            && cluster.timeline().now() < node.losesVersionsUntil;
+  }
+
   private boolean isLost(PeerMessage.Question question) {
     return cluster.timeline().now() < node.losesEntriesUntil
         && question instanceof PeerMessage.OfLog ofLog
@@ -57,7 +65,7 @@ final class NodeAnswers implements LocalHandlers {
     }
     cluster.asked(node.id, from, asked);
     PeerMessage.Question question = cluster.flaw().question(node, from, asked, replied);
-    if (question != null) {
+    if (question != null && !isLostVersion(question)) {
       all.answer(
           from,
           question,

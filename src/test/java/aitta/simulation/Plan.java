@@ -61,6 +61,8 @@ record Plan(
     DELETE_OBJECT(0),
     /** A client changes an object that often has a time to live. */
     USE_LIFE(0),
+    /** A client puts an item into a cart. */
+    FILL_CART(0),
     /** A client uses an object of a strong bucket. */
     STRONG(0),
     /** A client pushes a job to a list of a strong bucket, or waits for one. */
@@ -71,6 +73,8 @@ record Plan(
     FILL_DISK(0),
     /** Messages that bring entries of logs to a node are lost; all others arrive. */
     LOSE_ENTRIES(0),
+    /** The same for messages that bring it versions of eventual buckets. */
+    LOSE_VERSIONS(0),
     /** An absent node joins. */
     JOIN(0),
     /** A member hands off its data and leaves. */
@@ -105,6 +109,7 @@ record Plan(
       return ordinal() <= STRICT_READ.ordinal()
           || isOfBucket()
           || isOfFields()
+          || this == FILL_CART
           || this == STRONG
           || this == JOB;
     }
@@ -152,6 +157,9 @@ record Plan(
 
   /** First seed whose runs may have objects with fields. */
   static final long FIRST_SEED_WITH_FIELDS = 2_000_000_000;
+
+  /** First seed of those whose clients write one key both with contexts and on conditions. */
+  static final long FIRST_SEED_WITH_CARTS = 2_250_000_000L;
 
   /** First seed of those whose clients write through a node that leaves. */
   static final long FIRST_SEED_WITH_DEPARTURES = 2_500_000_000L;
@@ -210,6 +218,7 @@ record Plan(
           FIRST_SEED_WITH_ALL,
           FIRST_SEED_WITH_BACKUPS,
           FIRST_SEED_WITH_FIELDS,
+          FIRST_SEED_WITH_CARTS,
           FIRST_SEED_WITH_DEPARTURES,
           FIRST_SEED_WITH_STALE_OWNERS,
           FIRST_SEED_WITH_BURSTS,
@@ -271,6 +280,9 @@ record Plan(
     }
     if (StrongScenes.areOf(seed)) {
       return StrongScenes.plan(seed, random);
+    }
+    if (CartScenes.areOf(seed)) {
+      return CartScenes.plan(seed, random);
     }
     if (DepartureScenes.areOf(seed)) {
       return DepartureScenes.plan(seed, random);
@@ -465,7 +477,10 @@ record Plan(
 
   ReplicaState.Limits limits() {
     boolean narrow =
-        seed >= FIRST_SEED_WITH_ALL && (seed >> 7 & 3) == 0 && !FieldScenes.areOf(seed);
+        seed >= FIRST_SEED_WITH_ALL
+            && (seed >> 7 & 3) == 0
+            && !FieldScenes.areOf(seed)
+            && !CartScenes.areOf(seed);
     return narrow ? new ReplicaState.Limits(3, 8) : new ReplicaState.Limits(100, 16L << 20);
   }
 

@@ -89,6 +89,7 @@ final class SimulatedFaults {
               random);
       case FILL_DISK -> logs.fill(node, lasts(action, random), random);
       case LOSE_ENTRIES -> loseEntries(node, lasts(action, random));
+      case LOSE_VERSIONS -> loseVersions(node, lasts(action, random));
       case REPAIR -> {
         if (node.isUp()) {
           node.process().repairAll();
@@ -137,6 +138,11 @@ final class SimulatedFaults {
   private void loseEntries(SimulatedNode node, long lasts) {
     cluster.tell(() -> "entries for " + node.id + " are lost for " + lasts / MILLI + " ms");
     node.losesEntriesUntil = cluster.timeline().now() + lasts;
+  }
+
+  private void loseVersions(SimulatedNode node, long lasts) {
+    cluster.tell(() -> "versions for " + node.id + " are lost for " + lasts / MILLI + " ms");
+    node.losesVersionsUntil = cluster.timeline().now() + lasts;
   }
 
   private void freeze(SimulatedNode node, long lasts) {
@@ -288,6 +294,7 @@ final class SimulatedFaults {
     for (SimulatedNode node : cluster.nodes()) {
       node.disksAreFine();
       node.losesEntriesUntil = 0;
+      node.losesVersionsUntil = 0;
       thaw(node);
       start(node);
     }

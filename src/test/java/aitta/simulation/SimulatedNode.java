@@ -3,6 +3,8 @@ package aitta.simulation;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.core.version.Siblings;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -31,7 +34,9 @@ final class SimulatedNode {
   final NodeId id;
   final NodeClock clock;
   final Map<Key, Siblings> olderSiblings = new HashMap<>(); // used by flaws
+  long lastReadByLeader; // its id; used by flaws
   long losesEntriesUntil; // on the timeline
+  long losesVersionsUntil;
   private final Machine machine;
   private final SimulatedCluster cluster;
   private final SplittableRandom random;
@@ -85,6 +90,14 @@ final class SimulatedNode {
   /** Hints that it has delivered in the whole run; -1 while it is down. */
   long deliveries() {
     return isUp() ? earlierDeliveries + process.deliveries() : -1;
+  }
+
+  /** Takes the request of a client that waits to the end; nothing happens if the node is down. */
+  void submit(Request request, Consumer<Outcome> then) {
+    if (isUp()) {
+      SimulatedProcess asked = process;
+      run(() -> asked.submit(request, () -> true, then));
+    }
   }
 
   boolean isFrozen() {

@@ -71,6 +71,11 @@ class SimulationTest {
   }
 
   @Test
+  void plainAndConditionalWritesOfOneCartLoseNoItem() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_CARTS, SCHEDULES / 5);
+  }
+
+  @Test
   void aLeavingNodeLosesNothingThatItTakesAtItsEnd() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_DEPARTURES, SCHEDULES / 30);
   }

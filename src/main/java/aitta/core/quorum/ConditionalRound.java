@@ -5,6 +5,7 @@ import aitta.core.version.ClientView;
 import aitta.core.version.Dot;
 import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,8 +35,22 @@ public final class ConditionalRound {
    * The precondition does not hold, and too few owners have the plain writes that say so: bring
    * them to a strict quorum. A conditional version beside them keeps its dot, or it would escape a
    * delete that is on its way.
+   *
+   * <p>Beside a plain value or fields it does so however few owners have it. A write that failed
+   * halfway may have replaced them all; a new dot would undo that write, and bring none of the
+   * others back.
    */
   public record Spread(Siblings current) implements Step {}
+
+  /**
+   * The precondition holds, but too few owners have the plain writes that would be replaced: bring
+   * them to a strict quorum first, as Attiya, Bar-Noy and Dolev, 1995, do for a read. Say A alone
+   * has a1, and c1 replaces it, but reaches only A. The next leader reads B and C, and writes c2,
+   * which covers c1. Now a1 would be gone, by a write that never took effect.
+   *
+   * @param to owners that may lack them; their answers go to {@link #stored} or {@link #failed}
+   */
+  public record WriteBack(Siblings current, List<NodeId> to) implements Step {}
 
   /** The precondition holds: write to a strict quorum. */
   public record Write(Siblings current) implements Step {}
@@ -76,7 +91,9 @@ public final class ConditionalRound {
   private final Set<NodeId> catchingUp = new HashSet<>();
   private final Set<NodeId> others = new HashSet<>(); // where the field does not fit its object
   private final Set<NodeId> failed = new HashSet<>();
+  private final Set<NodeId> holders = new HashSet<>(); // of what is written back
   private boolean hasWaited;
+  private boolean writesBack;
 
   public ConditionalRound(List<NodeId> owners) {
     this.owners = owners;
@@ -87,6 +104,9 @@ public final class ConditionalRound {
    * @param caughtUp whether the owner has caught up; others do not count
    */
   public void read(NodeId from, Siblings siblings, boolean caughtUp) {
+    if (writesBack) {
+      return; // it is settled what the write is judged on
+    }
     if (caughtUp) {
       read.put(from, siblings);
     } else {
@@ -101,8 +121,15 @@ public final class ConditionalRound {
    * the field pass.
    */
   public void isOfOtherKind(NodeId from) {
-    others.add(from);
-    failed.add(from);
+    if (!writesBack) {
+      others.add(from);
+      failed.add(from);
+    }
+  }
+
+  /** Records that an owner has what was written back. */
+  public void stored(NodeId from, boolean caughtUp) {
+    (caughtUp ? holders : failed).add(from);
   }
 
   /** Records that an owner refused or failed. */
@@ -125,6 +152,11 @@ public final class ConditionalRound {
     return Set.copyOf(read.keySet());
   }
 
+  /** Number of owners that have done what they were last asked for. */
+  public int received() {
+    return writesBack ? holders.size() : read.size();
+  }
+
   /** Owners that answered, but do not count before they have caught up. */
   public List<NodeId> catchingUp() {
     return owners.stream().filter(catchingUp::contains).toList();
@@ -136,6 +168,11 @@ public final class ConditionalRound {
   public Step step(Precondition precondition, boolean latest, long nowMillis) {
     if (others.size() >= quorum) {
       return WrongKind.INSTANCE;
+    }
+    if (writesBack && holders.size() < quorum) {
+      long most =
+          owners.stream().filter(one -> holders.contains(one) || !failed.contains(one)).count();
+      return most >= quorum ? Wait.INSTANCE : GiveUp.INSTANCE;
     }
     if (read.size() < quorum) {
       boolean mayDecide = Math.max(read.size(), others.size()) + silent().size() >= quorum;
@@ -153,18 +190,45 @@ public final class ConditionalRound {
     Siblings current =
         (hasNone ? withoutFields : read.values()).stream().reduce(Siblings.EMPTY, Siblings::join);
     if (precondition.holds(ClientView.of(current, latest, nowMillis))) {
-      return new Write(current);
+      boolean isSafe = writesBack || count(one -> hasPlainWrites(one, current)) >= quorum;
+      return isSafe ? new Write(current) : writeBack(current);
     }
     if (count(siblings -> siblings.includes(current)) >= quorum) {
       return new Fail(current);
     }
     long decided = current.context().highestOf(Dot.CONDITIONAL);
     long knowing = count(siblings -> siblings.context().highestOf(Dot.CONDITIONAL) == decided);
-    if (knowing >= quorum) {
+    if (knowing >= quorum || hasValuesBeside(current)) {
       return new Spread(current);
     }
     boolean mayBeNeedless = !hasWaited && knowing + silent().size() >= quorum;
     return mayBeNeedless ? WaitBriefly.INSTANCE : new Renew(current);
+  }
+
+  private WriteBack writeBack(Siblings current) {
+    writesBack = true;
+    read.keySet().stream()
+        .filter(one -> hasPlainWrites(read.get(one), current))
+        .forEach(holders::add);
+    return new WriteBack(current, owners.stream().filter(one -> !holders.contains(one)).toList());
+  }
+
+  private static boolean hasPlainWrites(Siblings held, Siblings current) {
+    for (Version version : current.versions()) {
+      if (isPlain(version) && !held.context().covers(version.dot())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean hasValuesBeside(Siblings current) {
+    return !current.related().newest().isNone()
+        || current.versions().stream().anyMatch(one -> isPlain(one) && !one.deleted());
+  }
+
+  private static boolean isPlain(Version version) {
+    return version.dot().writer() != Dot.CONDITIONAL;
   }
 
   private long count(Predicate<Siblings> has) {

@@ -140,6 +140,8 @@ final class ConditionalCoordinator implements Coordinator {
         } else {
           read.read(from, data.siblings(), data.caughtUp());
         }
+      } else if (reply instanceof PeerMessage.Stored stored) {
+        read.stored(from, stored.caughtUp());
       } else {
         boolean seemsLate = isRefusedAsLate(reply); // after this node's clock has stood still
         isLed &=
@@ -161,6 +163,10 @@ final class ConditionalCoordinator implements Coordinator {
                 current, write, dot(current), shared.clock().hybrid(), now);
         shared.clock().observe(version.timestamp());
         become(new AwaitingGoOn(version)).begin();
+      } else if (step instanceof ConditionalRound.WriteBack back) {
+        running.wakeAt(running.deadlineNanos());
+        var store = new PeerMessage.Store(id, write.key(), back.current(), route.epoch());
+        back.to().forEach(owner -> ask(owner, store));
       } else if (step instanceof ConditionalRound.Renew renew) {
         Dot dot = dot(renew.current());
         failWith(renew.current().renewed(dot.counter()), dot);
@@ -356,7 +362,7 @@ final class ConditionalCoordinator implements Coordinator {
   }
 
   private Outcome notMet(String whatWasDone) {
-    return notMet(read.answering().size(), whatWasDone);
+    return notMet(read.received(), whatWasDone);
   }
 
   Outcome notMet(int received, String whatWasDone) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class ConditionalRoundTest {
   private static final List<NodeId> OWNERS = nodes("a", "b", "c");
   private static final Precondition NEW_ONLY = Precondition.NothingLive.INSTANCE;
+  private static final Precondition ANY = Precondition.SomethingLive.INSTANCE;
   private static final Siblings CURRENT = overwritten(Siblings.EMPTY, 101, 1);
   private static final Siblings DECIDED =
       Siblings.of(
@@ -114,6 +115,61 @@ class ConditionalRoundTest {
     round.read(node("a"), DECIDED, true);
     round.read(node("b"), DECIDED.join(CURRENT), true);
     assertThat(step()).isEqualTo(new ConditionalRound.Spread(DECIDED.join(CURRENT)));
+  }
+
+  @Test
+  void aConditionalVersionKeepsItsDotBesideAPlainValue() {
+    round.read(node("a"), CURRENT, true);
+    round.read(node("b"), DECIDED.join(CURRENT), true);
+    round.waited();
+
+    assertThat(step()).isEqualTo(new ConditionalRound.Spread(DECIDED.join(CURRENT)));
+  }
+
+  @Test
+  void aConditionalVersionKeepsItsDotBesideFields() {
+    Related fields = Related.toFields(CURRENT.context(), CURRENT.versions().get(0));
+    round.read(node("a"), Siblings.EMPTY.with(fields), true);
+    round.read(node("b"), DECIDED.with(fields), true);
+    round.waited();
+
+    assertThat(step()).isInstanceOf(ConditionalRound.Spread.class);
+  }
+
+  /** Has a read with a plain value, and b without. */
+  private void beginWriteBack() {
+    round.read(node("a"), CURRENT, true);
+    round.read(node("b"), Siblings.EMPTY, true);
+    assertThat(step(ANY)).isEqualTo(new ConditionalRound.WriteBack(CURRENT, nodes("b", "c")));
+  }
+
+  @Test
+  void aPlainWriteIsAtAQuorumBeforeItIsReplaced() {
+    beginWriteBack();
+    round.read(node("c"), overwritten(CURRENT, 102, 1), true); // too late to be replaced
+    round.failed(node("b"));
+    assertThat(step(ANY)).isEqualTo(ConditionalRound.Wait.INSTANCE);
+
+    round.stored(node("c"), true);
+    assertThat(step(ANY)).isEqualTo(new ConditionalRound.Write(CURRENT));
+  }
+
+  @Test
+  void itIsNotReplacedIfTooFewOwnersThatCountTakeIt() {
+    beginWriteBack();
+    round.failed(node("b"));
+    round.stored(node("c"), false);
+
+    assertThat(step(ANY)).isEqualTo(ConditionalRound.GiveUp.INSTANCE);
+    assertThat(round.received()).isEqualTo(1);
+  }
+
+  @Test
+  void aConditionalVersionIsReplacedWithoutBeingWrittenBack() {
+    round.read(node("a"), DECIDED, true);
+    round.read(node("b"), Siblings.EMPTY, true);
+
+    assertThat(step(ANY)).isEqualTo(new ConditionalRound.Write(DECIDED));
   }
 
   @Test
