@@ -461,7 +461,7 @@ final class Clients {
     }
     int writers = held.context().size();
     int starts = cluster.nodes().stream().mapToInt(SimulatedNode::starts).sum();
-    if (writers > Math.max(40, 4 * starts)) { // an owner draws four writer ids at each start
+    if (writers > Math.max(40, 4 * starts)) { // no client here uses more writer ids of a start
       cluster.wrong("the context of " + key + " has grown to " + writers + " entries");
     }
   }

@@ -12,11 +12,14 @@ import aitta.core.version.Siblings;
  * Gives dots to the versions that a replica assigns. Plain overwrites have a writer id of their
  * own, since each supersedes all earlier ones of the key, stored or only prepared. So have writes
  * of whole objects: their context covers all earlier dots of their writer, and replace the fields
- * that they know. One counter serves all. Used by one thread.
+ * that they know. And so have additions: a writer has one {@linkplain Dot#ofDerived marker}, so
+ * that of a total would replace that of a value, with the sums that the value had noted. One
+ * counter serves all. Used by one thread.
  */
 final class ReplicaWriter {
   private final ReplicaState.Limits limits;
-  private long ofFields; // fields, and additions
+  private long ofTotals;
+  private long ofFields; // values and deletes of fields with a context
   private long ofObjects; // values and deletes with a context
   private long ofExpiries; // apart from values, so that they can be sent with fields
   private long ofOverwrites;
@@ -36,9 +39,10 @@ final class ReplicaWriter {
       throw new IllegalArgumentException("writer id " + fresh + " is reserved");
     }
     ofOverwrites = fresh;
-    ofFields = fresh ^ 1;
+    ofTotals = fresh ^ 1;
     ofObjects = fresh ^ 2;
     ofExpiries = fresh ^ 3;
+    ofFields = fresh ^ 4;
     counter = 0;
   }
 
@@ -63,7 +67,7 @@ final class ReplicaWriter {
     long floor = Math.max(above, current.highestTimestamp());
     NextVersion next;
     if (write.adds()) {
-      Dot dot = new Dot(ofFields, counter + 1);
+      Dot dot = new Dot(ofTotals, counter + 1);
       next = VersionAssignment.add(dot, current, sent, write, read.context(), floor, nowMillis);
     } else {
       ClientContext replaced = VersionAssignment.superseded(current, write, read);
@@ -71,6 +75,7 @@ final class ReplicaWriter {
       long named = Math.max(superseded.highestOf(ofFields), superseded.highestOf(ofOverwrites));
       named = Math.max(named, superseded.highestOf(ofObjects));
       named = Math.max(named, superseded.highestOf(ofExpiries));
+      named = Math.max(named, superseded.highestOf(ofTotals));
       if (named > counter) {
         return new NextVersion.NeverAssigned(named, counter);
       }
