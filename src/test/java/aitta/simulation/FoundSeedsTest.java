@@ -235,6 +235,7 @@ class FoundSeedsTest extends SimulationTestBase {
     "2896071463, a late hint with an expiry that was prolonged since made a marker that took an addition off",
     "4897096393, an addition with a slow clock lost its time to live to a deleted value that had none",
     "2899448596, the marker of a total replaced that of a value, and an expired sum was back",
+    "3650209555, a hidden value outlived the fields, as its sibling had an expiry",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

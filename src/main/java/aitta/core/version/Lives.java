@@ -230,8 +230,7 @@ final class Lives {
 
   /** Siblings do not cut each other's lives, and nothing cuts one without expiry. */
   private void addValue(Version value, List<Version> row) {
-    long own = value.expiresAtMillis();
-    long until = own == 0 ? ObjectValues.withFields(value, row).expiresAtMillis() : own;
+    long until = ObjectValues.withFields(value, row).expiresAtMillis();
     long at = value.modifiedAt();
     long end = until == 0 ? NEVER : endOf(new Expiry(at, until), false);
     lives.add(new Life(value, HybridTime.millis(at) - 1, at, until == 0 ? NEVER : until, end));

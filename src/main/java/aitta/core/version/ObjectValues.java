@@ -7,9 +7,8 @@ final class ObjectValues {
   private ObjectValues() {}
 
   /**
-   * Gives values the expiry of the fields beside them, if these got it later. Not beside a value
-   * that has an expiry of its own: it may be that one that was prolonged. Numbers have a rule of
-   * their own, see {@link NumberLife}. Leaves out conditional writes that a newer version of a
+   * Gives values {@linkplain #withFields the expiry of the fields} beside them. Numbers have a rule
+   * of their own, see {@link NumberLife}. Leaves out conditional writes that a newer version of a
    * {@code latest} bucket hides.
    */
   static Siblings shown(Siblings object) {
@@ -22,9 +21,7 @@ final class ObjectValues {
           object.context(), NumberLife.shown(versions), object.newest(), object.related());
     }
     List<Version> left = versions.stream().filter(one -> !hasLost(one, versions)).toList();
-    boolean endWithFields =
-        left.stream().anyMatch(Version::isTimeToLive)
-            && left.stream().allMatch(one -> one.deleted() || one.expiresAtMillis() == 0);
+    boolean endWithFields = left.stream().anyMatch(Version::isTimeToLive);
     return new Siblings(
         object.context(),
         endWithFields ? left.stream().map(version -> withFields(version, left)).toList() : left,
@@ -37,11 +34,17 @@ final class ObjectValues {
     return value.dot().writer() == Dot.CONDITIONAL && Numbers.isBeaten(value, beside);
   }
 
+  /**
+   * A value without an expiry ends with the fields that hide it, if these got theirs later. Else it
+   * would show again when they end, with no change that a feed could tell.
+   */
   static Version withFields(Version value, List<Version> beside) {
-    long expires = value.expiresAtMillis();
+    if (value.deleted() || value.expiresAtMillis() != 0) {
+      return value;
+    }
+    long expires = 0;
     for (Version other : beside) {
-      boolean isOfAll =
-          !value.deleted() && other.isTimeToLive() && value.timestamp() < ObjectLife.askedAt(other);
+      boolean isOfAll = other.isTimeToLive() && value.timestamp() < ObjectLife.askedAt(other);
       expires = isOfAll ? Math.max(expires, other.expiresAtMillis()) : expires;
     }
     return value.expiringAt(expires);

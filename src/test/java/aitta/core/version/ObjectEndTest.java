@@ -347,6 +347,13 @@ class ObjectEndTest {
   }
 
   @Test
+  void aHiddenValueEndsWithTheFieldsThoughItsSiblingHasAnExpiry() {
+    Siblings row = written(97, 700, 0).join(written(98, 800, 950)).join(b.live(1000, 900).row);
+    assertThat(row.hasLive(999)).isTrue();
+    assertThat(row.hasLive(1000)).isFalse();
+  }
+
+  @Test
   void fieldsLastAsLongAsAValueThatTheyHideAndThatExpiresLater() {
     Siblings row = written(97, 800, 5000).join(b.live(1000, 900).row);
     assertThat(ObjectEnd.of(row).expiresAtMillis()).isEqualTo(5000);
