@@ -128,15 +128,39 @@ final class NumberLife {
    * @param total expires as its addition has asked
    */
   Version carriedBy(Version total, long nowMillis) {
-    List<Version> present = present(nowMillis);
+    List<Version> present =
+        present(nowMillis).stream().filter(one -> !isOfNumberBefore(one, total)).toList();
     long askedAt = total.timestamp();
+    long lastAskedAt = 0;
     long until = present.isEmpty() ? total.expiresAtMillis() : 0;
     for (Version version : present) {
       Life life = lives.of(version);
       askedAt = Math.min(askedAt, life == null ? version.timestamp() : life.askedAt());
-      until = Math.max(until, life == null ? 0 : life.until());
+      if (life != null) {
+        lastAskedAt = Math.max(lastAskedAt, life.askedAt());
+        until = Math.max(until, life.until());
+      }
     }
-    askedAt = Math.max(askedAt, lives.writtenAt()); // it knows that write, whatever that has left
+    // It knows the last write, whatever that has left. But word of a write can come without its
+    // context, see Related#ends: a life from before it must not pass for one that it has left.
+    long known = lastAskedAt == 0 ? lives.writtenAt() : Math.min(lastAskedAt, lives.writtenAt());
+    askedAt = Math.max(askedAt, known);
     return total.inLife(lives.ended(nowMillis), askedAt, until == Lives.NEVER ? 0 : until);
+  }
+
+  /**
+   * Whether a total that is still here must not give its life to the next one. B deletes a number
+   * that has no expiry, and then A adds 1 for a minute. That begins the next number, also where
+   *
+   * <ul>
+   *   <li>A has the delete without its context, beside a total that it has replaced;
+   *   <li>the clock of A is behind, so that A renews this very addition to follow the delete.
+   * </ul>
+   */
+  private boolean isOfNumberBefore(Version earlier, Version next) {
+    return earlier.additions() instanceof Total
+        && earlier.timestamp() <= lives.writtenAt()
+        && (Numbers.isDeleted(earlier.dot(), versions)
+            || Numbers.lastAdditionOf(earlier).equals(Numbers.lastAdditionOf(next)));
   }
 }

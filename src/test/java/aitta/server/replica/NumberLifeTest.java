@@ -159,6 +159,46 @@ class NumberLifeTest {
     assertThat(read(999)).isEqualTo("6 until 1000");
   }
 
+  /** The clock of a is behind, and it hears of the delete before it renews its total. */
+  @Test
+  void anAdditionThatIsMovedBehindADeleteKeepsItsTimeToLive() {
+    b.add(5, 100, 0);
+    exchange();
+    b.write(Writes.delete(KEY), 300);
+    Request.Write addition = Writes.until(Writes.addition(KEY, "1"), 1_300);
+    Dot first = a.write(addition, 290);
+    exchange();
+    a.write(addition, Context.ofDot(first), 295);
+    assertThat(read(1_200)).isEqualTo("1 until 1300");
+  }
+
+  @Test
+  void aValueThatIsReplacedElsewhereGivesTheNextNumberNoEnd() {
+    a.write(Writes.until(Writes.put(KEY, "100"), 5_000), 100);
+    exchange();
+    b.write(Writes.until(Writes.put(KEY, "200"), 1_000), 200);
+    b.add(4, 1_100, 0);
+    aHearsByAField();
+    a.add(5, 1_200, 0);
+    assertThat(read(6_000)).isEqualTo("9 until 0");
+  }
+
+  @Test
+  void aTotalThatIsDeletedElsewhereTakesNoEndFromTheNextNumber() {
+    a.add(5, 100, 0);
+    exchange();
+    b.write(Writes.delete(KEY), 200);
+    b.add(4, 300, 1_000);
+    aHearsByAField();
+    a.add(1, 1_200, 2_000);
+    assertThat(read(1_900)).isEqualTo("1 until 2000");
+  }
+
+  /** Beside a value or a total, a field brings tombstones without their context. */
+  private void aHearsByAField() {
+    a.held = a.held.join(Siblings.EMPTY.withObject(b.held).related().ends());
+  }
+
   @Test
   void aNumberWithoutEndThatADeleteHasLeftGetsNoneByAnAddition() {
     b.add(5, 100, 0);
