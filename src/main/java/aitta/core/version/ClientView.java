@@ -98,7 +98,7 @@ public sealed interface ClientView {
             "",
             Version.NOTHING);
     boolean isOlder =
-        object.versions().stream()
+        object.shown(nowMillis).versions().stream()
             .anyMatch(one -> one.isLive(nowMillis) && one.isNewerThan(fields));
     return !isOlder && !ObjectEnd.of(object).hasEnded(fields, nowMillis);
   }

@@ -88,11 +88,24 @@ public final class ObjectEnd {
     return lives.ended(nowMillis);
   }
 
-  /** Returns the same, or the end that a client has seen, unless that is known to be none. */
-  public Ended ended(long nowMillis, Ended seen) {
+  /**
+   * Returns the same, or the end that a client has seen, unless that is known to be none. This
+   * owner has 11:00, and a client tells of an end at 10:00. If it has not seen the 11:00, it has
+   * missed a prolongation. If it has, this owner has missed a touch.
+   *
+   * @param shown versions of the object that the client has seen, or seen replaced
+   */
+  public Ended ended(long nowMillis, Ended seen, Context shown) {
     Ended own = ended(nowMillis);
-    boolean isPast = own.millis() < seen.millis() && seen.millis() < nowMillis;
-    return isPast ? own.orLater(Lives.ofFields(object.versions(), seen).ended(nowMillis)) : own;
+    if (seen.millis() <= own.millis() || seen.millis() >= nowMillis) {
+      return own;
+    }
+    List<Version> unseen =
+        object.versions().stream().filter(one -> !shown.covers(one.dot())).toList();
+    Ended told = Lives.ofFields(unseen, seen).ended(nowMillis);
+    return told.millis() == seen.millis()
+        ? told
+        : own.orLater(Lives.ofFields(object.versions(), seen).ended(nowMillis));
   }
 
   /**

@@ -200,6 +200,16 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
     return versions.stream().anyMatch(version -> version.additions() != null);
   }
 
+  /**
+   * Whether totals or an end are noted here of which a writer does not know. In a {@code latest}
+   * bucket the value that notes them goes by its time alone: the totals would count again once they
+   * grow, and expired fields would be back.
+   */
+  public boolean hasNotesUnseenBy(Siblings written) {
+    return !written.context.covers(context)
+        && (hasAdditions() || ended(0).millis() > written.ended(0).millis());
+  }
+
   /** Copies siblings of a field with those of its object, which say what has ended with it. */
   public Siblings withObject(Siblings object) {
     return with(Related.to(object));

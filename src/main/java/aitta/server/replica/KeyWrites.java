@@ -88,7 +88,7 @@ final class KeyWrites {
       besideFields.add(key);
     }
     boolean isConcurrent =
-        joined.versions().size() > 1 || hasFields || hasUnseenTotals(current, incoming);
+        joined.versions().size() > 1 || hasFields || current.hasNotesUnseenBy(incoming);
     boolean isObjectLast = !state.isWaiting(key) && state.isWaiting(key.object());
     ObjectEnd end = key.isPart() ? ObjectEnd.of(siblings.newest(key.object())) : null;
     boolean lacksObject = end == null ? joined.hasOtherEndThan(incoming) : end.isMissedBy(incoming);
@@ -102,14 +102,6 @@ final class KeyWrites {
             isConcurrent,
             lacksObject,
             reply));
-  }
-
-  /**
-   * Whether totals are noted here of which the sender does not know. In a {@code latest} bucket the
-   * value that notes them goes by its time alone, and they would count again once they grow.
-   */
-  private static boolean hasUnseenTotals(Siblings held, Siblings incoming) {
-    return held.hasAdditions() && !incoming.context().covers(held.context());
   }
 
   /** Joins siblings of an object that have come with one of its fields. */

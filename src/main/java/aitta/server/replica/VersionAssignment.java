@@ -274,9 +274,11 @@ public final class VersionAssignment {
                 content.contentType(),
                 content.contentEncoding(),
                 content.value());
-    return write.key().isPart()
-        ? version
-        : version.after(ObjectEnd.of(current).ended(HybridTime.millis(timestamp), seen));
+    if (write.key().isPart()) {
+      return version;
+    }
+    Context shown = shownTo(write).context();
+    return version.after(ObjectEnd.of(current).ended(HybridTime.millis(timestamp), seen, shown));
   }
 
   /** Time to live of a field is that of its object. */

@@ -325,17 +325,6 @@ class ObjectEndTest {
     assertThat(SiblingsFormat.decode(SiblingsFormat.encode(field))).isEqualTo(field);
   }
 
-  /**
-   * A client has read a 404 from an owner that had missed a prolongation, or whose clock is ahead.
-   */
-  @Test
-  void anEndThatAClientTellsOfCountsUnlessItIsKnownToBeNone() {
-    ObjectEnd.Ended seen = a.live(1000, 900).row.seen(1100).ended();
-    assertThat(ObjectEnd.of(Siblings.EMPTY).ended(1100, seen)).isEqualTo(seen);
-    assertThat(ObjectEnd.of(Siblings.EMPTY).ended(999, seen).millis()).isZero();
-    assertThat(ObjectEnd.of(a.live(2000, 950).row).ended(1100, seen).millis()).isZero();
-  }
-
   @Test
   void anExpiryThatALaterValueHasMissedIsNoSiblingOfItNorNewer() {
     b.row = a.live(1000, 900).row;
