@@ -6,6 +6,7 @@ import aitta.core.model.PartKind;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.version.ClientView;
+import aitta.core.version.Context;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
@@ -95,19 +96,23 @@ record ChangeAnswers(
       return changed(key.object(), object, fetch);
     }
     Siblings field = held.withObject(object);
-    return field.shown(now).versions().isEmpty() && !hasBeatenOthers(held, object)
+    return field.shown(now).versions().isEmpty() && !hasReplacedOthers(key, held, object)
         ? null
         : new Changed(key, entry(key, field, fetch, now));
   }
 
   /**
-   * Whether a field of a {@code latest} bucket has lost more than the delete of its object told.
-   * The delete replaces a1, and leaves b1, which is shown here until a1 comes and wins by its time.
+   * Whether a field has lost more than the delete of its object told. The delete replaces a1, and
+   * leaves b1. That is shown here until a1 comes, which has overwritten it, or wins by its time.
    */
-  private static boolean hasBeatenOthers(Siblings field, Siblings object) {
-    return !field.newest().isNone()
-        && object.context().covers(field.newest().dot())
-        && !object.context().covers(field.context().withoutMarkers());
+  private boolean hasReplacedOthers(Key key, Siblings field, Siblings object) {
+    Context deleted = object.context();
+    boolean isDeleted =
+        field.versions().stream().anyMatch(one -> deleted.covers(one.dot()))
+            || !field.newest().isNone() && deleted.covers(field.newest().dot());
+    return isDeleted
+        && !deleted.covers(field.context().withoutMarkers())
+        && siblings.lastChange(key) > siblings.lastChange(key.object());
   }
 
   private static String nameOf(Key key) {

@@ -9,6 +9,8 @@ import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.ring.AcceptorState;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Context;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
@@ -34,6 +36,11 @@ class FollowedReplicaTest {
   private static final ReplicaStatus ELSEWHERE =
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
   private static final long START = -9; // of the other replica's log
+
+  /** A field that has overwritten the first version of another writer. */
+  private static final Siblings SUCCESSOR =
+      Siblings.EMPTY.write(
+          Context.upTo(1L << 20, 1), Writes.set(1L << 21, 1, "v").versions().get(0));
 
   @TempDir Path dir;
   private TestSystem system;
@@ -200,6 +207,28 @@ class FollowedReplicaTest {
     assertThat(names(changes(Place.BEGINNING))).containsExactly("cartb", "carta deleted");
     delete(cart);
     assertThat(names(changes(Place.BEGINNING))).containsExactly("cart deleted");
+  }
+
+  @Test
+  void aLateFieldIsToldToHaveGoneOnceItsDeletedSuccessorComes() {
+    deleteWithContextOf(SUCCESSOR);
+    get(replica.store(RYE.inMap("a"), Writes.set(1L << 20, 1, "late")));
+    RangeMessage.Changes told = changes(Place.BEGINNING);
+    assertThat(names(told)).contains("ryea");
+    get(replica.store(RYE.inMap("a"), SUCCESSOR));
+    assertThat(names(changes(told.at()))).containsExactly("ryea deleted");
+  }
+
+  @Test
+  void anObjectThatIsDeletedWithAContextIsOneChange() {
+    get(replica.store(RYE.inMap("a"), SUCCESSOR));
+    deleteWithContextOf(SUCCESSOR);
+    assertThat(names(changes(Place.BEGINNING))).containsExactly("rye deleted");
+  }
+
+  private void deleteWithContextOf(Siblings field) {
+    ClientContext seen = ClientContext.of(Context.ofDot(field.versions().get(0).dot()));
+    get(replica.assign(Writes.delete(RYE, seen)).stored());
   }
 
   /** Who writes a key has read its row, with the number of its last change. */
