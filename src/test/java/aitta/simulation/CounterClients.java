@@ -186,6 +186,7 @@ final class CounterClients {
   private void check(Siblings found, SimulatedNode node, long asked, boolean isAtRest) {
     BigInteger number = number(ClientView.of(found, isLatest, node.clock.millis()));
     cluster.tell(() -> "client of " + node.id + " reads " + writes.describe(number));
+    boolean addsToSibling = !isLatest && found.isNumber();
     for (Sent sent : writes.all) {
       int times = sent.timesIn(number);
       boolean isWrong =
@@ -194,7 +195,8 @@ final class CounterClients {
                   && (writes.isReplaced(sent, asked) || allExpire && writes.hasExpired(sent, asked))
               || times == 0
                   && (sent.isStrict || isAtRest)
-                  && writes.mustBeThere(sent, asked, now());
+                  && writes.mustBeThere(sent, asked, now())
+                  && !(addsToSibling && found.has(sent.dot) && writes.mayHaveNewerSibling(sent));
       if (isWrong) {
         cluster.wrong(sent + " counts " + times + " times in " + WriteLedger.describe(found));
       }

@@ -143,6 +143,18 @@ final class CounterWrites {
     return !mayBeReplaced && all.stream().noneMatch(life -> mayEnd(life, sent, until));
   }
 
+  /**
+   * Whether a value may have a sibling that clocks take for newer, though it was set just before.
+   * Additions count from the newest one alone.
+   */
+  boolean mayHaveNewerSibling(Sent value) {
+    return value.kind == Kind.SET
+        && value.read != null
+        && others(value)
+            .filter(other -> other.kind == Kind.SET && other.done >= value.read.asked())
+            .anyMatch(other -> other.done + SKEW >= value.asked);
+  }
+
   /** An owner that has missed the write that replaced a time to live goes on with that. */
   private boolean mayEnd(Sent life, Sent sent, long until) {
     boolean isDue = life.ttl != 0 && !life.isRefused && life.asked + life.ttl - SKEW <= until;

@@ -57,6 +57,7 @@ final class FeedReaders {
 
   private final SimulatedCluster cluster;
   private final List<Key> keys;
+  private final LostChanges lost;
   private final SplittableRandom random;
   private final List<Reader> readers = new ArrayList<>();
   private boolean isAtRest;
@@ -65,6 +66,7 @@ final class FeedReaders {
   FeedReaders(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
     this.keys = plan.keys();
+    this.lost = new LostChanges(cluster);
     this.random = new SplittableRandom(~plan.seed());
     Set<String> followed = new HashSet<>();
     for (Key key : keys) {
@@ -150,6 +152,9 @@ final class FeedReaders {
               if (reply instanceof RangeMessage.Changes changes) {
                 cluster.tell(
                     () -> reader + " at " + owner.id + ": " + cursor.place() + ", " + changes);
+                if (!isAtRest && !reader.isStrong) {
+                  changes.changes().forEach(one -> lost.told(owner, one));
+                }
                 Cursor next = new Cursor(changes.at(), known(owner, cursor.known(), changes));
                 if (!changes.more()) {
                   checkIsNew(owner, reader, next);
@@ -240,13 +245,16 @@ final class FeedReaders {
           Map<Key, List<Dot>> known = readAll(owner, reader, saved);
           Map<Key, List<Dot>> told = new TreeMap<>(all);
           for (Key key : List.copyOf(known.keySet())) {
-            if (!reader.isStrong && known.get(key).stream().anyMatch(dot -> isLost(key, dot))) {
+            if (!reader.isStrong && known.get(key).stream().anyMatch(dot -> lost.has(key, dot))) {
               known.remove(key);
               told.remove(key);
             }
           }
+          told.keySet()
+              .removeIf(key -> !known.containsKey(key) && lost.hasEndOf(key, saved.known()));
           for (Key key : keysOf(reader)) { // the reader may have been told of a delete
-            if (cluster.ledger().mayBeLost(key).stream().anyMatch(dot -> isUnknown(key, dot))) {
+            if (cluster.ledger().mayBeLost(key).stream()
+                .anyMatch(dot -> lost.isUnknown(key, dot))) {
               known.remove(key);
               told.remove(key);
             }
@@ -268,14 +276,6 @@ final class FeedReaders {
         }
       }
     }
-  }
-
-  /**
-   * Whether a version was lost with the only disk that ever had it: no owner can tell those who
-   * know it.
-   */
-  private boolean isLost(Key key, Dot dot) {
-    return cluster.ledger().mayBeLost(key, dot) && isUnknown(key, dot);
   }
 
   /**
@@ -316,11 +316,6 @@ final class FeedReaders {
                 view ->
                     view instanceof ClientView.One one
                         && List.of(one.version().dot()).equals(known));
-  }
-
-  private boolean isUnknown(Key key, Dot dot) {
-    return cluster.ownersOf(key).stream()
-        .noneMatch(owner -> owner.process().state().held(key).context().covers(dot));
   }
 
   /**

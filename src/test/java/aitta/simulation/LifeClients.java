@@ -13,6 +13,7 @@ import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.ClientView;
+import aitta.core.version.ObjectEnd;
 import aitta.core.version.ObjectLife;
 import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
@@ -21,6 +22,7 @@ import aitta.simulation.LifeWrites.Sent;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -98,7 +100,7 @@ final class LifeClients {
     writes.all.add(sent);
     notesForgotten(sent);
     if (sent.endsAll()) {
-      writes.all.stream().filter(this::isMissedSomewhere).forEach(sent.missed::add);
+      writes.all.stream().filter(one -> mayBeMissed(one, node)).forEach(sent.missed::add);
     }
     seesNumber(sent, 0);
     if (ttl != 0) {
@@ -183,12 +185,19 @@ final class LifeClients {
     }
   }
 
-  private boolean isMissedSomewhere(Sent field) {
-    return field.isOfField()
-        && field.isDone()
-        && cluster.ownersOf(field.key).stream()
+  /** Whether an owner lacks a field, or a node that would write by its hint of the object. */
+  private boolean mayBeMissed(Sent field, SimulatedNode asked) {
+    if (!field.isOfField() || !field.isDone()) {
+      return false;
+    }
+    List<SimulatedNode> owners = cluster.ownersOf(field.key);
+    NodeState fallback = asked.process().state();
+    return owners.stream()
             .filter(SimulatedNode::isUp)
-            .anyMatch(one -> !one.process().state().held(field.key).context().covers(field.dot));
+            .anyMatch(one -> !one.process().state().held(field.key).context().covers(field.dot))
+        || !owners.contains(asked)
+            && ObjectEnd.of(fallback.all(FieldScenes.LIFE)).expiresAtMillis() != 0
+            && !fallback.holds(field.key, field.dot, false);
   }
 
   private long numbers() {

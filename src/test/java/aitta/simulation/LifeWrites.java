@@ -36,7 +36,7 @@ final class LifeWrites {
     final long asked;
     final boolean wasCutOff; // from all owners
     final Set<Sent> forgotten = new HashSet<>(); // earlier writes that no owner could tell it of
-    final Set<Sent> missed = new HashSet<>(); // if it ends all: fields that some owner lacked then
+    final Set<Sent> missed = new HashSet<>(); // if it ends all: fields that its writer may lack
     long done = NEVER;
     Dot dot; // null unless it is done
     boolean stayedCutOff; // until it was done; else an owner may have done it, who knows no hints
@@ -243,7 +243,8 @@ final class LifeWrites {
           && other.asked <= lastWritten(field, life) + skewOf(other)) {
         return false; // the field may belong to the next object
       }
-      if (other.missed.contains(field) && !other.isSure() && other.asked <= latest) {
+      boolean isConfirmed = other.isSure() && other.done <= now;
+      if (other.missed.contains(field) && !isConfirmed && other.asked <= latest) {
         return false; // it may have deleted the time to live, and not the field
       }
     }
