@@ -6,7 +6,6 @@ import aitta.core.model.PartKind;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.version.ClientView;
-import aitta.core.version.Context;
 import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
@@ -96,7 +95,7 @@ record ChangeAnswers(
       return changed(key.object(), object, fetch);
     }
     Siblings field = held.withObject(object);
-    return field.shown(now).versions().isEmpty() && !hasReplacedOthers(key, held, object)
+    return field.shown(now).versions().isEmpty() && !hasReplacedOthers(key, field, object)
         ? null
         : new Changed(key, entry(key, field, fetch, now));
   }
@@ -106,12 +105,8 @@ record ChangeAnswers(
    * leaves b1. That is shown here until a1 comes, which has overwritten it, or wins by its time.
    */
   private boolean hasReplacedOthers(Key key, Siblings field, Siblings object) {
-    Context deleted = object.context();
-    boolean isDeleted =
-        field.versions().stream().anyMatch(one -> deleted.covers(one.dot()))
-            || !field.newest().isNone() && deleted.covers(field.newest().dot());
-    return isDeleted
-        && !deleted.covers(field.context().withoutMarkers())
+    return field.shown(0).versions().isEmpty()
+        && !object.context().covers(field.context().withoutMarkers())
         && siblings.lastChange(key) > siblings.lastChange(key.object());
   }
 
