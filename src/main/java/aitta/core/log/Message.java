@@ -100,7 +100,7 @@ public record Message(int epoch, long term, Body body) {
 
   /** Messages without fields. */
   public enum Signal implements Body {
-    /** The sender's term is newer than that of a question. */
+    /** The sender's term is newer than that of a question, or its epoch than that of its node. */
     NEWER_TERM,
     /** Asks the leader to show itself. */
     FIND_LEADER,

@@ -283,8 +283,9 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     if (members.epoch() < saved.state().epoch()) {
       // The node has restarted, and will hear from others who the owners are now. If all have
       // forgotten that, they vote again, and come to the same: so this must not keep it from
-      // voting.
+      // voting, nor those who wait for it to begin the old epoch.
       shared.states().note(table.range(), saved.state().epoch() - 1, false, false);
+      tellOfEpoch(saved.state().epoch(), members.owners());
       timers.startSingleTimer(Due.START, RESTART_DELAY);
       return;
     }
@@ -297,6 +298,14 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     early.forEach(log::take);
     early.clear();
     log.goOn();
+  }
+
+  private void tellOfEpoch(int epoch, List<NodeId> owners) {
+    Message news = new Message(epoch, 0, Message.Signal.NEWER_TERM);
+    PeerMessage.OfLog told = new PeerMessage.OfLog(0, table.range(), LogFormat.encode(news));
+    owners.stream()
+        .filter(owner -> !owner.equals(shared.self()))
+        .forEach(owner -> shared.peers().ask(owner, told, 0));
   }
 
   @Override

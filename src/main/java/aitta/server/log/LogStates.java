@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  */
 public final class LogStates {
   private final Map<Integer, Integer> settled = new ConcurrentHashMap<>(); // epochs, by range
+  private final Map<Integer, Integer> decided = new ConcurrentHashMap<>(); // epochs, by range
   private final Set<Integer> behind = ConcurrentHashMap.newKeySet();
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
   private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
@@ -81,8 +82,17 @@ public final class LogStates {
     return settled.keySet().stream().filter(range -> !opened.contains(range)).sorted().toList();
   }
 
+  /**
+   * Notes an epoch that another owner's log has reached. A and B decide epoch 2, the log of A
+   * begins it, and A crashes before any ring has it. B can no longer begin epoch 1 with A. It has
+   * to vote all the same, and may: that can only decide the same owners again.
+   */
+  void noteDecided(int range, int epoch) {
+    decided.merge(range, epoch, Math::max);
+  }
+
   boolean isSettled(int range, int epoch) {
-    return settled.getOrDefault(range, 0) >= epoch;
+    return settled.getOrDefault(range, 0) >= epoch || decided.getOrDefault(range, 0) > epoch;
   }
 
   /** Number of some ranges whose logs are catching up. */

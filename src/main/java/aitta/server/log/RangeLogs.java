@@ -1,5 +1,6 @@
 package aitta.server.log;
 
+import aitta.core.log.Message;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
@@ -42,7 +43,7 @@ public record RangeLogs(
 
   /**
    * Whether this node may vote for the next replica set of a range: its log has begun the present
-   * epoch. Starts the log if need be, so that it soon has.
+   * epoch, or the next one is decided already. Starts the log if need be, so that it soon has.
    */
   public boolean isSettled(Owners owners, int range) {
     begin(range);
@@ -200,7 +201,11 @@ public record RangeLogs(
     if (question instanceof PeerMessage.AskLeader ask) {
       tell(ask.range(), new LogRequest(ask.id(), from, ask.request(), deadlineNanos, reply));
     } else if (question instanceof PeerMessage.OfLog ofLog) {
-      tell(ofLog.range(), new LogReplica.Hear(from, LogFormat.decodeMessage(ofLog.message())));
+      Message message = LogFormat.decodeMessage(ofLog.message());
+      if (message.body() == Message.Signal.NEWER_TERM) {
+        states.noteDecided(ofLog.range(), message.epoch());
+      }
+      tell(ofLog.range(), new LogReplica.Hear(from, message));
     } else if (question instanceof PeerMessage.FetchObjects fetch) {
       tell(fetch.range(), new LogReplica.Serve(from, fetch, reply));
     } else if (question instanceof PeerMessage.DoubtLeader doubt) {

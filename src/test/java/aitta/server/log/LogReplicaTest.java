@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.log.Members;
+import aitta.core.log.Message;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
@@ -92,6 +93,26 @@ class LogReplicaTest {
     await().atMost(PATIENCE).until(() -> log.rows().size() > 1_500);
     assertThat(log.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
     await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+  }
+
+  @Test
+  void aLogThatIsAheadOfItsNodeLetsTheOtherOwnersVoteAgain() {
+    log.write(KEY, "12", 0);
+    List<NodeId> self = List.of(LogUnderTest.SELF);
+    log.actor.tell(new LogReplica.Learn(new Members(2, self, self)));
+    await().atMost(PATIENCE).until(() -> log.states.isSettled(TABLE.range(), 2));
+    system.stop(log.actor);
+
+    LostLogs none = new LostLogs(List.of(), ranges -> {}, TableId::next);
+    log = new LogUnderTest(system, TABLE, none, new NodeId("other"));
+    await().atMost(PATIENCE).until(() -> !log.sent.isEmpty());
+    Message told = LogFormat.decodeMessage(((PeerMessage.OfLog) log.sent.peek()).message());
+    assertThat(told.body()).isEqualTo(Message.Signal.NEWER_TERM);
+
+    LogStates other = new LogStates();
+    other.noteDecided(TABLE.range(), told.epoch());
+    assertThat(other.isSettled(TABLE.range(), 1)).isTrue();
+    assertThat(other.isSettled(TABLE.range(), 2)).isFalse();
   }
 
   @Test

@@ -56,6 +56,7 @@ final class LogUnderTest {
   final LogRoom room = new LogRoom(MAX_BYTES, 0, isDiskFull::get);
   final AtomicLong aheadMillis = new AtomicLong();
   final Queue<Coordinators.Lead> led = new ConcurrentLinkedQueue<>();
+  final Queue<PeerMessage> sent = new ConcurrentLinkedQueue<>();
   private final TestSystem system;
   private final TableId table;
   private final NodeClock clock =
@@ -112,7 +113,11 @@ final class LogUnderTest {
     this.system = system;
     this.table = table;
     Peers peers =
-        new Peers(SELF, clock, (from, question, deadline, reply) -> {}, (to, envelope) -> true);
+        new Peers(
+            SELF,
+            clock,
+            (from, question, deadline, reply) -> {},
+            (to, envelope) -> sent.add(envelope.message()));
     LogSetup setup =
         new LogSetup(
             SELF,
