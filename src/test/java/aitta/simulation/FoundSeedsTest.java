@@ -248,6 +248,8 @@ class FoundSeedsTest extends SimulationTestBase {
     "3901920347, so may a delete that is not confirmed yet",
     "4401578117, additions count from the sibling that clocks take for the newest",
     "2904047808, a feed tells of a late conditional delete of a field",
+    "2654010531, owners decide again what only the log of one of them remembers",
+    "9154008389, a feed may tell of a delete that is lost with its only disk",
     "10167, two writes to a latest bucket had the same timestamp and the later one lost by its dot",
     "1300, a restored disk had a hint for a value deleted and collected since",
     "245, a reply to a question from before a crash acknowledged a write from after it",

@@ -6,7 +6,9 @@ import aitta.core.version.Dot;
 import aitta.core.version.Version;
 import aitta.server.peer.RangeMessage;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Changes that were lost with the only disk that ever had them. No owner can tell those {@link
@@ -18,13 +20,18 @@ final class LostChanges {
 
   private final SimulatedCluster cluster;
   private final Map<Expiry, Dot> toldExpiries = new HashMap<>(); // versions that have set them
+  private final Map<Key, Set<Dot>> toldDeletes = new HashMap<>(); // that the ledger does not keep
 
   LostChanges(SimulatedCluster cluster) {
     this.cluster = cluster;
   }
 
-  /** Notes by which versions the fields expire that an owner tells of. */
+  /** Notes by which versions an owner tells that a key is deleted, or when fields expire. */
   void told(SimulatedNode owner, RangeMessage.Changed change) {
+    if (change.isDeleted() && change.key().bucket().equals(FieldScenes.BUCKET)) {
+      Set<Dot> dots = toldDeletes.computeIfAbsent(change.key(), any -> new HashSet<>());
+      owner.process().state().held(change.key()).versions().forEach(one -> dots.add(one.dot()));
+    }
     if (change.key().isPart() || change.entry().kind() != null) {
       Key object = change.key().object();
       for (Version version : owner.process().state().held(object).versions()) {
@@ -39,10 +46,19 @@ final class LostChanges {
     return cluster.ledger().mayBeLost(key, dot) && isUnknown(key, dot);
   }
 
-  /** Whether a reader knows a field with a time to live that was lost. */
-  boolean hasEndOf(Key field, Map<Key, ListEntry> known) {
+  /** Whether a reader may take a key for gone by a delete or a time to live that was lost. */
+  boolean hasEndOf(Key key, Map<Key, ListEntry> known) {
+    return known.containsKey(key)
+        ? hasExpiryOf(key, known)
+        : hasDeleteOf(key) || hasDeleteOf(key.object());
+  }
+
+  private boolean hasDeleteOf(Key key) {
+    return toldDeletes.getOrDefault(key, Set.of()).stream().anyMatch(dot -> has(key, dot));
+  }
+
+  private boolean hasExpiryOf(Key field, Map<Key, ListEntry> known) {
     return field.isPart()
-        && known.containsKey(field)
         && known.get(field).versions().stream()
             .map(one -> toldExpiries.get(new Expiry(field.object(), one.expiresAtMillis())))
             .anyMatch(dot -> dot != null && has(field.object(), dot));
