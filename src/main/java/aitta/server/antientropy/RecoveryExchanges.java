@@ -29,6 +29,8 @@ final class RecoveryExchanges {
     NONE,
     /** Everything, which may be nothing. */
     ALL,
+    /** Everything, and the peer's replica has restarted and waits to be verified. */
+    ALL_OF_UNVERIFIED,
     /** Everything, and the peer's replica had caught up. */
     ALL_OF_CAUGHT_UP
   }
@@ -65,6 +67,7 @@ final class RecoveryExchanges {
   private static final class Replica {
     private final Needs needs;
     private final Set<NodeId> caughtUp = new HashSet<>(); // of the completed
+    private final Set<NodeId> unverified = new HashSet<>(); // of the completed
     private final Set<NodeId> completed = new HashSet<>();
     private final Map<NodeId, Peer> peers = new HashMap<>();
 
@@ -91,7 +94,15 @@ final class RecoveryExchanges {
       boolean enough =
           owners >= needed(needs.owners().size() + 1)
               || needs.whole() && completed.containsAll(needs.owners());
-      return enough && all || needs.predecessor() != null && caughtUp.contains(needs.predecessor());
+      return enough && all || needs.predecessor() != null && hasAllOfFormerOwners();
+    }
+
+    /**
+     * [A, B] has become [A, C], and both A and B have restarted. Now nobody verifies B, and C can't
+     * verify A. But each earlier write was on both, so C lacks none once it has what both have.
+     */
+    private boolean hasAllOfFormerOwners() {
+      return caughtUp.contains(needs.predecessor()) || unverified.containsAll(helpers());
     }
   }
 
@@ -190,6 +201,8 @@ final class RecoveryExchanges {
     }
     if (gain == Gain.ALL_OF_CAUGHT_UP) {
       replica.caughtUp.add(attempt.peer());
+    } else if (gain == Gain.ALL_OF_UNVERIFIED) {
+      replica.unverified.add(attempt.peer());
     }
   }
 

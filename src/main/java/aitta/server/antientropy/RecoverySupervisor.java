@@ -324,8 +324,11 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
         || !isUnderOneEpoch(attempt.range(), completed)) {
       return RecoveryExchanges.Gain.NONE;
     }
-    return completed.peer().caughtUp()
-        ? RecoveryExchanges.Gain.ALL_OF_CAUGHT_UP
+    if (completed.peer().caughtUp()) {
+      return RecoveryExchanges.Gain.ALL_OF_CAUGHT_UP;
+    }
+    return completed.peer().incarnation() == 0
+        ? RecoveryExchanges.Gain.ALL_OF_UNVERIFIED
         : RecoveryExchanges.Gain.ALL;
   }
 

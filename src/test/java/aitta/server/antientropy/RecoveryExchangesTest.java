@@ -117,6 +117,24 @@ class RecoveryExchangesTest {
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "ALL_OF_UNVERIFIED, ALL_OF_UNVERIFIED, true",
+    "ALL_OF_UNVERIFIED, ALL, false",
+    "ALL, ALL_OF_UNVERIFIED, false",
+    "NONE, ALL_OF_UNVERIFIED, false"
+  })
+  void bothFormerOwnersAreEnoughIfTheyHaveOnlyRestarted(
+      Gain ofOwner, Gain ofPredecessor, boolean isEnough) {
+    exchanges.add(7, 70, List.of(N2), N3);
+    exchanges.add(8, 80, List.of(N2, N3), null);
+    for (Attempt attempt : exchanges.begin(0, ALL)) {
+      exchanges.ended(attempt, attempt.peer().equals(N2) ? ofOwner : ofPredecessor, 0);
+    }
+    assertThat(exchanges.hasCaughtUp(7)).isEqualTo(isEnough);
+    assertThat(exchanges.hasCaughtUp(8)).as("with three owners").isFalse();
+  }
+
   @Test
   void unreachableOwnersAreNotTried() {
     exchanges.add(7, 70, List.of(N2, N3), null);
