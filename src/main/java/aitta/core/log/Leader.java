@@ -63,6 +63,26 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
     return heir == null && isReady(log) && log.delivered == log.entries.lastIndex();
   }
 
+  /** See {@link RangeLog#isReplicated}. */
+  boolean isReplicated(RangeLog log) {
+    return peers.values().stream().anyMatch(peer -> !peer.isCopying() && peer.has() >= log.decided)
+        || isWithFormerOwner(log);
+  }
+
+  /**
+   * {A,B,C} has become {A,B} while B was behind, and B has yet to copy the table of A. Until it
+   * has, nothing is decided, and C keeps its table: that of A is not the only one.
+   */
+  private static boolean isWithFormerOwner(RangeLog log) {
+    Entries entries = log.entries;
+    return log.formerOwnerHas != null
+        && log.members.owners().size() > 1
+        && entries.at(log.decided).epoch() < log.state.epoch()
+        && entries.has(log.formerOwnerHas)
+        && entries.between(log.formerOwnerHas.index(), entries.lastIndex()).stream()
+            .allMatch(entry -> entry.content() == Entry.Content.NONE);
+  }
+
   private boolean isReady(RangeLog log) {
     return log.delivered >= first;
   }

@@ -55,6 +55,7 @@ public final class RangeLog {
   long delivered; // index of the last one given to the shell
   long everywhere; // index up to which all owners have the entries
   Map<NodeId, Promise> promises; // those of the other owners
+  Position formerOwnerHas; // as it has told since the start, in this epoch; else null
   int lossAcceptedIn; // epoch; 0 for none since the start
   long wakeAt = Long.MIN_VALUE / 2; // at once
   int trials; // since it last knew a leader, up to a few; they make its elections slower
@@ -150,12 +151,9 @@ public final class RangeLog {
         && entries.at(disk.safe()).term() == term;
   }
 
-  /** Whether another owner is known to have all that is decided. */
+  /** Whether another node is known to have all that is decided. */
   public boolean isReplicated() {
-    return phase instanceof Leader leader
-        ? leader.peers().values().stream()
-            .anyMatch(peer -> !peer.isCopying() && peer.has() >= decided)
-        : leader().isPresent();
+    return phase instanceof Leader leader ? leader.isReplicated(this) : leader().isPresent();
   }
 
   /** Size of the entries that it holds in memory. */

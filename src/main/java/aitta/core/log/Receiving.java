@@ -27,6 +27,9 @@ final class Receiving {
         && from.equals(follower.leader())) {
       Election.begin(log); // it has restarted
     }
+    if (body instanceof Recalled told && !log.members.owners().contains(from)) {
+      log.formerOwnerHas = told.isLost() ? null : told.has();
+    }
     if (body instanceof Recall recall) {
       Recalling.answer(log, from, message.term(), recall);
     } else if (log.phase instanceof Recalling recalling) {

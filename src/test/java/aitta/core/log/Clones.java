@@ -17,7 +17,14 @@ final class Clones {
       FIELDS.stream()
           .filter(
               f ->
-                  !List.of("random", "wakeAt", "trials", "disk", "held", "reaction")
+                  !List.of(
+                          "random",
+                          "wakeAt",
+                          "trials",
+                          "disk",
+                          "held",
+                          "reaction",
+                          "formerOwnerHas")
                       .contains(f.getName()))
           .toList();
 
