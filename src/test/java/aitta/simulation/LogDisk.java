@@ -39,9 +39,14 @@ final class LogDisk implements RowStore {
   }
 
   private final OpenDisk disk;
+  private final boolean recordsDamage;
   private final Faults faults;
 
-  LogDisk(OpenDisk disk) {
+  /**
+   * @param recordsDamage false for a flaw: a table that replaces another one is not put on disk
+   */
+  LogDisk(OpenDisk disk, boolean recordsDamage) {
+    this.recordsDamage = recordsDamage;
     this.disk = disk;
     this.faults = disk.disk().logFaults;
   }
@@ -110,7 +115,9 @@ final class LogDisk implements RowStore {
     if (faults.room == Room.NONE) {
       throw new DiskFullException("no room for " + table, null);
     }
-    disk.apply(table, seqNr, changes, note);
+    if (seqNr > 0 || recordsDamage) {
+      disk.apply(table, seqNr, changes, note);
+    }
   }
 
   @Override
@@ -120,7 +127,9 @@ final class LogDisk implements RowStore {
 
   @Override
   public void flush() {
-    disk.flush();
+    if (recordsDamage) {
+      disk.flush();
+    }
   }
 
   @Override

@@ -22,7 +22,10 @@ final class LogRows implements Rows {
 
   /** Index of the last applied entry. */
   private long applied() {
-    return disk.mark(table).map(mark -> new Input(mark.note()).getVarint()).orElse(0L);
+    return disk.mark(table)
+        .filter(mark -> mark.seqNr() > 0)
+        .map(mark -> new Input(mark.note()).getVarint())
+        .orElse(0L);
   }
 
   /**

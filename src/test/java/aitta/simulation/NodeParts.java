@@ -246,7 +246,7 @@ final class NodeParts {
     LogSetup setup =
         new LogSetup(
             node.id,
-            new LogDisk(disk),
+            new LogDisk(disk, cluster.flaw().recordsDamage()),
             node.clock,
             peers,
             new SplittableRandom(31 * cluster.seed() + node.id.hashCode() + disk.disk().start),

@@ -349,6 +349,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
             table,
             why.getMessage());
     table = shared.lost().replace(table);
+    LogTable.beginLost(table, shared.store());
     return true;
   }
 

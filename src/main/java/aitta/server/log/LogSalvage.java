@@ -143,7 +143,7 @@ final class LogSalvage {
   /** Whether a table has had an event, even if its mark cannot be read. */
   static boolean exists(RowStore store, TableId table) {
     try {
-      return store.mark(table).isPresent();
+      return store.mark(table).orElse(TableMark.NONE).seqNr() > 0;
     } catch (CorruptionException e) {
       return true;
     }

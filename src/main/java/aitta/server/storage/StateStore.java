@@ -150,7 +150,8 @@ public final class StateStore implements RowStore, AutoCloseable {
    *
    * <p>Blocks while flush and compaction are behind.
    *
-   * @param seqNr sequence number of the event with these changes; higher than all before
+   * @param seqNr sequence number of the event with these changes; higher than all before. 0 for
+   *     rows that a new table has before its first event
    * @param changes in order; a later change of a row wins
    * @param note see {@link TableMark#note}
    * @throws IllegalArgumentException if {@code seqNr} was applied before

@@ -45,7 +45,7 @@ final class TableState {
     if (dropped) {
       throw new IllegalStateException(table + " was dropped: what comes next is another table");
     }
-    if (seqNr <= seqNr()) {
+    if (mark != null && seqNr <= seqNr()) {
       throw new IllegalArgumentException(
           table + " has applied event " + seqNr() + " already, now comes " + seqNr);
     }

@@ -66,6 +66,17 @@ class StateStoreTest {
   }
 
   @Test
+  void aTableCanBeOnDiskBeforeItsFirstEvent() {
+    store.apply(TABLE, 0, List.of(put("a", "1")), NO_NOTE);
+    reopen();
+    assertThat(store.mark(TABLE)).contains(TableMark.NONE);
+    assertThatThrownBy(() -> store.apply(TABLE, 0, List.of(), NO_NOTE))
+        .isInstanceOf(IllegalArgumentException.class);
+    store.apply(TABLE, 1, List.of(), NO_NOTE);
+    assertThat(get(TABLE, "a")).isEqualTo("1");
+  }
+
+  @Test
   void tablesDoNotSeeEachOthersRows() {
     store.apply(TABLE, 1, List.of(put("a", "1")), NO_NOTE);
     store.apply(NEXT, 9, List.of(put("a", "2")), NO_NOTE);
