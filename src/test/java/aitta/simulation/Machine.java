@@ -4,7 +4,11 @@ import aitta.server.storage.RowStore;
 import aitta.server.storage.StorageSetup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.lang.reflect.Field;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.Actor;
+import org.apache.pekko.actor.ActorCell;
+import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.setup.Setup;
@@ -12,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.Persistence;
 
 /**
  * Actor system with simulated threads, timers and journal, used by one node of each run. Reused
@@ -136,6 +141,31 @@ final class Machine {
   /** Journal of the running process; null if none runs. */
   JournalWrites writes() {
     return writes;
+  }
+
+  /**
+   * Gives Pekko back all permits to replay events, as a new process has them.
+   *
+   * @return how many were in use
+   */
+  int resetPermits() {
+    var permitter = (ActorRefWithCell) Persistence.get(system).recoveryPermitter();
+    Actor actor = permitter.underlying() instanceof ActorCell cell ? cell.actor() : null;
+    if (actor == null) {
+      return 0; // nothing has replayed yet
+    }
+    try {
+      Field field =
+          actor
+              .getClass()
+              .getDeclaredField(actor.getClass().getName().replace('.', '$') + "$$usedPermits");
+      field.setAccessible(true);
+      int used = field.getInt(actor);
+      field.setInt(actor, 0);
+      return used;
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Pekko counts its permits elsewhere now", e);
+    }
   }
 
   void terminate() {

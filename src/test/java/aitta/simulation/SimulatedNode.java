@@ -211,6 +211,15 @@ final class SimulatedNode {
       machine.open(null, null);
       thaw();
       machine.order(killed::stop);
+      machine.resetPermits();
+    }
+  }
+
+  /** A replay takes no simulated time: a permit that is in use between two events is lost. */
+  void checkPermits() {
+    int lost = machine.resetPermits();
+    if (lost > 0) {
+      cluster.wrong(id + " has lost " + lost + " of its permits to replay events");
     }
   }
 

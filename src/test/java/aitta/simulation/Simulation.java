@@ -218,6 +218,7 @@ final class Simulation {
   }
 
   private void checkAtRest() {
+    present().forEach(SimulatedNode::checkPermits);
     readers.checkAtRest();
     for (Key key : plan.keys()) {
       Siblings held = held(cluster.ownersOf(key).get(0), key);

@@ -17,9 +17,12 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.persistence.JournalProtocol;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.RecoveryPermitter;
 import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
@@ -88,6 +91,7 @@ public final class RowLog extends BehaviorInterceptor<Object, Object> {
   private Behavior<Object> behavior; // the owner's
   private Owner owner;
   private boolean replaying; // the journal's answer to a replay is on its way
+  private boolean awaitsPermit; // to replay
   private TableId waiting; // table to start once a failed replay is over; null for none
   // Results of the current message
   private Behavior<Object> started;
@@ -160,6 +164,13 @@ public final class RowLog extends BehaviorInterceptor<Object, Object> {
       passOn();
       return follow(Behaviors.same(), events);
     }
+    if (message == RecoveryPermitter.RecoveryPermitGranted$.MODULE$) {
+      if (!awaitsPermit) {
+        returnPermit();
+        return Behaviors.same();
+      }
+      awaitsPermit = false;
+    }
     replaying |= message instanceof SnapshotProtocol.LoadSnapshotResult; // a replay follows
     replaying &= !isEndOfReplay(message);
     if (waiting != null && !replaying) {
@@ -179,6 +190,17 @@ public final class RowLog extends BehaviorInterceptor<Object, Object> {
       fail(unreadable);
     }
     return follow(after, events);
+  }
+
+  /**
+   * Returns a permit for which an earlier start has asked. Pekko has 50 for a node, and gets one
+   * back only from a behavior that has used it: once all are lost, no table starts any more.
+   */
+  private void returnPermit() {
+    Persistence.get(context.getSystem())
+        .recoveryPermitter()
+        .tell(
+            RecoveryPermitter.ReturnRecoveryPermit$.MODULE$, Adapter.toClassic(context.getSelf()));
   }
 
   /**
@@ -233,8 +255,15 @@ public final class RowLog extends BehaviorInterceptor<Object, Object> {
     Behavior<Object> fresh = started;
     started = null;
     next = null;
-    if (fresh != null || event == null) {
-      return fresh != null ? fresh : after;
+    if (fresh != null) {
+      if (events != null && after == Behaviors.same()) {
+        events.signalRestart(context); // one that still replays returns its permit
+      }
+      awaitsPermit = fresh instanceof Events;
+      return fresh;
+    }
+    if (event == null) {
+      return after;
     }
     return after == Behaviors.same()
         ? events.apply(context, event)

@@ -17,6 +17,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 /** Event log with an owner that a test controls. */
 public final class LogUnderTest implements RowLog.Owner {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final RowsChanged START = new RowsChanged(List.of(), new byte[0]);
+  private static final RowsChanged START_TWICE = new RowsChanged(List.of(), new byte[0]);
 
   private final BlockingQueue<Object> told = new LinkedBlockingQueue<>();
   private volatile Runnable restart;
@@ -37,7 +39,14 @@ public final class LogUnderTest implements RowLog.Owner {
                   restart = () -> log.start(table, this);
                   return Behaviors.receiveMessage(
                       event -> {
-                        log.append(event);
+                        if (event == START_TWICE) {
+                          context.getSelf().tell(START); // it comes before the permit to replay
+                        }
+                        if (event == START_TWICE || event == START) {
+                          restart.run();
+                        } else {
+                          log.append(event);
+                        }
                         return Behaviors.same();
                       });
                 }));
@@ -58,6 +67,12 @@ public final class LogUnderTest implements RowLog.Owner {
   public void onLogFailed(Throwable why) {
     told.add(why);
     restart.run();
+  }
+
+  /** Starts the log, and once more before it has begun to replay. */
+  LogUnderTest startTwice() {
+    actor.tell(START_TWICE);
+    return this;
   }
 
   /** Waits until the log is ready. */

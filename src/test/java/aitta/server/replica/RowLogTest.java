@@ -51,6 +51,17 @@ class RowLogTest {
     }
   }
 
+  /** Pekko lets 50 replays of a node run at once. */
+  @Test
+  void startsThatWereGivenUpLeaveOthersTheirTurn() {
+    try (TestSystem system = TestSystem.with(journal, dir)) {
+      LogUnderTest log = new LogUnderTest(system, TABLE).ready();
+      for (int round = 0; round < 100; round++) {
+        log.startTwice().ready();
+      }
+    }
+  }
+
   /** It is in the journal, and the rows before it can still be read. */
   @Test
   void anEventWaitsWhileTheDiskHasNoRoomForItsRows() {
