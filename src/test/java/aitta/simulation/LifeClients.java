@@ -58,6 +58,13 @@ final class LifeClients {
         new LifeWrites(
             cluster.nodes().size() == FieldScenes.MOST_NODES
                 && !StrongScenes.areOf(cluster.seed()));
+    // By the time a write is answered, a repair may have brought that owner what it lacked.
+    cluster.whenUninformed(
+        () -> writes.all.stream().filter(this::isOpen).forEach(this::notesForgotten));
+  }
+
+  private boolean isOpen(Sent sent) {
+    return !sent.isDone() && cluster.timeline().now() < sent.asked + TIMEOUT.toNanos();
   }
 
   void act(SplittableRandom random) {

@@ -3,6 +3,7 @@ package aitta.simulation;
 import aitta.server.log.LogTables;
 import aitta.server.log.StoredLogs;
 import aitta.server.storage.TableId;
+import aitta.server.storage.TableMark;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
@@ -142,14 +143,25 @@ final class LogFaults {
       leave(node, LogDisk.Room.ENOUGH);
       LogDisk.Faults faults = node.disk().logFaults;
       faults.atStep = () -> {};
-      boolean hadOnlyCopy =
-          faults
-              .damaged
-              .keySet()
-              .removeIf(table -> cluster.ownersOf(table.range()).equals(List.of(node)));
-      if (hadOnlyCopy && node.isUp()) {
+      List<TableId> onlyCopies =
+          faults.damaged.keySet().stream()
+              .filter(table -> cluster.ownersOf(table.range()).equals(List.of(node)))
+              .toList();
+      onlyCopies.forEach(faults.damaged::remove);
+      if (!node.isUp() || onlyCopies.isEmpty()) {
+        continue;
+      }
+      if (onlyCopies.stream().anyMatch(table -> lacksEvents(node, table))) {
+        crash.accept(node, 0L); // a salvage gives up what damage has kept from being replayed
+      } else {
         node.process().acceptLostLogs();
       }
     }
+  }
+
+  private static boolean lacksEvents(SimulatedNode node, TableId table) {
+    SimulatedDisk.Events events = node.disk().journal.get(table.persistenceId());
+    TableMark mark = node.process().state().disk().mark(table).orElse(TableMark.NONE);
+    return events != null && events.last() > mark.seqNr();
   }
 }

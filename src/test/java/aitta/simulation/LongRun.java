@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
-/** Runs many seeds and prints those that fail. */
+/** Runs many schedules and prints those that fail. */
 public final class LongRun {
   private static final int MAX_SHRUNK = 20;
 
@@ -21,8 +22,8 @@ public final class LongRun {
           .map(Stream::toList)
           .orElse(Plan.FIRST_SEEDS);
 
-  private final boolean allThemes;
-  private final long first;
+  private final LongFunction<Schedule> schedules;
+  private final boolean shrinks;
   private final long count;
   private final boolean tell;
   private final AtomicLong next = new AtomicLong();
@@ -30,25 +31,33 @@ public final class LongRun {
   private final AtomicInteger failures = new AtomicInteger();
   private final long started = System.nanoTime();
 
-  private LongRun(boolean allThemes, long first, long count, boolean tell) {
-    this.allThemes = allThemes;
-    this.first = first;
+  private LongRun(LongFunction<Schedule> schedules, boolean shrinks, long count, boolean tell) {
+    this.schedules = schedules;
+    this.shrinks = shrinks;
     this.count = count;
     this.tell = tell;
   }
 
   /**
-   * @param args first seed, number of seeds, number of threads; any fourth argument prints the
-   *     trace of each run. With {@code all} before them, the first seed counts from each of {@link
-   *     #THEMES} in turns, and findings are neither shrunk nor end the run.
+   * @param args first {@link Schedule}, number of them, number of threads; any fourth argument
+   *     prints the whole trace of each run, unshrunk. With {@code all} before them, the first is a
+   *     number that counts from each of {@link #THEMES} in turns; with {@code near}, it is that of
+   *     a variation of each {@link Finding} in turns, and {@code 0/1/1} varies each twice more.
+   *     Then findings are neither shrunk nor end the run.
    */
   public static void main(String[] args) throws InterruptedException {
-    boolean allThemes = args[0].equals("all");
-    List<String> rest = List.of(args).subList(allThemes ? 1 : 0, args.length);
+    boolean isSearch = args[0].equals("all") || args[0].equals("near");
+    List<String> rest = List.of(args).subList(isSearch ? 1 : 0, args.length);
     LogSilencer.logs();
-    LongRun run =
-        new LongRun(
-            allThemes, Long.parseLong(rest.get(0)), Long.parseLong(rest.get(1)), rest.size() > 3);
+    Schedule first = Schedule.parse(rest.get(0));
+    LongFunction<Schedule> schedules =
+        switch (args[0]) {
+          case "all" -> number -> ofThemes(first.seed(), number);
+          case "near" -> nearFindings(first);
+          default -> number -> new Schedule(first.seed() + number * STEP, first.variations());
+        };
+    boolean tell = rest.size() > 3;
+    LongRun run = new LongRun(schedules, !isSearch && !tell, Long.parseLong(rest.get(1)), tell);
     Thread[] threads = new Thread[Integer.parseInt(rest.get(2))];
     for (int i = 0; i < threads.length; i++) {
       threads[i] = new Thread(run::work);
@@ -58,19 +67,20 @@ public final class LongRun {
       thread.join();
     }
     System.out.printf(
-        "%d seeds, %d of them wrong, %.1f s%n", run.done.get(), run.failures.get(), run.seconds());
+        "%d schedules, %d of them wrong, %.1f s%n",
+        run.done.get(), run.failures.get(), run.seconds());
   }
 
   private void work() {
     World world = new World();
     long number = next.getAndIncrement();
-    while (number < count && (allThemes || failures.get() < MAX_SHRUNK)) {
-      long seed = seed(number);
+    while (number < count && (!shrinks || failures.get() < MAX_SHRUNK)) {
+      Schedule schedule = schedules.apply(number);
       try {
-        run(world, seed);
+        run(world, schedule);
       } catch (RuntimeException | AssertionError e) {
         failures.incrementAndGet();
-        System.out.println(seed + ": threw " + e);
+        System.out.println(schedule + ": threw " + e);
         e.printStackTrace();
         world.close(); // it may hold what the run has left
         world = new World();
@@ -81,19 +91,40 @@ public final class LongRun {
     world.close();
   }
 
-  private long seed(long number) {
+  private static Schedule ofThemes(long first, long number) {
     int themes = THEMES.size();
-    return allThemes
-        ? THEMES.get((int) (number % themes)) + first + number / themes * STEP
-        : first + number * STEP;
+    return Schedule.of(THEMES.get((int) (number % themes)) + first + number / themes * STEP);
   }
 
-  private void run(World world, long seed) {
-    Simulation.Result result = Simulation.run(world, Plan.of(seed), Flaw.NONE);
+  private static LongFunction<Schedule> nearFindings(Schedule first) {
+    List<Schedule> found =
+        Finding.all().stream()
+            .map(Finding::schedule)
+            .filter(one -> THEMES.contains(themeOf(one.seed())))
+            .toList();
+    return number -> {
+      Schedule near = found.get((int) (number % found.size()));
+      near = near.varied(first.seed() + number / found.size());
+      for (long further : first.variations()) {
+        near = near.varied(further);
+      }
+      return near;
+    };
+  }
+
+  /** Seeds before the first theme count as of that one. */
+  private static long themeOf(long seed) {
+    return Plan.FIRST_SEEDS.stream()
+        .filter(first -> first <= seed)
+        .reduce(Plan.FIRST_SEED_WITH_ALL, Math::max);
+  }
+
+  private void run(World world, Schedule schedule) {
+    Simulation.Result result = Simulation.run(world, schedule.plan(), Flaw.NONE);
     if (result.isWrong()) {
       failures.incrementAndGet();
-      System.out.println(seed + ": " + result.wrong().get(0));
-      if (!allThemes) {
+      System.out.println(schedule + ": " + result.wrong().get(0));
+      if (shrinks) {
         System.out.println(Shrinker.shrink(world, Flaw.NONE, result).describe() + "\n");
       }
     }
@@ -103,11 +134,11 @@ public final class LongRun {
     }
   }
 
-  private void report(int seeds) {
-    if (seeds % Math.max(100, Math.min(10_000, count / 10)) == 0) {
+  private void report(int runs) {
+    if (runs % Math.max(100, Math.min(10_000, count / 10)) == 0) {
       System.out.printf(
-          "%d seeds, %.1f s, CPU time of this thread %.1f s%n",
-          seeds, seconds(), ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9);
+          "%d schedules, %.1f s, CPU time of this thread %.1f s%n",
+          runs, seconds(), ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9);
     }
   }
 

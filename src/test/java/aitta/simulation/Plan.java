@@ -260,6 +260,15 @@ record Plan(
     Action as(Kind other) {
       return new Action(atMillis, other, number, key, owner, lastsMillis);
     }
+
+    Action at(long millis) {
+      return new Action(millis, kind, number, key, owner, lastsMillis);
+    }
+
+    /** The same, with all that is left open drawn from another number. */
+    Action drawn(long other) {
+      return new Action(atMillis, kind, other, key, owner, lastsMillis);
+    }
   }
 
   private static final String[] BUCKETS = {"beside", "register", "plain", "latest"};

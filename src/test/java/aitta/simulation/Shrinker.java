@@ -2,6 +2,7 @@ package aitta.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Shrinks a failing plan: leaves out actions by halves, quarters and so on, then nodes and keys, as
@@ -9,6 +10,7 @@ import java.util.List;
  */
 final class Shrinker {
   private static final int MAX_RUNS = 400;
+  private static final int WORDS_COMPARED = 8;
 
   private final World world;
   private final Flaw flaw;
@@ -21,7 +23,7 @@ final class Shrinker {
     this.smallest = wrong;
   }
 
-  /** Result of the smallest plan found that still fails, in whatever way. */
+  /** Result of the smallest plan found that still fails in the same way. */
   static Simulation.Result shrink(World world, Flaw flaw, Simulation.Result wrong) {
     Shrinker shrinker = new Shrinker(world, flaw, wrong);
     int before;
@@ -59,9 +61,18 @@ final class Shrinker {
   private boolean isWrong(Plan plan) {
     runs++;
     Simulation.Result result = Simulation.run(world, plan, flaw);
-    if (result.isWrong()) {
+    boolean isSame = result.isWrong() && kindOf(result).equals(kindOf(smallest));
+    if (isSame) {
       smallest = result;
     }
-    return result.isWrong();
+    return isSame;
+  }
+
+  /** The first words of a finding, without numbers and names that a smaller plan changes. */
+  private static List<String> kindOf(Simulation.Result result) {
+    return Stream.of(result.wrong().get(0).split(" "))
+        .filter(word -> word.matches("[a-z]+[:,]?"))
+        .limit(WORDS_COMPARED)
+        .toList();
   }
 }

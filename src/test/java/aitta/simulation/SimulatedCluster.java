@@ -66,6 +66,7 @@ final class SimulatedCluster {
   private final QuorumWatch watch;
   private DecisionTrigger trigger;
   private SimulatedBackup backup; // null in runs without
+  private Runnable whenUninformed = () -> {};
   private double slowDisk;
   private final long maxHintBytes;
   private final ReplicaState.Limits limits;
@@ -370,7 +371,14 @@ final class SimulatedCluster {
         && answer instanceof OwnerMessage.Voted voted
         && voted.reply() instanceof Acceptor.Sealed) {
       trigger.accepted(by, to, accept.next());
+    } else if (answer instanceof PeerMessage.DigestReply digest && !digest.caughtUp()) {
+      whenUninformed.run();
     }
+  }
+
+  /** Sets what to do whenever an owner tells of versions though it has not caught up. */
+  void whenUninformed(Runnable then) {
+    whenUninformed = then;
   }
 
   /** Called for every question on arrival. */

@@ -50,7 +50,7 @@
  *   <li>At any moment, every possible strict quorum knows what a strict quorum acknowledged ({@link
  *       aitta.simulation.QuorumWatch}).
  *   <li>Every run comes to rest: all replicas caught up, no hints or open questions left, every
- *       request answered once, no failed part.
+ *       request answered once, no failed part, no permit to replay events lost.
  * </ul>
  *
  * <p>Siblings that are too large to be joined stay apart until a client merges them.
@@ -62,7 +62,8 @@
  *
  * <p>A failing plan is shrunk ({@link aitta.simulation.Shrinker}) and printed with its trace.
  * {@link aitta.simulation.FlawsTest} makes deliberate mistakes, and the simulation must find each;
- * {@link aitta.simulation.FoundSeedsTest} repeats runs that once failed.
+ * {@link aitta.simulation.FoundSeedsTest} repeats runs that once failed; a {@link
+ * aitta.simulation.Schedule} can vary them.
  *
  * <p>The build runs 3,000 seeds, and 600 with strong buckets; {@code mvn test -Dtest=SimulationTest
  * -Daitta.simulation.schedules=N} sets another number. For long runs, use {@link
