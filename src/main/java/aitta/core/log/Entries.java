@@ -35,6 +35,15 @@ final class Entries {
     return from == to ? base : shared.get(to - 1).at();
   }
 
+  /** Position of the last entry that is not empty, or else the base. */
+  Position lastWithContent() {
+    long index = lastIndex();
+    while (index > base.index() && get(index).content() == Entry.Content.NONE) {
+      index--;
+    }
+    return at(index);
+  }
+
   long bytes() {
     return bytes;
   }

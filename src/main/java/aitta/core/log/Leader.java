@@ -74,13 +74,10 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
    * has, nothing is decided, and C keeps its table: that of A is not the only one.
    */
   private static boolean isWithFormerOwner(RangeLog log) {
-    Entries entries = log.entries;
     return log.formerOwnerHas != null
         && log.members.owners().size() > 1
-        && entries.at(log.decided).epoch() < log.state.epoch()
-        && entries.has(log.formerOwnerHas)
-        && entries.between(log.formerOwnerHas.index(), entries.lastIndex()).stream()
-            .allMatch(entry -> entry.content() == Entry.Content.NONE);
+        && log.entries.at(log.decided).epoch() < log.state.epoch()
+        && log.formerOwnerHas.compareTo(log.entries.lastWithContent()) >= 0;
   }
 
   private boolean isReady(RangeLog log) {

@@ -34,6 +34,12 @@ class ReplicatedTest {
   }
 
   @Test
+  void itMayHaveAnEntryMoreThatWasNeverDecided() {
+    lead(TWO_LEFT, new Position(1, 1, 10));
+    assertThat(log.isReplicated()).isTrue();
+  }
+
+  @Test
   void formerOwnerThatLacksAnEntryDoesNotCount() {
     lead(TWO_LEFT, SIX);
     assertThat(log.isReplicated()).isFalse();
@@ -64,7 +70,8 @@ class ReplicatedTest {
       Position has = sent.to().equals(C) ? ofFormerOwner : SIX;
       if (sent.message().body() instanceof Recall recall) {
         answer(sent, new Recalled(recall.id(), has, has, false, false), now);
-      } else if (sent.message().body() instanceof RequestVote request) {
+      } else if (sent.message().body() instanceof RequestVote request
+          && has.compareTo(request.last()) <= 0) {
         answer(sent, new Vote(request.isTrial()), now);
       }
     }
