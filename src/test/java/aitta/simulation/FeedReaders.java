@@ -154,6 +154,7 @@ final class FeedReaders {
                     () -> reader + " at " + owner.id + ": " + cursor.place() + ", " + changes);
                 if (!isAtRest && !reader.isStrong) {
                   changes.changes().forEach(one -> lost.told(owner, one));
+                  keysOf(reader).forEach(key -> lost.passedOver(owner, key.object()));
                 }
                 Cursor next = new Cursor(changes.at(), known(owner, cursor.known(), changes));
                 if (!changes.more()) {

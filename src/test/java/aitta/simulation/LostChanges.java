@@ -42,6 +42,17 @@ final class LostChanges {
     }
   }
 
+  /** Notes by which times to live an owner passes over the fields of an object, as expired. */
+  void passedOver(SimulatedNode owner, Key object) {
+    if (object.bucket().equals(FieldScenes.BUCKET)) {
+      for (Version version : owner.process().state().held(object).versions()) {
+        if (version.expiresAtMillis() != 0 && version.expiresAtMillis() <= owner.clock.millis()) {
+          toldDeletes.computeIfAbsent(object, any -> new HashSet<>()).add(version.dot());
+        }
+      }
+    }
+  }
+
   boolean has(Key key, Dot dot) {
     return cluster.ledger().mayBeLost(key, dot) && isUnknown(key, dot);
   }

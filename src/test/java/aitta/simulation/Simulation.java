@@ -6,6 +6,7 @@ import aitta.core.version.Version;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** Runs one plan, then heals all faults and checks that the cluster comes to rest. */
 final class Simulation {
@@ -137,7 +138,7 @@ final class Simulation {
         plan.keys().forEach(clients::mergeCrowd);
       }
       boolean lostToo = faults.hasLostDisk() && (cluster.isMoving() || plan.replicas() == 2);
-      boolean few = lostToo || cluster.isMoving() && plan.replicas() == 2;
+      boolean few = lostToo || cluster.isMoving() && (plan.replicas() == 2 || haveTwoRestarted());
       if (steps >= MAX_REST_STEPS / 3 && few) {
         // Too few nodes are left to verify the others: one has lost its disk, or is one of two
         // owners and new.
@@ -158,6 +159,13 @@ final class Simulation {
     if (cluster.wrong().isEmpty()) {
       checkAtRest();
     }
+  }
+
+  /** Whether a range has just two owners, and both have restarted. */
+  private boolean haveTwoRestarted() {
+    return IntStream.of(cluster.ranges())
+        .mapToObj(cluster::ownersOf)
+        .anyMatch(two -> two.size() == 2 && two.stream().allMatch(one -> one.starts() > 1));
   }
 
   private List<SimulatedNode> present() {
