@@ -147,6 +147,9 @@ final class Simulation {
             .filter(SimulatedNode::isUp)
             .forEach(node -> node.process().acceptLossWhereNotCaughtUp());
       }
+      if (steps == MAX_REST_STEPS / 3 && cluster.isMoving()) {
+        acceptLostLogsOfSingleOwners();
+      }
       unsettled = whatIsUnsettled();
     }
     if (unsettled != null && cluster.wrong().isEmpty()) {
@@ -159,6 +162,17 @@ final class Simulation {
     if (cluster.wrong().isEmpty()) {
       checkAtRest();
     }
+  }
+
+  /**
+   * An owner that drops its damaged table just as it becomes the only one can't know that it has
+   * decided nothing alone. The former owner has everything, and stays: no loss is excused.
+   */
+  private void acceptLostLogsOfSingleOwners() {
+    IntStream.of(cluster.ranges())
+        .mapToObj(cluster::ownersOf)
+        .filter(owners -> owners.size() == 1 && owners.get(0).isUp())
+        .forEach(owners -> owners.get(0).process().acceptLostLogs());
   }
 
   /** Whether a range has just two owners, and both have restarted. */
