@@ -116,9 +116,13 @@ final class NumberLife {
 
   /** The versions that are live, but for those that a write has left of an earlier number. */
   private List<Version> present(long nowMillis) {
-    return versions.stream()
-        .filter(one -> isLive(one, nowMillis) && (lives.of(one) == null || !lives.of(one).isCut()))
-        .toList();
+    return versions.stream().filter(one -> isLive(one, nowMillis) && !isCut(one)).toList();
+  }
+
+  /** A total without a life of its own is cut with that of the value to which it was added. */
+  private boolean isCut(Version version) {
+    Life own = lives.of(version);
+    return own == null ? expiryOf(version) != 0 && lives.expiresAtMillis() == 0 : own.isCut();
   }
 
   /**

@@ -194,6 +194,22 @@ class NumberLifeTest {
     assertThat(read(1_900)).isEqualTo("1 until 2000");
   }
 
+  /** The value of b and the delete of c have each missed the other, and the last addition. */
+  @Test
+  void anAdditionBesideAValueThatADeleteHasLeftKeepsItsTimeToLive() {
+    a.add(5, 100, 1_000);
+    exchange();
+    b.write(Writes.until(Writes.put(KEY, "100"), 2_000), 200);
+    Owner c = new Owner(1L << 42);
+    c.held = a.held;
+    a.add(1, 300, 3_000);
+    c.write(Writes.delete(KEY), 400);
+    a.held = a.held.join(c.held);
+    exchange();
+    a.add(1, 500, 4_000);
+    assertThat(read(4_000)).isEqualTo("nothing");
+  }
+
   /** Beside a value or a total, a field brings tombstones without their context. */
   private void aHearsByAField() {
     a.held = a.held.join(Siblings.EMPTY.withObject(b.held).related().ends());
