@@ -13,7 +13,7 @@ final class Epochs {
     if (next.epoch() > log.state.epoch()) {
       log.promises = next.epoch() == log.state.epoch() + 1 ? ofVoters(log, next) : Map.of();
       log.members = next;
-      log.formerOwnerHas = null;
+      log.formerOwnerHas = Map.of();
       log.forgetStrangers();
       log.state = log.state.epoch(next.epoch());
       if (log.phase instanceof Recalling) {

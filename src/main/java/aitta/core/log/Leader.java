@@ -74,10 +74,12 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
    * has, nothing is decided, and C keeps its table: that of A is not the only one.
    */
   private static boolean isWithFormerOwner(RangeLog log) {
-    return log.formerOwnerHas != null
-        && log.members.owners().size() > 1
+    return log.members.owners().size() > 1
         && log.entries.at(log.decided).epoch() < log.state.epoch()
-        && log.formerOwnerHas.compareTo(log.entries.lastWithContent()) >= 0;
+        && log.formerOwnerHas.entrySet().stream()
+            .filter(
+                has -> !log.isGone(has.getKey()) && log.members.remaining().contains(has.getKey()))
+            .anyMatch(has -> has.getValue().compareTo(log.entries.lastWithContent()) >= 0);
   }
 
   private boolean isReady(RangeLog log) {

@@ -55,7 +55,7 @@ public final class RangeLog {
   long delivered; // index of the last one given to the shell
   long everywhere; // index up to which all owners have the entries
   Map<NodeId, Promise> promises; // those of the other owners
-  Position formerOwnerHas; // as it has told since the start, in this epoch; else null
+  Map<NodeId, Position> formerOwnerHas = Map.of(); // as told in this epoch, since both started
   int lossAcceptedIn; // epoch; 0 for none since the start
   long wakeAt = Long.MIN_VALUE / 2; // at once
   int trials; // since it last knew a leader, up to a few; they make its elections slower

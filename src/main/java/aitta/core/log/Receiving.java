@@ -6,6 +6,7 @@ import aitta.core.log.Message.Recalled;
 import aitta.core.log.Message.RequestVote;
 import aitta.core.log.Message.Signal;
 import aitta.core.model.NodeId;
+import java.util.Map;
 
 /**
  * What an owner does with any message before its phase sees it: compares epochs and terms, and
@@ -28,7 +29,9 @@ final class Receiving {
       Election.begin(log); // it has restarted
     }
     if (body instanceof Recalled told && !log.members.owners().contains(from)) {
-      log.formerOwnerHas = told.isLost() ? null : told.has();
+      log.formerOwnerHas = told.isLost() ? Map.of() : Map.of(from, told.has());
+    } else if (body instanceof Recall && log.formerOwnerHas.containsKey(from)) {
+      log.formerOwnerHas = Map.of(); // it has restarted, perhaps without its table
     }
     if (body instanceof Recall recall) {
       Recalling.answer(log, from, message.term(), recall);

@@ -45,6 +45,22 @@ class ReplicatedTest {
     assertThat(log.isReplicated()).isFalse();
   }
 
+  @Test
+  void formerOwnerCountsOnlyWhileItCanBeReached() {
+    lead(TWO_LEFT, NINE);
+    log.on(new Fact.PeerGone(C), 0);
+    assertThat(log.isReplicated()).isFalse();
+    log.on(new Fact.PeerBack(C), 0);
+    assertThat(log.isReplicated()).isTrue();
+  }
+
+  @Test
+  void formerOwnerThatHasRestartedMayHaveLostItsTable() {
+    lead(TWO_LEFT, NINE);
+    log.on(new Fact.Received(C, new Message(2, 0, new Recall(7, false, Position.START))), 0);
+    assertThat(log.isReplicated()).isFalse();
+  }
+
   /** It decides alone, and then the former owner gives up its table. */
   @Test
   void singleOwnerHasTheOnlyCopy() {
