@@ -348,8 +348,8 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
             table.range(),
             table,
             why.getMessage());
-    table = shared.lost().replace(table);
-    LogTable.beginLost(table, shared.store());
+    table = shared.lost().replace(table, next -> LogTable.beginLost(next, shared.store()));
+    shared.store().flush();
     return true;
   }
 

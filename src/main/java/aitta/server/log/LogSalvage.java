@@ -92,7 +92,7 @@ final class LogSalvage {
       }
       List<RowChange> changes = new ArrayList<>();
       if (objects.isOver()) {
-        shared.lost().replace(damaged);
+        shared.lost().replace(damaged, filled -> {});
         store.flush(); // else a crash brings it back, and nobody drops it again
         changes.add(RowChange.put(LogTable.STATE, copy.get(LogTable.SALVAGED)));
         changes.add(RowChange.delete(LogTable.SALVAGED));

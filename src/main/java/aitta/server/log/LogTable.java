@@ -93,16 +93,15 @@ final class LogTable {
   }
 
   /**
-   * Puts a table on disk before its first event, in place of one that was dropped. Else a crash
-   * would bring an earlier one into use, and leave events of this one in the journal: whatever gets
-   * its name next would take them for its own. Waits for the disk.
+   * Makes a table in place of a damaged one. It has to be flushed before its first event. Else a
+   * crash would bring an earlier one into use, and leave events of this one in the journal:
+   * whatever gets its name next would take them for its own.
    */
   static void beginLost(TableId table, RowStore store) {
     if (store.mark(table).isEmpty()) {
       RowChange state = RowChange.put(STATE, LogFormat.encode(HardState.fresh().lost()));
       store.apply(table, 0, List.of(state), TableMark.NONE.note());
     }
-    store.flush();
   }
 
   /** Reads the row {@link #MILLIS}, which may be null. */

@@ -50,11 +50,14 @@ public final class LostLogs {
    * Gives up the damaged table of a log, and returns an empty one. The loss is on disk first: else
    * the log could take itself for a new one after a crash. Blocks on the disk.
    *
+   * @param begin makes the next table, before this one is dropped: a log without any would go back
+   *     to its first
    * @throws UncheckedIOException if that fails; the table stays
    */
-  synchronized TableId replace(TableId damaged) {
+  synchronized TableId replace(TableId damaged, Consumer<TableId> begin) {
     ranges.add(damaged.range());
     disk.accept(Set.copyOf(ranges));
+    begin.accept(damaged.next());
     return tables.apply(damaged);
   }
 
