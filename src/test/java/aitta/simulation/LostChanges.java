@@ -3,10 +3,12 @@ package aitta.simulation;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.peer.RangeMessage;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -21,6 +23,7 @@ final class LostChanges {
   private final SimulatedCluster cluster;
   private final Map<Expiry, Dot> toldExpiries = new HashMap<>(); // versions that have set them
   private final Map<Key, Set<Dot>> toldDeletes = new HashMap<>(); // that the ledger does not keep
+  private final Map<Key, Set<Dot>> hiddenBy = new HashMap<>(); // of fields: times to live
 
   LostChanges(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -47,10 +50,22 @@ final class LostChanges {
     if (object.bucket().equals(FieldScenes.BUCKET)) {
       for (Version version : owner.process().state().held(object).versions()) {
         if (version.expiresAtMillis() != 0 && version.expiresAtMillis() <= owner.clock.millis()) {
-          toldDeletes.computeIfAbsent(object, any -> new HashSet<>()).add(version.dot());
+          hiddenFields(owner, object)
+              .forEach(
+                  field ->
+                      hiddenBy.computeIfAbsent(field, any -> new HashSet<>()).add(version.dot()));
         }
       }
     }
+  }
+
+  private static List<Key> hiddenFields(SimulatedNode owner, Key object) {
+    NodeState state = owner.process().state();
+    Siblings row = state.held(object);
+    return state.parts(object).entrySet().stream()
+        .filter(field -> !field.getValue().withObject(row).hasLive(owner.clock.millis()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   boolean has(Key key, Dot dot) {
@@ -61,7 +76,10 @@ final class LostChanges {
   boolean hasEndOf(Key key, Map<Key, ListEntry> known) {
     return known.containsKey(key)
         ? hasExpiryOf(key, known)
-        : hasDeleteOf(key) || hasDeleteOf(key.object());
+        : hasDeleteOf(key)
+            || hasDeleteOf(key.object())
+            || hiddenBy.getOrDefault(key, Set.of()).stream()
+                .anyMatch(dot -> has(key.object(), dot));
   }
 
   private boolean hasDeleteOf(Key key) {

@@ -175,9 +175,16 @@ final class Simulation {
         .forEach(owners -> owners.get(0).process().acceptLostLogs());
   }
 
-  /** Whether a range has just two owners, and both have restarted. */
+  /** Whether a range has just two owners, one of them new, and both have restarted. */
   private boolean haveTwoRestarted() {
     return IntStream.of(cluster.ranges())
+        .filter(
+            range ->
+                !cluster
+                    .bootstrapped()
+                    .replicaSetOf(range)
+                    .owners()
+                    .containsAll(cluster.decidedSets().newest(range).owners()))
         .mapToObj(cluster::ownersOf)
         .anyMatch(two -> two.size() == 2 && two.stream().allMatch(one -> one.starts() > 1));
   }
