@@ -43,10 +43,15 @@ final class FeedFlaws {
                     ? new RangeMessage.Changes(fetch.id(), List.of(), fetch.after(), false)
                     : reply));
     all.put(
+        "a reader that is behind goes on at another owner as if it had been at the end",
+        Flaw.asked((node, question, reply) -> after(question, at -> at.movedTo(at.number()))));
+    all.put(
         "readers are not told that deletes are forgotten",
         Flaw.asked(
             (node, question, reply) ->
-                after(question, at -> new Place(at.start(), at.number(), Long.MAX_VALUE))));
+                after(
+                    question,
+                    at -> new Place(at.start(), at.number(), Long.MAX_VALUE, at.provisional()))));
   }
 
   private static Question after(Question question, UnaryOperator<Place> change) {

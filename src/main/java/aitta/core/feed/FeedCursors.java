@@ -17,7 +17,8 @@ import javax.crypto.Mac;
  * Encodes cursors as opaque texts of {@code A-Za-z0-9-_}, and checks and decodes them. Their keyed
  * checksum fits one bucket of one cluster. Safe for use by many threads.
  *
- * <p>Some 12 bytes a range. An id of a log start is written once, however many ranges have it.
+ * <p>Some 12 bytes a range. An id of a log start is written once, however many ranges have it. What
+ * provisional places need follows at the end, and only if there are any.
  */
 public final class FeedCursors {
   private static final int FORMAT = 1;
@@ -48,6 +49,9 @@ public final class FeedCursors {
       if (place.began() != 0) {
         out.putVarint(place.began());
       }
+    }
+    if (cursor.places().stream().anyMatch(Place::isProvisional)) {
+      cursor.places().forEach(one -> out.putVarint(one.isProvisional() ? one.complete() + 1 : 0));
     }
     byte[] content = out.toBytes();
     out.putRaw(checksum(bucket, content));
@@ -98,7 +102,14 @@ public final class FeedCursors {
       long number = in.getVarint();
       places.add(new Place(starts.get(start), number, (head & 1) == 0 ? 0 : in.getVarint()));
     }
+    places.replaceAll(place -> withComplete(place, in.optional().getVarint() - 1));
     return new FeedCursor(strong, part, places);
+  }
+
+  private static Place withComplete(Place place, long complete) {
+    return complete < 0
+        ? place
+        : new Place(place.start(), complete, place.began()).pausedAt(place.number());
   }
 
   private byte[] checksum(String bucket, byte[] content) {

@@ -152,12 +152,13 @@ public record KnownPlaces(
     if (given.start() == 0) {
       return new Place(start, 0, next).movedTo(Math.min(given.number(), next));
     }
-    long number = ownNumber(given.start(), given.number(), next);
+    long complete = ownNumber(given.start(), given.complete(), next);
+    long number = given.start() == start ? Math.min(given.number(), next) : complete;
     long began = given.began() == 0 ? 0 : ownNumber(given.start(), given.began(), next);
     if (Math.max(number, began) < floorOf(bucket)) {
       return null;
     }
-    return new Place(start, 0, began).movedTo(number);
+    return new Place(start, 0, began).movedTo(complete).pausedAt(number);
   }
 
   /**

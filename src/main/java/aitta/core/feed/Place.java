@@ -4,12 +4,18 @@ package aitta.core.feed;
  * Where a reader is in the changes of one range: it has been told all that are numbered below
  * {@code number}. Only owners make places, and know what one of another owner means here.
  *
+ * <p>Short of the end, that is less than all that the owner had at that number. Key K has number 5
+ * at A, changes again, and moves to 90. A reader that has come from 0 to 50 knows nothing of K. If
+ * 90 is lost with the disk of A, K is where it was, at all owners. So only the place at which the
+ * reader was last at the end, {@link #complete}, counts under another start.
+ *
  * @param start id of the log start under which the owner has told the number; 0 for no owner
  * @param number of the next change there, see {@link #numberOf}
- * @param began of a first read, from {@link #BEGINNING} on: the next number when that began; 0
- *     afterwards
+ * @param began of a first read, from {@link #BEGINNING} on: the next number when that began; 0 once
+ *     it has reached the end
+ * @param provisional distance from {@link #complete} to {@code number}
  */
-public record Place(long start, long number, long began) {
+public record Place(long start, long number, long began, long provisional) {
   private static final int POSITION_BITS = 20;
 
   /** Before everything there is: who goes on from here is told of each key once. */
@@ -22,7 +28,29 @@ public record Place(long start, long number, long began) {
     this(start, number, 0);
   }
 
-  /** Returns where the reader is once it has been told everything below {@code next}. */
+  public Place(long start, long number, long began) {
+    this(start, number, began, 0);
+  }
+
+  /** Number at which the owner had nothing that is newer than what the reader was told. */
+  public long complete() {
+    return number - provisional;
+  }
+
+  /** Whether the reader would have to go back at another owner, or after a restart of this one. */
+  public boolean isProvisional() {
+    return provisional > 0;
+  }
+
+  /** As {@link #movedTo}, where changes follow that the owner may yet lose. */
+  public Place pausedAt(long next) {
+    return new Place(start, next, began, next - complete());
+  }
+
+  /**
+   * Returns where the reader is once it has been told everything below {@code next}, and nothing
+   * follows, or only what is decided.
+   */
   public Place movedTo(long next) {
     return new Place(start, next, next < began ? began : 0);
   }

@@ -18,6 +18,8 @@
  *       place or behind it, the reader will be told; if not, it was told by the owner before.
  *   <li>A number means something only with the id of the log's start. After a crash the last events
  *       may be gone, and others get their numbers.
+ *   <li>A key that changes moves to the end, and that change may be lost. So under another start a
+ *       reader goes on from where it was last at the end.
  *   <li>A reader that may have missed a delete is refused once that is forgotten. In a first read
  *       only deletes count that came after its beginning: it was told of nothing before.
  * </ul>

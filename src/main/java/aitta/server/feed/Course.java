@@ -25,6 +25,7 @@ final class Course {
   private final Reader reader;
   private final Set<NodeId> tried =
       new HashSet<>(); // owners that have refused since the last answer
+  private final Set<NodeId> strangers = new HashSet<>(); // have not given its provisional place
   private final List<Course> followers = new ArrayList<>();
   private Place at;
   private NodeId owner; // the one that is asked, or was last; null at first
@@ -78,16 +79,33 @@ final class Course {
    * Chooses the owner to ask.
    *
    * @param candidates owners in reach, the best first
-   * @param preferred to be asked before the present one; null for none
+   * @param preferred to be asked before the present one, once it has reached the end there; null
+   *     for none
    * @return null if all have refused
    */
   NodeId choose(List<NodeId> candidates, NodeId preferred) {
-    for (NodeId first : new NodeId[] {preferred, owner}) {
-      if (first != null && candidates.contains(first) && !tried.contains(first)) {
-        return first;
-      }
+    List<NodeId> left = new ArrayList<>(candidates);
+    left.removeAll(tried);
+    if (!strangers.containsAll(left)) {
+      left.removeAll(strangers);
     }
-    return candidates.stream().filter(one -> !tried.contains(one)).findFirst().orElse(null);
+    if (left.contains(preferred) && !at.isProvisional()) {
+      return preferred;
+    }
+    return left.contains(owner) ? owner : left.stream().findFirst().orElse(null);
+  }
+
+  /**
+   * Passes over an answer by which it would go back, once for each owner: another one may have
+   * given its place. Else a client that comes back to one node after the other might never get to
+   * the end.
+   *
+   * @return false if it has to take the answer
+   */
+  boolean passesOver(Place next) {
+    boolean passes = at.isProvisional() && turnsTo(next) && strangers.add(owner);
+    isKnown |= passes;
+    return passes;
   }
 
   /**
@@ -144,6 +162,7 @@ final class Course {
     failingNanos = 0;
     isResting = false;
     tried.clear();
+    strangers.clear();
   }
 
   /** Counts how often in a row it has not met the course of all at the end of the range. */

@@ -94,7 +94,14 @@ final class FollowedBucket {
     if (course.reader() != null) {
       course.reader().isAnswered(ask);
     }
-    if (course.turnsTo(answer.at()) && !answer.changes().isEmpty()) {
+    boolean isFirst = !course.isKnown();
+    if (course.passesOver(answer.at())) {
+      if (isFirst) {
+        hasFirstAnswer(course.reader()); // its feed opens, though another owner may be slow
+      }
+      course.turned();
+      retry(course, nowNanos);
+    } else if (course.turnsTo(answer.at()) && !answer.changes().isEmpty()) {
       course.turned();
       retry(course, nowNanos);
     } else if (course.reader() == null) {

@@ -93,6 +93,7 @@ final class Reader {
     return waits()
         && shared != null
         && shared.isKnown()
+        && !mine.at().isProvisional()
         && shared.at().start() == mine.at().start()
         && shared.at().number() <= mine.at().number();
   }

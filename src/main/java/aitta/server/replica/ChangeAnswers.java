@@ -42,7 +42,7 @@ record ChangeAnswers(
     }
     List<Changed> changes = new ArrayList<>();
     if (from.number() >= index.stored()) {
-      return new RangeMessage.Changes(fetch.id(), changes, from, false);
+      return new RangeMessage.Changes(fetch.id(), changes, from.movedTo(from.number()), false);
     }
     byte[] first = RowNames.change(fetch.bucket(), from.number());
     byte[] end = RowNames.endOf(RowNames.changes(fetch.bucket()));
@@ -53,7 +53,7 @@ record ChangeAnswers(
         if (looked++ == MAX_LOOKED
             || changes.size() >= fetch.max()
             || bytes >= RangeMessage.MAX_CHANGES_BYTES) {
-          Place at = from.movedTo(RowNames.numberOf(scan.row()));
+          Place at = from.pausedAt(RowNames.numberOf(scan.row()));
           return new RangeMessage.Changes(fetch.id(), changes, at, true);
         }
         Key key = RowNames.keyOf(scan.value());

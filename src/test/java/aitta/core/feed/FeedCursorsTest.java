@@ -21,7 +21,8 @@ class FeedCursorsTest {
     List<Place> places = new ArrayList<>();
     for (int i = 0; i < ranges; i++) {
       long start = random.nextInt(4) == 0 ? random.nextInt(3) : random.nextLong();
-      places.add(new Place(start, random.nextLong() >>> 30, random.nextInt(2) * 300L));
+      Place place = new Place(start, random.nextLong() >>> 30, random.nextInt(2) * 300L);
+      places.add(place.pausedAt(place.number() + random.nextInt(3)));
     }
     return new FeedCursor(random.nextBoolean(), new FeedPart(3, 32), places);
   }

@@ -90,6 +90,17 @@ class KnownPlacesTest {
   }
 
   @Test
+  void whatWasReadShortOfTheEndCountsOnlyUnderTheSameStart() {
+    KnownPlaces places = matched(matched(started(), 10), 40);
+    Place here = new Place(OWN, 20).pausedAt(30).pausedAt(50);
+    Place there = new Place(PEER, 20).pausedAt(50);
+    assertThat(places.goOn(BARN, here, 100)).isEqualTo(here);
+    assertThat(places.started(7, 90).goOn(BARN, here, 100)).isEqualTo(new Place(7, 20));
+    assertThat(places.goOn(BARN, there, 100)).isEqualTo(new Place(OWN, 10));
+    assertThat(places.goOn(BARN, there.movedTo(60), 100)).isEqualTo(new Place(OWN, 40));
+  }
+
+  @Test
   void whatIsKnownIsReadAsItWasWritten() {
     KnownPlaces places = matched(started().forgotten(2).forgotten(BARN, 3), 100);
     assertThat(KnownPlaces.decode(places.encode())).isEqualTo(places);

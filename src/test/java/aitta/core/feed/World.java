@@ -17,7 +17,8 @@ final class World {
     NONE,
     STARTS_IGNORED,
     MATCHES_REVERSED,
-    NO_FLOOR
+    NO_FLOOR,
+    BEHIND_AS_AT_THE_END
   }
 
   enum Kind {
@@ -29,6 +30,8 @@ final class World {
     RESTART,
     CRASH,
     LOSE_DISK,
+    /** Also with changes that no other owner has. */
+    LOSE_ONLY_DISK,
     DECIDE,
     FORGET,
     READ,
@@ -38,7 +41,7 @@ final class World {
 
   /**
    * @param owner the one that does something
-   * @param other another owner, or a key
+   * @param other another owner, a key, or how many changes are read
    */
   record Step(Kind kind, int owner, int other) {}
 
@@ -133,9 +136,10 @@ final class World {
       case RESTART -> other == 0 && restart(one, owners[one].events(), owners[one].hasAll());
       case CRASH -> other == 0 && crash(one);
       case LOSE_DISK -> other == 0 && loseDisk(one);
+      case LOSE_ONLY_DISK -> other == 0 && loseOnlyDisk(one);
       case DECIDE -> one == 0 && other < keys && decide(other);
       case FORGET -> other == 0 && forget(one);
-      case READ -> other == 0 && read(one, 1);
+      case READ -> other < 2 && read(one, other);
       case READ_ALL -> other == 0 && read(one, Integer.MAX_VALUE);
       case FOLLOW -> other == 0 && follow(one);
     };
@@ -284,8 +288,12 @@ final class World {
   }
 
   private boolean isElsewhere(int at, int key) {
+    return isElsewhere(at, key, owners[at].state(key));
+  }
+
+  private boolean isElsewhere(int at, int key, int state) {
     for (int i = 0; i < owners.length; i++) {
-      if (i != at && owners[i].hasAll() && owners[i].state(key) >= owners[at].state(key)) {
+      if (i != at && owners[i].hasAll() && owners[i].state(key) >= state) {
         return true;
       }
     }
@@ -299,6 +307,14 @@ final class World {
       }
     }
     return restart(at, List.of(new Saved(Map.of(), KnownPlaces.NONE, 0)), false);
+  }
+
+  /** Not with a change that the reader was told: nobody could take that back. */
+  private boolean loseOnlyDisk(int at) {
+    boolean isUntold =
+        owners[at].now().rows().keySet().stream()
+            .allMatch(key -> isElsewhere(at, key, told.getOrDefault(key, 0)));
+    return isUntold && restart(at, List.of(new Saved(Map.of(), KnownPlaces.NONE, 0)), false);
   }
 
   // Deletes that are forgotten
@@ -362,8 +378,12 @@ final class World {
     changed.sort((a, b) -> Long.compare(numberOf(owner, a), numberOf(owner, b)));
     told = new TreeMap<>(told);
     changed.stream().limit(max).forEach(key -> told.put(key, owner.state(key)));
-    long next = changed.size() > max ? numberOf(owner, changed.get(max - 1)) + 1 : owner.next();
-    place = new Place(from.start(), next, next < from.began() ? from.began() : 0);
+    boolean isBehind = changed.size() > max;
+    long next = isBehind ? numberOf(owner, changed.get(max)) : owner.next();
+    place =
+        isBehind && mistake != Mistake.BEHIND_AS_AT_THE_END
+            ? from.pausedAt(next)
+            : from.movedTo(next);
     return true;
   }
 

@@ -85,7 +85,8 @@ final class FakeOwners {
       Write write = owner.taken.get(i);
       if (last.get(write.key()) == i && write.key().startsWith(prefix)) {
         if (changes.size() == max) {
-          return new Changes(id, changes, new Place(owner.start, i), true);
+          Place before = after.start() == owner.start ? after : new Place(owner.start, from);
+          return new Changes(id, changes, before.pausedAt(i), true);
         }
         ListEntry entry = ListEntry.ofKind("b\0" + write.key(), PartKind.MAP, write.version());
         changes.add(new Changed(Key.of("b", write.key()), entry));
@@ -101,7 +102,7 @@ final class FakeOwners {
     }
     Owner other =
         owners.values().stream().filter(one -> one.start == after.start()).findFirst().get();
-    Set<Write> told = new HashSet<>(other.taken.subList(0, (int) after.number()));
+    Set<Write> told = new HashSet<>(other.taken.subList(0, (int) after.complete()));
     int from = 0;
     while (from < next && told.contains(owner.taken.get(from))) {
       from++;

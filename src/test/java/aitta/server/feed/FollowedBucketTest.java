@@ -164,6 +164,56 @@ class FollowedBucketTest {
     assertThat(client.told).as("nothing twice").isEqualTo(30);
   }
 
+  /** A client that has read a part of a range at the first owner. */
+  private Client behind() {
+    for (int i = 0; i < 3000; i++) {
+      write(0, "k" + i);
+    }
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ZERO);
+    settle();
+    now += 2 * SECOND;
+    client.take();
+    assertThat(client.told).isBetween(1, 2999);
+    return client;
+  }
+
+  private void readOn(Client client) {
+    client.reopen(Duration.ZERO);
+    while (!client.isOver) {
+      settle();
+      client.take();
+    }
+  }
+
+  @Test
+  void readerThatIsBehindFindsItsOwnerFromAnotherNode() {
+    Client client = behind();
+    owners = List.of(NODES.get(1), NODES.get(2), NODES.get(0));
+    readOn(client);
+    assertThat(client.told).isEqualTo(3000);
+  }
+
+  @Test
+  void readerThatIsBehindGoesBackIfItsOwnerIsGone() {
+    Client client = behind();
+    int before = client.told;
+    owners = NODES.subList(1, 3);
+    readOn(client);
+    assertThat(client.told).isEqualTo(before + 3000);
+  }
+
+  @Test
+  void feedOpensWhileTheOwnerOfItsPlaceIsSilent() {
+    Client client = behind();
+    owners = List.of(NODES.get(1), NODES.get(0));
+    settle();
+    client.reopen(Duration.ZERO);
+    bucket.asks().forEach(this::answer);
+    assertThat(client.reader.isOpen()).isTrue();
+    assertThat(bucket.asks()).extracting(Ask::owner).containsExactly(NODES.get(0));
+  }
+
   @Test
   void aThousandReadersOfAKeyCostTheReadsOfOne() {
     List<Client> clients = new ArrayList<>();
