@@ -203,6 +203,26 @@ class FollowedBucketTest {
     assertThat(client.told).isEqualTo(before + 3000);
   }
 
+  /** The others' place says that they were at the end there, which this one never was. */
+  @Test
+  void readerThatIsBehindDoesNotTakeThePlaceOfThoseItHasPassed() {
+    Client waiting = new Client("", Place.NOW);
+    write(0, "k");
+    waiting.open(Duration.ofHours(1));
+    settle();
+    for (int i = 0; i < 3000; i++) {
+      write(0, "k" + i);
+    }
+    write(0, "k");
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ofHours(1));
+    settle();
+    now += 2 * SECOND;
+    client.take();
+    assertThat(client.known).doesNotContainKey("k");
+    assertThat(client.places.get(0).complete()).isZero();
+  }
+
   @Test
   void feedOpensWhileTheOwnerOfItsPlaceIsSilent() {
     Client client = behind();
