@@ -73,7 +73,7 @@ final class KeyWrites {
       joinObject(key.object(), incoming.related().ends());
       if (isCaughtUp.getAsBoolean()
           && ObjectLife.isEndMissedBy(incoming, siblings.newest(key.object()))) {
-        updateExpiry(key.object(), 0, 0);
+        updateExpiry(key.object(), null, 0, 0);
       }
       current = siblings.newest(key);
     }
@@ -220,7 +220,7 @@ final class KeyWrites {
         isCaughtUp.getAsBoolean() ? current : sent.of(key),
         isFinal ? write.untilMillis() : 0,
         now,
-        until -> updateExpiry(key.object(), until, floor),
+        until -> updateExpiry(key.object(), null, until, floor),
         version);
   }
 
@@ -247,8 +247,10 @@ final class KeyWrites {
    */
   private AssignedVersion prolong(Request.Write write, AssignedVersion judged, long now) {
     Key object = write.key().object();
-    joinObject(object, judged.siblings().related().ends());
-    Siblings row = updateExpiry(object, write.untilMillis(), judged.timestamp());
+    Related read = judged.siblings().related();
+    joinObject(object, read.ends());
+    // A value does not come with the ends, yet it may have replaced the time to live that is here.
+    Siblings row = updateExpiry(object, read.object(), write.untilMillis(), judged.timestamp());
     AssignedVersion version = VersionAssignment.withObject(judged, row, now);
     shared.clock().observe(version.timestamp());
     return version;
@@ -258,11 +260,11 @@ final class KeyWrites {
    * Brings the expiry in the row of an object up to date, and returns that row; see {@link
    * ReplicaState#updateExpiry}.
    */
-  private Siblings updateExpiry(Key object, long until, long above) {
+  private Siblings updateExpiry(Key object, Siblings told, long until, long above) {
     Siblings newest = siblings.newest(object);
     Siblings sendable = isCaughtUp.getAsBoolean() ? newest : sent.of(object);
     Siblings row =
-        state.updateExpiry(object, newest, sendable, until, above, shared.clock().millis());
+        state.updateExpiry(object, newest, sendable, told, until, above, shared.clock().millis());
     if (row != sendable) {
       keepSent(object, row);
       dropFieldsIfEnded(object, newest, siblings.newest(object));

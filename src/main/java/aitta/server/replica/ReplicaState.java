@@ -207,13 +207,20 @@ public final class ReplicaState {
    * fields or to its number.
    *
    * @param sent the part of its siblings that may be sent, as in {@link #prepare}
+   * @param told what other owners have of it, without values; null for nothing
    * @param untilMillis see {@link ObjectLife#updated}
    * @return siblings of the object, to be sent with the write
    */
   Siblings updateExpiry(
-      Key object, Siblings current, Siblings sent, long untilMillis, long above, long nowMillis) {
-    Siblings row =
-        ObjectLife.updated(sent, current, writer::ofObject, untilMillis, above, nowMillis);
+      Key object,
+      Siblings current,
+      Siblings sent,
+      Siblings told,
+      long untilMillis,
+      long above,
+      long nowMillis) {
+    Siblings known = told == null ? current : current.join(told);
+    Siblings row = ObjectLife.updated(sent, known, writer::ofObject, untilMillis, above, nowMillis);
     if (row != sent) {
       stage(object, current, current.join(row));
     }
