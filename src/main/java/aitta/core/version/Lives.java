@@ -295,9 +295,26 @@ final class Lives {
 
   private void add(Version version, Expiry expiry) {
     if (expiry.millis() != 0) {
-      long end = endOf(expiry, true);
+      boolean isOfFields = !areOfNumber && version != null && version.isTimeToLive();
+      long end = isOfFields ? endOfFields(expiry) : endOf(expiry, true);
       lives.add(new Life(version, expiry.sinceMillis(), expiry.askedAt(), expiry.millis(), end));
     }
+  }
+
+  /**
+   * A writes a field with a time to live, and B a value in the same millisecond. Unless that is
+   * older, it is shown, and cuts the life. But the life keeps its first millisecond: the field is
+   * of that one, and would else never end.
+   */
+  private long endOfFields(Expiry expiry) {
+    long end = endOf(expiry, false);
+    long least = HybridTime.millis(expiry.askedAt()) + 1;
+    for (Write write : writes) {
+      if (write.hasValue() && write.at() >= expiry.askedAt()) {
+        end = Math.min(end, Math.max(least, HybridTime.millis(write.at())));
+      }
+    }
+    return end;
   }
 
   private long endOf(Expiry expiry, boolean valuesCut) {

@@ -85,6 +85,16 @@ class ObjectEndTest {
     assertThat(later.join(a.row).hasLive(2000)).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aFieldEndsByItsTimeToLiveBesideAValueOfTheSameMillisecond(int ticksLater) {
+    long at = a.live(1000, 900).row.highestTimestamp() + ticksLater;
+    Siblings row = Siblings.of(Life.version(new Dot(97, 1), at, false, "x")).join(a.row);
+    assertThat(isShown(row, 900, 999)).isTrue();
+    assertThat(isShown(row, 900, 1000)).isFalse();
+    assertThat(row.hasLive(5000)).as("the value").isTrue();
+  }
+
   private static Siblings written(long writer, long at, long until) {
     Dot dot = new Dot(writer, 1);
     return Siblings.of(Life.version(dot, HybridTime.ofMillis(at), false, "x").expiringAt(until));

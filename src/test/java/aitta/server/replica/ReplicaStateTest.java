@@ -11,7 +11,9 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
+import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +55,17 @@ class ReplicaStateTest {
     Request.Write write = Writes.put(KEY, "new", seen.seen());
     AssignedVersion assigned = assigned(current, write, Context.EMPTY, 0, NOW);
     assertThat(Writes.values(assigned.siblings())).containsExactlyInAnyOrder("unseen", "new");
+  }
+
+  @Test
+  void aLongerTimeToLiveIsNotEnoughIfOthersTellThatAValueHasReplacedIt() {
+    Siblings own = state.updateExpiry(KEY, Siblings.EMPTY, Siblings.EMPTY, null, 9_000, 0, NOW);
+    Version value =
+        new Version(
+            new Dot(PEER, 1), HybridTime.ofMillis(1_100), false, false, 1_200, "", "", new byte[0]);
+    Siblings told = own.write(own.context(), value);
+    Siblings row = state.updateExpiry(KEY, own, own, told, 3_000, 0, 2_000);
+    assertThat(ObjectEnd.of(row.join(told)).expiresAtMillis()).isEqualTo(3_000);
   }
 
   @Test
