@@ -2,6 +2,7 @@ package aitta.core.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.feed.World.Kind;
 import aitta.core.feed.World.Mistake;
 import aitta.core.feed.World.Step;
 import java.util.ArrayDeque;
@@ -69,8 +70,31 @@ class ReaderSearchTest {
     }
   }
 
+  /** A story that walks come upon too seldom. */
+  @Test
+  void lostChangeDoesNotHideTheOneBeforeIt() {
+    assertThat(afterLostChange(Mistake.NONE)).isEmpty();
+    assertThat(afterLostChange(Mistake.BEHIND_AS_AT_THE_END)).isNotEmpty();
+  }
+
+  private static String afterLostChange(Mistake mistake) {
+    World world = new World(2, 1, mistake);
+    List.of(
+            new Step(Kind.WRITE, 0, 0),
+            new Step(Kind.SEND, 0, 1),
+            new Step(Kind.BEGIN, 0, 1),
+            new Step(Kind.FINISH, 0, 1),
+            new Step(Kind.WRITE, 0, 0),
+            new Step(Kind.READ, 0, 0),
+            new Step(Kind.LOSE_ONLY_DISK, 0, 0))
+        .forEach(step -> assertThat(world.play(step)).as("%s", step).isTrue());
+    return wrong(world, 2);
+  }
+
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"NONE", "BEHIND_AS_AT_THE_END"})
   void eachMistakeIsFound(Mistake mistake) {
     String wrong = "";
     for (long seed = 0; seed < 20 * WALKS && wrong.isEmpty(); seed++) {
