@@ -53,6 +53,7 @@ final class SimulatedNode {
   private long missedNanos; // time for which its monotonic clock stood still
   private long goneSince;
   private boolean absent;
+  private boolean hasLostDisk;
 
   SimulatedNode(
       NodeId id,
@@ -252,6 +253,11 @@ final class SimulatedNode {
   void loseDisk() {
     crash();
     newDisk();
+    hasLostDisk = true;
+  }
+
+  boolean hasLostDisk() {
+    return hasLostDisk;
   }
 
   private void newDisk() {

@@ -262,13 +262,26 @@ final class Simulation {
     if (!cluster.isWhole()) { // a node that believes itself alone finds no leader
       world.timeline().runUntil(world.timeline().now() + SimulatedCluster.DETECTION_NANOS);
     }
-    if (cluster.wrong().isEmpty() && plan.mayNeedOperator()) {
+    if (cluster.wrong().isEmpty() && (plan.mayNeedOperator() || hasOnlyFormerOwnerLostDisk())) {
       clients.askLeaders(present());
       present().forEach(node -> node.process().acceptLostLogs());
     }
     if (cluster.wrong().isEmpty()) {
       clients.requireLeaders(present());
     }
+  }
+
+  /**
+   * {A} becomes {A,B}, and A loses its disk before B has an entry of the new epoch. Then nobody
+   * knows whether A had decided more alone.
+   */
+  private boolean hasOnlyFormerOwnerLostDisk() {
+    return IntStream.of(cluster.ranges())
+        .mapToObj(range -> cluster.decidedSets().newest(range).before())
+        .anyMatch(
+            before ->
+                cluster.nodes().stream()
+                    .anyMatch(one -> one.hasLostDisk() && before.equals(List.of(one.id))));
   }
 
   private Result result() {
