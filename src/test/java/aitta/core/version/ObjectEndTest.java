@@ -95,6 +95,19 @@ class ObjectEndTest {
     assertThat(row.hasLive(5000)).as("the value").isTrue();
   }
 
+  /** A delete that has missed the value writes the end of the fields down. Then B adds to it. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aNumberOutlivesTheFieldsOfItsMillisecond(int ticksLater) {
+    long at = a.live(1000, 900).row.highestTimestamp() + ticksLater;
+    Siblings row = Siblings.of(Life.version(new Dot(97, 1), at, false, "5")).join(a.row);
+    Version delete = Version.tombstone(new Dot(98, 1), HybridTime.ofMillis(1100), false);
+    b.row = row.write(a.row.context(), delete.after(ObjectEnd.of(row).ended(1100)));
+    assertThat(b.row.hasLive(1150)).isTrue();
+    ClientView.One sum = (ClientView.One) ClientView.of(b.add("1", 1200, 0).row, true, 1300);
+    assertThat(sum.version().value()).asString().isEqualTo("6");
+  }
+
   private static Siblings written(long writer, long at, long until) {
     Dot dot = new Dot(writer, 1);
     return Siblings.of(Life.version(dot, HybridTime.ofMillis(at), false, "x").expiringAt(until));
