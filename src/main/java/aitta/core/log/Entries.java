@@ -35,9 +35,9 @@ final class Entries {
     return from == to ? base : shared.get(to - 1).at();
   }
 
-  /** Position of the last entry that is not empty, or else the base. */
-  Position lastWithContent() {
-    long index = lastIndex();
+  /** Position of the last entry up to an index that is not empty, or else the base. */
+  Position lastWithContent(long upTo) {
+    long index = upTo;
     while (index > base.index() && get(index).content() == Entry.Content.NONE) {
       index--;
     }

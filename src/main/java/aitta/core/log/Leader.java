@@ -71,7 +71,8 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
 
   /**
    * {A,B,C} has become {A,B} while B was behind, and B has yet to copy the table of A. Until it
-   * has, nothing is decided, and C keeps its table: that of A is not the only one.
+   * has, nothing is decided, and C keeps its table: that of A is not the only one. C need not have
+   * an entry that is still open: that would wait for B, and B for a table that can't be read.
    */
   private static boolean isWithFormerOwner(RangeLog log) {
     return log.members.owners().size() > 1
@@ -79,7 +80,8 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
         && log.formerOwnerHas.entrySet().stream()
             .filter(
                 has -> !log.isGone(has.getKey()) && log.members.remaining().contains(has.getKey()))
-            .anyMatch(has -> has.getValue().compareTo(log.entries.lastWithContent()) >= 0);
+            .anyMatch(
+                has -> has.getValue().compareTo(log.entries.lastWithContent(log.decided)) >= 0);
   }
 
   private boolean isReady(RangeLog log) {

@@ -40,6 +40,12 @@ class ReplicatedTest {
   }
 
   @Test
+  void itNeedNotHaveAnEntryThatIsStillOpen() {
+    lead(TWO_LEFT, NINE, new Entry(new Position(1, 1, 10), () -> 1));
+    assertThat(log.isReplicated()).isTrue();
+  }
+
+  @Test
   void formerOwnerThatLacksAnEntryDoesNotCount() {
     lead(TWO_LEFT, SIX);
     assertThat(log.isReplicated()).isFalse();
@@ -68,9 +74,10 @@ class ReplicatedTest {
     assertThat(log.isReplicated()).isFalse();
   }
 
-  private void lead(Members members, Position formerOwnerHas) {
+  private void lead(Members members, Position formerOwnerHas, Entry... open) {
     ofFormerOwner = formerOwnerHas;
-    Saved saved = new Saved(HardState.fresh().epoch(1).vote(1, A), NINE, List.of(), 9, Map.of());
+    Saved saved =
+        new Saved(HardState.fresh().epoch(1).vote(1, A), NINE, List.of(open), 9, Map.of());
     log = new RangeLog(A, members, saved, () -> 1L << 33);
     for (int ticks = 0; ticks < 5 && log.leader().isEmpty(); ticks++) {
       tell(Fact.Signal.TICK, wakeAt);
