@@ -6,6 +6,7 @@ import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
+import aitta.core.version.HybridTime;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -31,6 +32,7 @@ final class Replicating extends WritePhase {
   private Next next = Next.NOTHING;
   private long newerTimestamp; // that the next version has to exceed; 0 for none
   private boolean lacksObject; // as an owner says: then the object's row is read first
+  private boolean hasEnded; // this version, by an expiry in that row
   private boolean needsNoLaterTime; // see notNeeded
 
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
@@ -112,6 +114,7 @@ final class Replicating extends WritePhase {
     }
     boolean isOfObject = isReadingObject();
     write.hasReadObject |= isOfObject;
+    hasEnded |= isOfObject && HybridTime.millis(version.timestamp()) < context.ended().millis();
     if (isOfObject && write.request.replacesAll()) {
       write.add(WriteStep.ReadContext.INSTANCE); // what it replaces is in the row of the field
     } else if (isOfObject && !write.request.key().isPart() && newerTimestamp == 0) {
@@ -159,11 +162,12 @@ final class Replicating extends WritePhase {
 
   /**
    * The write that this field has missed is a later value: they have begun at once, and both stay.
-   * The value is shown, and the time to live that came with the field is not for it.
+   * The value is shown, and the time to live that came with the field is not for it. A field from
+   * before an expiry that the value follows does not stay, and is not acknowledged.
    */
   @Override
   public boolean isOfOtherKind(Key present) {
-    boolean isMissed = lacksObject;
+    boolean isMissed = lacksObject && !hasEnded;
     if (isMissed) {
       notNeeded();
     }

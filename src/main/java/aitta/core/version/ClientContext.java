@@ -42,7 +42,7 @@ public record ClientContext(
   }
 
   /** Adds an end of the object, unless it has a later one. */
-  ClientContext after(Ended end) {
+  public ClientContext after(Ended end) {
     return end.millis() > ended.millis()
         ? new ClientContext(context, timestamp, totals, end)
         : this;

@@ -120,7 +120,8 @@ public final class ObjectEnd {
   /**
    * Whether a field was written without a write, a delete or a shortening touch of the object that
    * is known here. Its time to live, its timestamp and its running total may then be those of the
-   * life before.
+   * life before. The object expires at 10:00, and A deletes it then. B has missed that, and its
+   * clock is behind: its next field is of 9:59, so it has ended, though it follows the delete.
    *
    * @param sent the field, with what its writer knows of the object
    */
@@ -128,13 +129,14 @@ public final class ObjectEnd {
     Siblings known = Objects.requireNonNullElse(sent.related().object(), Siblings.EMPTY);
     List<Version> missed =
         object.versions().stream().filter(one -> !known.context().covers(one.dot())).toList();
+    boolean lacksWrite = missed.stream().anyMatch(Version::isClientWrite);
     boolean matters =
-        !missed.isEmpty()
-            && (missed.stream().anyMatch(Version::isClientWrite)
-                || lives.changedAt() > of(known).lives.changedAt());
+        lacksWrite || !missed.isEmpty() && lives.changedAt() > of(known).lives.changedAt();
     long newest = sent.highestTimestamp();
     return matters
-        && sent.versions().stream().anyMatch(one -> one.timestamp() == newest && !hasEnded(one, 0));
+        && sent.versions().stream()
+            .filter(one -> one.timestamp() == newest)
+            .anyMatch(one -> lacksWrite ? !isReplaced(one) : !hasEnded(one, 0));
   }
 
   boolean isReplaced(Version field) {

@@ -151,9 +151,14 @@ public final class ObjectLife {
     return before.isEmpty() ? HybridTime.lastOf(timeToLive.sinceMillis()) : before.get(0).askedAt();
   }
 
-  /** Timestamp that a client's write of a row has to exceed: a touched value keeps an old one. */
+  /**
+   * Timestamp that a client's write of a row has to exceed: a touched value keeps an old one. A
+   * field follows the row of its object, too. With a clock that is behind, it would else have ended
+   * from the start, see {@link ObjectEnd}.
+   */
   public static long floor(Siblings row) {
-    long floor = row.highestTimestamp();
+    Siblings object = row.related().object();
+    long floor = Math.max(row.highestTimestamp(), object == null ? 0 : object.highestTimestamp());
     for (Version version : row.versions()) {
       floor = Math.max(floor, version.modifiedAt());
     }

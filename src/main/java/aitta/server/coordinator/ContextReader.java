@@ -143,6 +143,9 @@ final class ContextReader {
     Related fields = siblings.related();
     long newest = Math.max(siblings.highestTimestamp(), fields.newest().timestamp());
     ClientContext seen = new ClientContext(siblings.context().join(fields.fields()), newest);
+    if (fetchesSiblings) {
+      seen = seen.after(siblings.seen().ended());
+    }
     round.replied(from, seen.withTotalsOf(siblings.versions()), caughtUp);
   }
 

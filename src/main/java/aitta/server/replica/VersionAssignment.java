@@ -217,10 +217,6 @@ public final class VersionAssignment {
       Siblings current, Request.Write write, Dot dot, long above, long nowMillis) {
     long floor = Math.max(above, ObjectLife.floor(current));
     floor = Math.max(floor, current.related().newest().timestamp()); // of the fields that it ends
-    Siblings object = current.related().object();
-    if (object != null) { // a later write of its object ends such a field, see ObjectEnd
-      floor = Math.max(floor, object.highestTimestamp());
-    }
     Context superseded = current.context().join(current.related().fields());
     Request.Write present = write.over(current, nowMillis);
     long timestamp = HybridTime.next(floor, nowMillis);

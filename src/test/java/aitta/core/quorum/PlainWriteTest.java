@@ -14,6 +14,8 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
+import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.replica.Writes;
@@ -357,6 +359,19 @@ class PlainWriteTest {
     overwrite.at(0).replied(stored("a", false));
     overwrite.at(DEADLINE).wake(route(1, "a", "b", "c"));
     assertThat(overwrite.steps()).isEqualTo(List.of(new WriteStep.Fail(1, Set.of())));
+  }
+
+  @Test
+  void aFieldThatHasEndedBeforeTheValueThatItMeetsIsNotAcknowledged() {
+    PlainWrite write = begin(Writes.put(KEY.inMap("apples"), "1"));
+    send(write, A1);
+    write.at(0).replied(stored("a", false));
+    write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 7));
+    ObjectEnd.Ended ended = new ObjectEnd.Ended(HybridTime.millis(A1.timestamp()) + 1, 0);
+    write.at(0).contextRead(ClientContext.NOTHING.after(ended), true);
+    write.at(0).contextRead(ClientContext.NOTHING, true);
+    assertThat(write.at(0).isOfOtherKind(KEY)).isFalse();
+    assertThat(write.steps()).noneMatch(WriteStep.Succeed.class::isInstance);
   }
 
   @ParameterizedTest

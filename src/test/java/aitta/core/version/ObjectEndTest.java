@@ -398,6 +398,25 @@ class ObjectEndTest {
     assertThat(ObjectEnd.of(a.row).isMissedBy(field)).as("a time to live").isFalse();
   }
 
+  /**
+   * Its writer's clock is behind. A field that only comes late for an expiry has missed nothing.
+   */
+  @Test
+  void aFieldHasMissedADeleteThoughItIsOlderThanTheExpiryBeforeThat() {
+    b.row = a.live(1000, 800).row;
+    Version field = Life.version(new Dot(99, 1), HybridTime.ofMillis(990), false, "x");
+    Siblings sent = Siblings.of(field).withObject(a.row);
+    assertThat(ObjectEnd.of(b.live(0, 1005).row).isMissedBy(sent)).isFalse();
+    assertThat(ObjectEnd.of(b.delete(1010).row).isMissedBy(sent)).isTrue();
+  }
+
+  @Test
+  void aFieldFollowsAnEndThatItsWriterKnowsWhateverItsClockSays() {
+    Siblings row = a.live(1000, 800).delete(1010).row;
+    long at = HybridTime.next(ObjectLife.floor(Siblings.EMPTY.withObject(row)), 990);
+    assertThat(isShown(row, HybridTime.millis(at), 5000)).isTrue();
+  }
+
   /** It was to end the object at 800, and is written at 950, over the next time to live. */
   @Test
   void aTouchThatComesAfterItsOwnTimeEndsTheObject() {
