@@ -11,7 +11,7 @@ final class BackupScenes {
 
   static boolean areOf(long seed) {
     return seed >= Plan.FIRST_SEED_WITH_BACKUPS
-        && seed < Plan.FIRST_SEED_WITH_FIELDS
+        && seed < Plan.FIRST_SEED_WITH_CLOSE_ENDS
         && Math.floorMod(seed, 4) == 0;
   }
 

@@ -85,6 +85,7 @@ final class FieldScenes {
 
   static boolean areOf(long seed) {
     return seed >= Plan.FIRST_SEED_WITH_BOTH
+        || haveCloseEnds(seed)
         || seed >= Plan.FIRST_SEED_WITH_FIELDS
             && seed < Plan.FIRST_SEED_WITH_STRONG
             && !CartScenes.areOf(seed)
@@ -115,7 +116,12 @@ final class FieldScenes {
   }
 
   static boolean haveStaleOwners(long seed) {
-    return seed >= Plan.FIRST_SEED_WITH_STALE_OWNERS && seed < Plan.FIRST_SEED_WITH_BURSTS;
+    return seed >= Plan.FIRST_SEED_WITH_STALE_OWNERS && seed < Plan.FIRST_SEED_WITH_BURSTS
+        || haveCloseEnds(seed);
+  }
+
+  static boolean haveCloseEnds(long seed) {
+    return seed >= Plan.FIRST_SEED_WITH_CLOSE_ENDS && seed < Plan.FIRST_SEED_WITH_FIELDS;
   }
 
   static boolean havePages(long seed) {

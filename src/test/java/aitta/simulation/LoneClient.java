@@ -53,6 +53,9 @@ final class LoneClient {
   /** Time before an expiry in which no request begins. */
   private static final long MARGIN = 200 * MILLI;
 
+  /** Time around an expiry in which clocks often differ on it. */
+  private static final long CLOSE = 40 * MILLI;
+
   /** What a read has shown of the object or of a field. */
   private record Shown(Map<Key, String> rows, Siblings own, ClientContext seen, String etag) {}
 
@@ -90,20 +93,45 @@ final class LoneClient {
   private void next() {
     isBusy = !waiting.isEmpty();
     if (isBusy && model.mayBeOver(now() + MARGIN)) {
-      if (model.isEndKnown()) {
+      if (model.isEndKnown() && FieldScenes.haveCloseEnds(cluster.seed())) {
+        SplittableRandom random = waiting.remove();
+        long at = model.expire() - SKEW + random.nextLong(-CLOSE, CLOSE);
+        cluster.timeline().at(Math.max(at, now()), () -> goOnAfter(beginAnew(random)));
+      } else if (model.isEndKnown()) {
         cluster.tell(() -> "the client waits until the object has expired");
         cluster.timeline().at(model.expire(), this::next);
       }
     } else if (isBusy) {
-      request(waiting.remove())
-          .whenComplete(
-              (any, failure) -> {
-                if (failure != null) {
-                  cluster.wrong("the client has failed: " + failure);
-                }
-                next();
-              });
+      goOnAfter(request(waiting.remove()));
     }
+  }
+
+  private void goOnAfter(CompletableFuture<?> request) {
+    request.whenComplete(
+        (any, failure) -> {
+          if (failure != null) {
+            cluster.wrong("the client has failed: " + failure);
+          }
+          next();
+        });
+  }
+
+  /**
+   * Replaces the object while the clocks differ on whether it has expired: either way it is known
+   * what is there then. The next request follows at once, often at an owner that has missed this.
+   */
+  private CompletableFuture<?> beginAnew(SplittableRandom random) {
+    List<SimulatedNode> fit = nodesWithQuorum();
+    node = fit.get(random.nextInt(fit.size()));
+    Request.Content value = random.nextInt(4) == 0 ? content("" + 1000 * ++written, 0) : null;
+    return write(OBJECT, value, Supersedes.AllKnown.INSTANCE, null)
+        .thenCompose(
+            done -> {
+              if (random.nextBoolean()) {
+                stale.comeBack();
+              }
+              return request(random);
+            });
   }
 
   /** Reads the object through every node; again once long times to live are over. */
@@ -130,7 +158,7 @@ final class LoneClient {
   }
 
   private CompletableFuture<?> request(SplittableRandom random) {
-    List<SimulatedNode> fit = cluster.nodes().stream().filter(this::reachesQuorum).toList();
+    List<SimulatedNode> fit = nodesWithQuorum();
     if (fit.isEmpty()) {
       return completedFuture(null);
     }
@@ -154,6 +182,10 @@ final class LoneClient {
 
   private long ttlMillis(SplittableRandom random) {
     return hasStaleOwners ? StaleOwner.ttlMillis(random) : random.nextLong(700, 3_000);
+  }
+
+  private List<SimulatedNode> nodesWithQuorum() {
+    return cluster.nodes().stream().filter(this::reachesQuorum).toList();
   }
 
   private boolean reachesQuorum(SimulatedNode from) {

@@ -155,6 +155,9 @@ record Plan(
   /** First seed whose runs have a continuous backup; those with fields have none. */
   static final long FIRST_SEED_WITH_BACKUPS = 1_500_000_000;
 
+  /** First seed whose runs have one client, who replaces its object just as that expires. */
+  static final long FIRST_SEED_WITH_CLOSE_ENDS = 1_750_000_000;
+
   /** First seed whose runs may have objects with fields. */
   static final long FIRST_SEED_WITH_FIELDS = 2_000_000_000;
 
@@ -217,6 +220,7 @@ record Plan(
       List.of(
           FIRST_SEED_WITH_ALL,
           FIRST_SEED_WITH_BACKUPS,
+          FIRST_SEED_WITH_CLOSE_ENDS,
           FIRST_SEED_WITH_FIELDS,
           FIRST_SEED_WITH_CARTS,
           FIRST_SEED_WITH_DEPARTURES,
@@ -400,7 +404,7 @@ record Plan(
   }
 
   boolean savesBackups() {
-    return seed >= FIRST_SEED_WITH_BACKUPS && seed < FIRST_SEED_WITH_FIELDS;
+    return seed >= FIRST_SEED_WITH_BACKUPS && seed < FIRST_SEED_WITH_CLOSE_ENDS;
   }
 
   /** Whether members join or leave. */

@@ -71,6 +71,11 @@ class SimulationTest {
   }
 
   @Test
+  void anObjectThatIsReplacedAsItExpiresBeginsAnewByAllClocks() throws InterruptedException {
+    runAll(Plan.FIRST_SEED_WITH_CLOSE_ENDS, SCHEDULES / 5);
+  }
+
+  @Test
   void plainAndConditionalWritesOfOneCartLoseNoItem() throws InterruptedException {
     runAll(Plan.FIRST_SEED_WITH_CARTS, SCHEDULES / 5);
   }

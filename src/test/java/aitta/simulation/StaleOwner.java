@@ -50,13 +50,20 @@ final class StaleOwner {
       away = owners.get(random.nextInt(owners.size()));
       connect(away, false);
     } else if (away != null && dice < 2) {
-      connect(away, true);
-      back = forwarder().orElse(away);
-      away = null;
+      comeBack();
     } else if (away != null && dice < 4) {
       SimulatedNode alone = away;
       cluster.tell(() -> alone.id + " deletes a field that was never written");
       alone.run(() -> alone.process().submit(DELETE_OF_NO_FIELD, () -> true, outcome -> {}));
+    }
+  }
+
+  /** Ends the absence of an owner, if one is away. */
+  void comeBack() {
+    if (away != null) {
+      connect(away, true);
+      back = forwarder().orElse(away);
+      away = null;
     }
   }
 
