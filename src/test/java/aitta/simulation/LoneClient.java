@@ -118,7 +118,7 @@ final class LoneClient {
 
   /**
    * Replaces the object while the clocks differ on whether it has expired: either way it is known
-   * what is there then. The next request follows at once, often at an owner that has missed this.
+   * what is there then. The next requests follow at once, often at an owner that has missed this.
    */
   private CompletableFuture<?> beginAnew(SplittableRandom random) {
     List<SimulatedNode> fit = nodesWithQuorum();
@@ -127,11 +127,24 @@ final class LoneClient {
     return write(OBJECT, value, Supersedes.AllKnown.INSTANCE, null)
         .thenCompose(
             done -> {
-              if (random.nextBoolean()) {
+              if (random.nextInt(4) > 0) {
                 stale.comeBack();
               }
-              return request(random);
-            });
+              return anyOrAddition(random);
+            })
+        .thenCompose(done -> anyOrAddition(random))
+        .thenCompose(done -> read(OBJECT));
+  }
+
+  private CompletableFuture<?> anyOrAddition(SplittableRandom random) {
+    if (random.nextInt(3) == 0) {
+      return request(random);
+    }
+    List<SimulatedNode> fit = nodesWithQuorum();
+    node = stale.orElse(fit.get(random.nextInt(fit.size())));
+    boolean isOfField =
+        model.has(OBJECT) ? !model.rows().containsKey(OBJECT) : random.nextBoolean();
+    return add(isOfField ? FIELDS.get(0) : OBJECT, random.nextInt(3) == 0 ? ttlMillis(random) : 0);
   }
 
   /** Reads the object through every node; again once long times to live are over. */

@@ -33,23 +33,28 @@ final class NumberLife {
   }
 
   /**
-   * Timestamp that puts a total with an expiry after the deletes that its writer has missed; 0 for
-   * none. With a clock that is behind, it would else end with the number before.
+   * Timestamp that puts a total after the writes and deletes that its writer has missed; 0 for
+   * none. With a clock that is behind, it would else end with the number before: by the expiry that
+   * it has itself, or by one that such a write has recorded.
    *
    * @param written the writer's siblings, already joined into {@code held}
    */
   static long timestampToExceed(Siblings held, Siblings written) {
     long timestamp = 0;
-    for (Version version : held.versions()) {
-      boolean isDelete = version.deleted() && version.isClientWrite();
-      if (isDelete && !written.context().covers(version.dot())) {
-        timestamp = Math.max(timestamp, version.timestamp() + 1);
+    for (Version missed : held.versions()) {
+      if (missed.isClientWrite()
+          && !written.context().covers(missed.dot())
+          && mustFollow(missed, written, held)) {
+        timestamp = Math.max(timestamp, missed.timestamp() + 1);
       }
     }
-    boolean expires =
-        timestamp != 0
-            && written.versions().stream().anyMatch(one -> mayExpire(one) && held.has(one.dot()));
-    return expires ? timestamp : 0;
+    return timestamp;
+  }
+
+  private static boolean mustFollow(Version missed, Siblings written, Siblings held) {
+    boolean hasEnded = HybridTime.millis(written.highestTimestamp()) < missed.lastEnd().millis();
+    return written.versions().stream()
+        .anyMatch(one -> held.has(one.dot()) && (hasEnded || missed.deleted() && mayExpire(one)));
   }
 
   /** A total without an expiry gets that of its addition, if that has begun the next number. */
@@ -107,11 +112,6 @@ final class NumberLife {
   boolean isLive(Version version, long nowMillis) {
     long expires = version.deleted() ? GONE : expiryOf(version);
     return expires == 0 || expires > Math.max(GONE, nowMillis);
-  }
-
-  /** Whether an addition goes on with a number, and does not begin one. */
-  boolean goesOn(long nowMillis) {
-    return !present(nowMillis).isEmpty();
   }
 
   /** The versions that are live, but for those that a write has left of an earlier number. */

@@ -27,7 +27,7 @@ public final class Numbers {
    * Next running total of a writer.
    *
    * @param replaced the writer's earlier versions that it replaces
-   * @param begins whether nothing was live
+   * @param begins whether it goes on with no earlier total of the writer
    */
   public record Addition(Version total, Context replaced, boolean begins) {}
 
@@ -90,7 +90,7 @@ public final class Numbers {
                 "",
                 format(sum))
             .with(new Total(since, renews));
-    boolean begins = since.equals(next.dot()) && !life.goesOn(nowMillis);
+    boolean begins = since.equals(next.dot());
     return new Addition(isOfField ? total : life.carriedBy(total, nowMillis), replaced, begins);
   }
 

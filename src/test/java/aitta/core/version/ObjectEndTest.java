@@ -417,6 +417,17 @@ class ObjectEndTest {
     assertThat(isShown(row, HybridTime.millis(at), 5000)).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAdditionWithASlowClockHasToFollowTheWriteAfterAnExpiry(boolean isDelete) {
+    a.add("5", 800, 1000);
+    Siblings row = isDelete ? a.delete(1010).row : a.put(0, 1010).row;
+    Siblings early = b.add("1", 990, 0).row;
+    assertThat(row.join(early).timestampToExceed(early)).isGreaterThan(row.highestTimestamp());
+    Siblings inTime = new Owner(3).add("1", 1000, 0).row;
+    assertThat(row.join(inTime).timestampToExceed(inTime)).isZero();
+  }
+
   /** It was to end the object at 800, and is written at 950, over the next time to live. */
   @Test
   void aTouchThatComesAfterItsOwnTimeEndsTheObject() {

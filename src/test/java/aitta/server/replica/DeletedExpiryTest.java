@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.quorum.Request;
+import aitta.core.version.AssignedVersion;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
@@ -84,6 +85,19 @@ class DeletedExpiryTest {
     Siblings ended = new Siblings(Context.ofDot(first), List.of(), Newest.NONE);
     Request.Write five = Writes.addition(APPLES, "5");
     assertThat(VersionAssignment.add(new Dot(9, 2), ended, ended, five, Context.ofDot(first), 0, 1))
+        .isEqualTo(NextVersion.NoTotal.INSTANCE);
+  }
+
+  /** Else it would be acknowledged, and count for nothing. */
+  @Test
+  void norDoesItBecomeZeroBesideWhatOthersHaveAddedSince() {
+    Context first = Context.ofDot(new Dot(9, 1));
+    Siblings ended = new Siblings(first, List.of(), Newest.NONE);
+    Request.Write five = Writes.addition(APPLES, "5");
+    NextVersion other =
+        VersionAssignment.add(new Dot(8, 1), ended, ended, five, Context.EMPTY, 0, 1);
+    Siblings row = ((AssignedVersion) other).siblings();
+    assertThat(VersionAssignment.add(new Dot(9, 2), row, row, five, first, 0, 1))
         .isEqualTo(NextVersion.NoTotal.INSTANCE);
   }
 
