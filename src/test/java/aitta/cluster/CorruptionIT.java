@@ -77,6 +77,9 @@ class CorruptionIT {
       cluster.client(i % 3).put(path(i % 10) + "?timeout=30s", large).expect(204);
     }
     TestNode node = cluster.node(VICTIM);
+    await("the journal to be shortened, which a timer does")
+        .atMost(LIMIT)
+        .until(() -> Holdings.metric(node, "aitta_journal_in_use_bytes") <= 64 << 20);
     assertThat(node.term()).isZero();
     TestNode.deleteTree(node.dataDir().resolve("state"));
     node.startAndAwaitReady();

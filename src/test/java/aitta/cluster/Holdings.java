@@ -65,7 +65,7 @@ final class Holdings {
     return metric(holder, "aitta_replica_keys");
   }
 
-  private static long metric(TestNode holder, String series) {
+  static long metric(TestNode holder, String series) {
     return Pattern.compile("(?m)^" + series + " ([0-9.eE+-]+)$")
         .matcher(holder.client().get("/metrics").expect(200).text())
         .results()
