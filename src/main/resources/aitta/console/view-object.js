@@ -78,6 +78,9 @@ class ObjectPage {
       return;
     }
     this.#render(seen);
+    if (!this.told.textContent) {
+      put(this.told, told); // a refresh that was quicker has taken this change for somebody else's
+    }
     if (pressed) {
       // The pressed button is gone, so focus moves to the new state of the key.
       const next = this.place.querySelector('button, [tabindex="0"]');
