@@ -19,6 +19,7 @@ final class Flaws {
     FieldFlaws.addTo(all);
     NumberFlaws.addTo(all);
     LifeFlaws.addTo(all);
+    MissedWriteFlaws.addTo(all);
     StrongFlaws.addTo(all);
     LostEntryFlaws.addTo(all);
     JobFlaws.addTo(all);
@@ -44,6 +45,12 @@ final class Flaws {
       return Plan.FIRST_SEED_WITH_BACKUPS;
     }
     Map<String, Flaw> some = new TreeMap<>();
+    MissedWriteFlaws.addTo(some);
+    if (some.containsKey(name)) {
+      return name.startsWith("a field")
+          ? Plan.FIRST_SEED_WITH_RESETS
+          : Plan.FIRST_SEED_WITH_CLOSE_ENDS;
+    }
     NumberFlaws.addTo(some);
     if (some.containsKey(name)) {
       return name.contains("counter") ? Plan.FIRST_SEED_WITH_COUNTERS : Plan.FIRST_SEED_WITH_RESETS;

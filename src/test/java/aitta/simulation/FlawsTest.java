@@ -53,7 +53,7 @@ class FlawsTest extends SimulationTestBase {
   private static final Map<String, String> VARIED =
       Map.of(
           "a reader that is behind goes on at another owner as if it had been at the end",
-          "9651927252/2039/1/3015/1");
+          "9651927252/2039/1/3015/1/511");
 
   /** Seeds known to find a mistake, tried first: a search takes up to minutes. */
   private static final Map<String, Long> KNOWN =
@@ -61,6 +61,11 @@ class FlawsTest extends SimulationTestBase {
           Map.entry(
               "a log whose damaged table comes back with a crash takes it for its newest",
               8000000008L),
+          Map.entry("an owner that is back goes by an end that it wrote down alone", 1927003265L),
+          Map.entry("a total stays older than a write that its owner has missed", 1928027143L),
+          Map.entry("a field that meets a later value is not told of a later field", 3428028334L),
+          Map.entry(
+              "an owner tells what an overwrite replaces, and not how new that is", 4927023515L),
           Map.entry("an owner acknowledges an entry after a gap", 5500000000L),
           Map.entry("the owners before are not asked", 5500000006L),
           Map.entry("an entry of an earlier term is counted", 5500000309L),
@@ -93,7 +98,7 @@ class FlawsTest extends SimulationTestBase {
           Map.entry(
               "a fallback node deletes an object without the fields that it has taken",
               4000002463L),
-          Map.entry("an owner tells of a number that is set back without its sums", 3250000266L),
+          Map.entry("an owner tells of a number that is set back without its sums", 3250000031L),
           Map.entry("a total is acknowledged and dropped", 2000004043L),
           Map.entry(
               "a delete of an object replaces only the fields that one owner knows", 2000000092L),

@@ -217,9 +217,6 @@ final class LoneClient {
 
   /** An owner that has missed the number begins it once more, with the time to live of this one. */
   private CompletableFuture<?> add(Key key, long ttl) {
-    if (hasStaleOwners && key.isPart() && stale.hasEndedAlone(key)) {
-      return completedFuture(null);
-    }
     boolean isUnsure =
         key == OBJECT
             && ttl != 0

@@ -29,11 +29,19 @@ final class LostChanges {
     this.cluster = cluster;
   }
 
-  /** Notes by which versions an owner tells that a key is deleted, or when fields expire. */
+  /**
+   * Notes by which versions an owner tells that a key is deleted, or when fields expire. A delete
+   * of an object that has fields again is told as a change of its fields.
+   */
   void told(SimulatedNode owner, RangeMessage.Changed change) {
-    if (change.isDeleted() && change.key().bucket().equals(FieldScenes.BUCKET)) {
+    if (change.key().bucket().equals(FieldScenes.BUCKET)) {
       Set<Dot> dots = toldDeletes.computeIfAbsent(change.key(), any -> new HashSet<>());
-      owner.process().state().held(change.key()).versions().forEach(one -> dots.add(one.dot()));
+      for (Version version : owner.process().state().held(change.key()).versions()) {
+        boolean isDelete = version.deleted() && version.expiresAtMillis() == 0;
+        if (change.isDeleted() || isDelete && change.entry().kind() != null) {
+          dots.add(version.dot());
+        }
+      }
     }
     if (change.key().isPart() || change.entry().kind() != null) {
       Key object = change.key().object();

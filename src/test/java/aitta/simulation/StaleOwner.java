@@ -1,9 +1,7 @@
 package aitta.simulation;
 
-import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Request;
-import aitta.core.version.Siblings;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -65,24 +63,6 @@ final class StaleOwner {
       back = forwarder().orElse(away);
       away = null;
     }
-  }
-
-  /**
-   * Whether an owner has written down the end of a field that others have prolonged. That is a
-   * delete of what it has: an addition there would begin at 0.
-   */
-  boolean hasEndedAlone(Key field) {
-    List<NodeState> owners =
-        cluster.ownersOf(field).stream().map(owner -> owner.process().state()).toList();
-    Siblings row =
-        owners.stream().map(one -> one.held(field.object())).reduce(Siblings.EMPTY, Siblings::join);
-    return owners.stream()
-        .anyMatch(
-            one -> left(one.held(field), one.held(field.object())) < left(one.held(field), row));
-  }
-
-  private static int left(Siblings field, Siblings object) {
-    return field.withObject(object).shown(0).versions().size();
   }
 
   /** Chooses the node for a request: {@code any}, unless an owner has just come back. */

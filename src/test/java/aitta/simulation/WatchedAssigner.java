@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
+import aitta.core.quorum.ExpiryCheck;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.server.coordinator.VersionAssigner;
@@ -29,8 +30,8 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
     }
 
     @Override
-    public boolean mayConfirmExpiry() {
-      return real.mayConfirmExpiry();
+    public ExpiryCheck expiryCheck() {
+      return real.expiryCheck();
     }
 
     @Override

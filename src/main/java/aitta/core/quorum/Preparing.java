@@ -24,7 +24,7 @@ final class Preparing extends WritePhase {
   private OverwriteCheck check = OverwriteCheck.passed(); // of that version
   private ClientContext replaced = ClientContext.NOTHING; // by it
   private final Set<Key> asked = new HashSet<>(); // rows of another kind
-  private boolean hasAskedExpiry;
+  private ExpiryCheck expiryCheck = ExpiryCheck.OPEN;
   private Reading reading = Reading.NOTHING;
 
   Preparing(PlainWrite write) {
@@ -56,6 +56,9 @@ final class Preparing extends WritePhase {
       check = isQuorum ? OverwriteCheck.passed() : OverwriteCheck.ofLatecomers();
       replaced = context;
     }
+    if (done == Reading.EXPIRY) {
+      expiryCheck = isQuorum ? ExpiryCheck.CONFIRMED : ExpiryCheck.UNCONFIRMED;
+    }
     if (done == Reading.KIND && !isQuorum) {
       fail();
     } else {
@@ -64,8 +67,8 @@ final class Preparing extends WritePhase {
   }
 
   @Override
-  public boolean mayConfirmExpiry() {
-    return !hasAskedExpiry;
+  public ExpiryCheck expiryCheck() {
+    return expiryCheck;
   }
 
   /**
@@ -75,7 +78,6 @@ final class Preparing extends WritePhase {
    */
   @Override
   public void confirmExpiry() {
-    hasAskedExpiry = true;
     reading = Reading.EXPIRY;
     write.add(new WriteStep.ReadRow(write.request.key().object()));
   }

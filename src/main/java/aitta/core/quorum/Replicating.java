@@ -6,7 +6,7 @@ import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
-import aitta.core.version.HybridTime;
+import aitta.core.version.ObjectLife;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -30,9 +30,9 @@ final class Replicating extends WritePhase {
   private WriteRound round;
   private int epoch; // of the owners in that round
   private Next next = Next.NOTHING;
-  private long newerTimestamp; // that the next version has to exceed; 0 for none
+  private long newerTimestamp; // of the key, which the next version has to exceed; 0 for none
   private boolean lacksObject; // as an owner says: then the object's row is read first
-  private boolean hasEnded; // this version, by an expiry in that row
+  private ClientContext object = ClientContext.NOTHING; // that row, once it is read
   private boolean needsNoLaterTime; // see notNeeded
 
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
@@ -61,9 +61,6 @@ final class Replicating extends WritePhase {
     if (!reply.from().equals(write.self)) {
       check.replied(reply);
     }
-    if (next == Next.VERSION) {
-      return;
-    }
     boolean isOutdated =
         (write.request.latest() || write.request.adds())
             && !needsNoLaterTime
@@ -72,16 +69,13 @@ final class Replicating extends WritePhase {
     if (isOutdated) { // kept until the check has passed: this owner is considered only once
       newerTimestamp = Math.max(newerTimestamp, ((WriteRound.Stored) reply).newestTimestamp());
     }
-    if (lacksObject) {
+    if (next == Next.VERSION || lacksObject) {
       return;
     }
     if (reply instanceof WriteRound.Stored stored
         && stored.lacksObject()
         && write.mayLackObject()) {
       lacksObject = true;
-      if (write.request.key().isPart()) { // a field is written again, after what it has missed
-        newerTimestamp = Math.max(newerTimestamp, stored.newestTimestamp());
-      }
       readContext();
     } else if (!check.isPassed()) {
       if (next == Next.NOTHING && (isOutdated || check.isFailed())) {
@@ -114,7 +108,7 @@ final class Replicating extends WritePhase {
     }
     boolean isOfObject = isReadingObject();
     write.hasReadObject |= isOfObject;
-    hasEnded |= isOfObject && HybridTime.millis(version.timestamp()) < context.ended().millis();
+    object = isOfObject ? context : object;
     if (isOfObject && write.request.replacesAll()) {
       write.add(WriteStep.ReadContext.INSTANCE); // what it replaces is in the row of the field
     } else if (isOfObject && !write.request.key().isPart() && newerTimestamp == 0) {
@@ -147,7 +141,8 @@ final class Replicating extends WritePhase {
 
   private void assignAnother(ClientContext read) {
     next = Next.VERSION;
-    write.assign(read.join(new ClientContext(Context.ofDot(version.lastChange()), newerTimestamp)));
+    long above = Math.max(newerTimestamp, object.timestamp());
+    write.assign(read.join(new ClientContext(Context.ofDot(version.lastChange()), above)));
   }
 
   @Override
@@ -162,24 +157,30 @@ final class Replicating extends WritePhase {
 
   /**
    * The write that this field has missed is a later value: they have begun at once, and both stay.
-   * The value is shown, and the time to live that came with the field is not for it. A field from
-   * before an expiry that the value follows does not stay, and is not acknowledged.
+   * The value is shown, and the time to live that came with the field is not for it. A field that
+   * does not stay is not acknowledged: one from before an expiry that the value follows, or one
+   * that has lost to a newer version of itself.
    */
   @Override
   public boolean isOfOtherKind(Key present) {
-    boolean isMissed = lacksObject && !hasEnded;
-    if (isMissed) {
-      notNeeded();
+    boolean stays = lacksObject && newerTimestamp == 0 && !ObjectLife.hasEnded(version, object);
+    if (stays) {
+      goOn();
     }
-    return isMissed;
+    return stays;
   }
 
   @Override
   public void notNeeded() {
-    next = Next.NOTHING;
     newerTimestamp = 0;
-    lacksObject = false;
     needsNoLaterTime = true;
+    goOn();
+  }
+
+  /** Goes on with this version after all. */
+  private void goOn() {
+    next = Next.NOTHING;
+    lacksObject = false;
     answerIfDecided();
   }
 

@@ -40,21 +40,18 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
     return false;
   }
 
-  /** Whether {@link #confirmExpiry} may be called. */
-  public boolean mayConfirmExpiry() {
-    return false;
+  /** What other owners have said of the object's expiry, for the next version. */
+  public ExpiryCheck expiryCheck() {
+    return ExpiryCheck.UNCONFIRMED;
   }
 
-  /** Takes the word of this node alone that the object has expired. */
+  /** Takes the word of this node alone that the object has expired, while its check is open. */
   public void confirmExpiry() {}
 
   /** Takes the refusal to assign another version than the first. */
   public void notAssigned() {}
 
-  /**
-   * Takes the word that no other version is needed: a write has replaced the one that was sent, or
-   * it is a field that stays beside a value.
-   */
+  /** Takes the word that no other version is needed: a write has replaced the one that was sent. */
   public void notNeeded() {}
 
   /** Takes the word of a node about the version that was sent last. */

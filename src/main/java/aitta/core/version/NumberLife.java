@@ -33,34 +33,20 @@ final class NumberLife {
   }
 
   /**
-   * Timestamp that puts a total after the writes and deletes that its writer has missed; 0 for
-   * none. With a clock that is behind, it would else end with the number before: by the expiry that
-   * it has itself, or by one that such a write has recorded.
+   * Timestamp that puts a total after every write and delete that its writer has missed; 0 for
+   * none. The number expires at 10:00, and A sets it then. B has missed that, and its clock is
+   * behind: its total of 9:59 would end with the number before.
    *
    * @param written the writer's siblings, already joined into {@code held}
    */
   static long timestampToExceed(Siblings held, Siblings written) {
     long timestamp = 0;
     for (Version missed : held.versions()) {
-      if (missed.isClientWrite()
-          && !written.context().covers(missed.dot())
-          && mustFollow(missed, written, held)) {
-        timestamp = Math.max(timestamp, missed.timestamp() + 1);
+      if (missed.isClientWrite() && !written.context().covers(missed.dot())) {
+        timestamp = Math.max(timestamp, missed.modifiedAt() + 1);
       }
     }
     return timestamp;
-  }
-
-  private static boolean mustFollow(Version missed, Siblings written, Siblings held) {
-    boolean hasEnded = HybridTime.millis(written.highestTimestamp()) < missed.lastEnd().millis();
-    return written.versions().stream()
-        .anyMatch(one -> held.has(one.dot()) && (hasEnded || missed.deleted() && mayExpire(one)));
-  }
-
-  /** A total without an expiry gets that of its addition, if that has begun the next number. */
-  private static boolean mayExpire(Version version) {
-    return !version.deleted() && version.expiresAtMillis() != 0
-        || version.additions() instanceof Total && version.ownExpiryMillis() != 0;
   }
 
   /** Gives each of the versions of a number the expiry that it has among the others. */

@@ -101,6 +101,20 @@ public final class ObjectLife {
         && (told == null || object.includes(told));
   }
 
+  /**
+   * Whether a field has ended by the last write of its object, which its writer had missed: by an
+   * expiry that this write records, or with the life that the field was written in. That life may
+   * be longer by its {@link #MOMENT_MILLIS}, which the write has not replaced.
+   *
+   * @param row of the object, as other owners have it
+   */
+  public static boolean hasEnded(AssignedVersion field, ClientContext row) {
+    Siblings known = field.siblings().related().object();
+    long expires = known == null ? 0 : ObjectEnd.of(known).expiresAtMillis();
+    return HybridTime.millis(field.timestamp()) < row.ended().millis()
+        || expires != 0 && expires <= HybridTime.millis(row.timestamp()) + MOMENT_MILLIS;
+  }
+
   /** Whether a value has expired whose expiry is not that of the object: a delete has missed it. */
   private static boolean hasStaleValue(Siblings object, long nowMillis) {
     List<Version> versions = object.versions();
@@ -152,17 +166,13 @@ public final class ObjectLife {
   }
 
   /**
-   * Timestamp that a client's write of a row has to exceed: a touched value keeps an old one. A
-   * field follows the row of its object, too. With a clock that is behind, it would else have ended
-   * from the start, see {@link ObjectEnd}.
+   * Timestamp that a client's write of a row has to exceed. A field follows the row of its object,
+   * too. With a clock that is behind, it would else have ended from the start, see {@link
+   * ObjectEnd}.
    */
   public static long floor(Siblings row) {
     Siblings object = row.related().object();
-    long floor = Math.max(row.highestTimestamp(), object == null ? 0 : object.highestTimestamp());
-    for (Version version : row.versions()) {
-      floor = Math.max(floor, version.modifiedAt());
-    }
-    return floor;
+    return Math.max(row.modifiedAt(), object == null ? 0 : object.highestTimestamp());
   }
 
   /**

@@ -283,8 +283,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
   /**
    * Timestamp that a writer must exceed so that its next {@code latest} version wins once it is
    * joined into these siblings: that of the newest here, or one more if both are equal and the
-   * writer would lose by its dot. An addition is below a newer value that its writer has missed,
-   * one that expires also below such a delete, and above everything else.
+   * writer would lose by its dot. An addition has to exceed the writes and deletes that its writer
+   * has missed, and nothing else.
    *
    * @param written the writer's siblings, already joined into these
    */
@@ -311,13 +311,25 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
         && !NumberLife.endSame(versions, written.versions);
   }
 
-  /** Highest timestamp; 0 for none. Later writes of the key must be above it. */
+  /** Highest timestamp; 0 for none. */
   public long highestTimestamp() {
     long highest = newest.timestamp();
     for (Version version : versions) {
       highest = Math.max(highest, version.timestamp());
     }
     return highest;
+  }
+
+  /**
+   * Time of the last change, which later writes of the key must exceed; 0 for none. It can be above
+   * all timestamps: a touched value of a {@code latest} bucket keeps an old one.
+   */
+  public long modifiedAt() {
+    long last = newest.timestamp();
+    for (Version version : versions) {
+      last = Math.max(last, version.modifiedAt());
+    }
+    return last;
   }
 
   /** Total size of all values, in bytes. */
@@ -343,7 +355,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest, R
    * versions have superseded them.
    */
   public ClientContext seen() {
-    return seen(context.withFewSingles(SINGLES_KEPT), highestTimestamp());
+    return seen(context.withFewSingles(SINGLES_KEPT), modifiedAt());
   }
 
   /**

@@ -297,7 +297,7 @@ public record Version(
   }
 
   /** The same as hybrid time. */
-  long modifiedAt() {
+  public long modifiedAt() {
     return Math.max(timestamp, HybridTime.ofMillis(lastModifiedMillis()));
   }
 

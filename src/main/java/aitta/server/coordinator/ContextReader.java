@@ -141,7 +141,7 @@ final class ContextReader {
 
   private void take(NodeId from, Siblings siblings, boolean caughtUp) {
     Related fields = siblings.related();
-    long newest = Math.max(siblings.highestTimestamp(), fields.newest().timestamp());
+    long newest = Math.max(siblings.modifiedAt(), fields.newest().timestamp());
     ClientContext seen = new ClientContext(siblings.context().join(fields.fields()), newest);
     if (fetchesSiblings) {
       seen = seen.after(siblings.seen().ended());

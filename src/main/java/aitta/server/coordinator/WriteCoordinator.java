@@ -2,6 +2,7 @@ package aitta.server.coordinator;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.ExpiryCheck;
 import aitta.core.quorum.PlainWrite;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.WriteRound;
@@ -27,11 +28,11 @@ class WriteCoordinator implements Coordinator {
 
   /** This write, as the replica sees it that assigns its version. */
   private final class Waiting implements WaitingWrite {
-    private final boolean mayConfirmExpiry = write.at(now()).mayConfirmExpiry();
+    private final ExpiryCheck expiryCheck = write.at(now()).expiryCheck();
 
     @Override
-    public boolean mayConfirmExpiry() {
-      return mayConfirmExpiry;
+    public ExpiryCheck expiryCheck() {
+      return expiryCheck;
     }
 
     /** The client may have written something newer elsewhere since it gave this one up. */

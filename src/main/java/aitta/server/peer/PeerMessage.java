@@ -254,7 +254,6 @@ public sealed interface PeerMessage {
    * @param caughtUp whether the replica had caught up; otherwise it may miss a newer version
    * @param concurrent whether the replica has several versions of the key now
    * @param lacksObject whether the writer of a field or an addition has missed how its object ends
-   *     that matters to it; {@code newestTimestamp} is then at least the time of that
    * @param incarnation replica incarnation; 0 in replies of hint stores
    * @param seqNr number of the event that made the write durable, or of a later one
    */

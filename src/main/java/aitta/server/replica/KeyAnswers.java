@@ -11,6 +11,7 @@ import aitta.core.version.ObjectEnd;
 import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.core.version.Version;
 import aitta.server.clock.NodeClock;
 import aitta.server.peer.PeerMessage;
 import aitta.server.storage.RowScan;
@@ -68,8 +69,11 @@ record KeyAnswers(
     if (stored.hasAdditions()) { // the sums of totals are needed, not only their dots
       return new PeerMessage.DataReply(fetch.id(), stored.with(fields), caughtUp);
     }
-    // What replaces a version of a latest bucket has to be newer: else both would be lost.
+    // What replaces a version has to be newer, whichever clock is behind.
     Newest newest = stored.newest().max(fields.newest());
+    for (Version version : stored.versions()) {
+      newest = newest.max(new Newest(version.modifiedAt(), version.dot()));
+    }
     Digest digest = new Digest(stored.context().join(fields.fields()), List.of(), newest);
     return new PeerMessage.DigestReply(fetch.id(), digest, caughtUp);
   }

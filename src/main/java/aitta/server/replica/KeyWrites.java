@@ -1,6 +1,8 @@
 package aitta.server.replica;
 
+import aitta.core.model.BoundedMap;
 import aitta.core.model.Key;
+import aitta.core.quorum.ExpiryCheck;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
@@ -13,6 +15,7 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +28,9 @@ import java.util.function.Function;
  * They wait in the {@link ReplicaState} for the next event. Used by the replica's thread.
  */
 final class KeyWrites {
+  /** Objects of a node whose end is noted as unconfirmed; a few MB with usual names. */
+  private static final int MAX_UNCONFIRMED = 1 << 15;
+
   private final int range;
   private final ReplicaSetup shared;
   private final ReplicaState state;
@@ -34,6 +40,7 @@ final class KeyWrites {
   private final BooleanSupplier isCaughtUp;
   private final SentSiblings sent = new SentSiblings(); // used until caught up
   private final Set<Key> besideFields = new HashSet<>(); // objects that wait for the disk
+  private final Set<Key> unconfirmedEnds; // objects, see mustConfirmExpiry; in memory only
 
   KeyWrites(
       int range,
@@ -50,6 +57,8 @@ final class KeyWrites {
     this.parts = parts;
     this.pending = pending;
     this.isCaughtUp = isCaughtUp;
+    int most = Math.max(1, MAX_UNCONFIRMED / shared.ranges());
+    this.unconfirmedEnds = Collections.newSetFromMap(BoundedMap.ofLastAdded(most));
   }
 
   /** Forgets what was sent: once caught up, versions build on what is on disk. */
@@ -90,14 +99,15 @@ final class KeyWrites {
     boolean isConcurrent =
         joined.versions().size() > 1 || hasFields || current.hasNotesUnseenBy(incoming);
     boolean isObjectLast = !state.isWaiting(key) && state.isWaiting(key.object());
-    ObjectEnd end = key.isPart() ? ObjectEnd.of(siblings.newest(key.object())) : null;
-    boolean lacksObject = end == null ? joined.hasOtherEndThan(incoming) : end.isMissedBy(incoming);
-    long follows = lacksObject && end != null ? end.replacedAt() : 0;
+    boolean lacksObject =
+        key.isPart()
+            ? ObjectEnd.of(siblings.newest(key.object())).isMissedBy(incoming)
+            : joined.hasOtherEndThan(incoming);
     pending.waitFor(
         isObjectLast ? key.object() : key, // where the field was there before
         new PendingAcknowledgements.Waiter(
             id,
-            Math.max(joined.timestampToExceed(incoming), follows),
+            joined.timestampToExceed(incoming),
             isCaughtUp.getAsBoolean(),
             isConcurrent,
             lacksObject,
@@ -141,8 +151,8 @@ final class KeyWrites {
       message.waiting().assigned(new WaitingWrite.Assigned(version));
       return;
     }
-    boolean mayAsk = (key.isPart() || write.adds()) && message.waiting().mayConfirmExpiry();
-    if (mayAsk && ObjectLife.isOver(siblings.newest(key.object()), now)) {
+    if ((key.isPart() || write.adds())
+        && mustConfirmExpiry(key.object(), message.waiting().expiryCheck(), now)) {
       message.waiting().assigned(new WaitingWrite.Assigned(NextVersion.Expired.INSTANCE));
       return;
     }
@@ -183,6 +193,25 @@ final class KeyWrites {
       }
     }
     message.waiting().assigned(new WaitingWrite.Assigned(outcome));
+  }
+
+  /**
+   * Whether other owners have to be asked before a write goes by the expiry of an object. A is cut
+   * off, and writes down an end at 10:00, which B and C have put off. Were A to go by that once it
+   * is back, an addition would begin its field at 0. So its writes ask until a quorum has answered.
+   */
+  private boolean mustConfirmExpiry(Key object, ExpiryCheck check, long now) {
+    if (check == ExpiryCheck.CONFIRMED) {
+      unconfirmedEnds.remove(object);
+      return false;
+    }
+    if (!unconfirmedEnds.contains(object) && !ObjectLife.isOver(siblings.newest(object), now)) {
+      return false;
+    }
+    if (check == ExpiryCheck.UNCONFIRMED) {
+      unconfirmedEnds.add(object);
+    }
+    return check == ExpiryCheck.OPEN;
   }
 
   /**

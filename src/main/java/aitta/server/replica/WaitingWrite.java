@@ -1,5 +1,6 @@
 package aitta.server.replica;
 
+import aitta.core.quorum.ExpiryCheck;
 import aitta.core.version.NextVersion;
 import aitta.server.peer.PeerMessage;
 
@@ -22,9 +23,9 @@ public interface WaitingWrite {
    */
   boolean isWanted();
 
-  /** Whether it can still ask other owners before an expiry is written down. */
-  default boolean mayConfirmExpiry() {
-    return false;
+  /** What other owners have said of the object's expiry. */
+  default ExpiryCheck expiryCheck() {
+    return ExpiryCheck.UNCONFIRMED;
   }
 
   /** Takes the version, or why there is none. Called before anything is on disk. */

@@ -203,12 +203,19 @@ class PlainWriteTest {
   @Test
   void otherOwnersAreAskedOnceAboutAnExpiryAndNeedNotAnswer() {
     overwrite.steps();
-    assertThat(overwrite.at(0).mayConfirmExpiry()).isTrue();
+    assertThat(overwrite.at(0).expiryCheck()).isEqualTo(ExpiryCheck.OPEN);
     overwrite.at(0).confirmExpiry();
     assertThat(overwrite.steps()).containsExactly(new WriteStep.ReadRow(KEY));
     overwrite.at(0).contextRead(ClientContext.NOTHING, false);
     assertThat(overwrite.steps()).containsExactly(new WriteStep.Assign(ClientContext.NOTHING));
-    assertThat(overwrite.at(0).mayConfirmExpiry()).isFalse();
+    assertThat(overwrite.at(0).expiryCheck()).isEqualTo(ExpiryCheck.UNCONFIRMED);
+  }
+
+  @Test
+  void anExpiryIsConfirmedByAQuorum() {
+    overwrite.at(0).confirmExpiry();
+    overwrite.at(0).contextRead(ClientContext.NOTHING, true);
+    assertThat(overwrite.at(0).expiryCheck()).isEqualTo(ExpiryCheck.CONFIRMED);
   }
 
   /** What comes with a field lacks values, and so does not tell what these have replaced. */
@@ -374,6 +381,22 @@ class PlainWriteTest {
     assertThat(write.steps()).noneMatch(WriteStep.Succeed.class::isInstance);
   }
 
+  /** Owner b has a later value of the object, and c a later version of the field. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFieldThatHasLostToAnotherIsNotAcknowledgedBesideAValue(boolean isToldLate) {
+    PlainWrite write = begin(Writes.latest(Writes.put(KEY.inMap("apples"), "1")));
+    send(write, A1);
+    WriteRound.Stored newer = new WriteRound.Stored(node("c"), true, false, false, 7);
+    write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 0));
+    write.at(0).replied(isToldLate ? stored("a", false) : newer);
+    write.at(0).contextRead(ClientContext.NOTHING, true);
+    write.at(0).contextRead(ClientContext.NOTHING, true);
+    write.at(0).replied(isToldLate ? newer : stored("a", false));
+    assertThat(write.at(0).isOfOtherKind(KEY)).isFalse();
+    assertThat(write.steps()).noneMatch(WriteStep.Succeed.class::isInstance);
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {0, 60_000})
   void aFieldThatMeetsALaterValueIsAcknowledgedAsItWasSent(long untilMillis) {
@@ -391,9 +414,9 @@ class PlainWriteTest {
                 Duration.ofSeconds(10)));
     send(write, A1);
     write.at(0).replied(stored("a", false));
-    write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 7));
+    write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 0));
     assertThat(write.steps()).containsExactly(new WriteStep.ReadRow(KEY));
-    write.at(0).contextRead(ClientContext.of(Context.upTo(99, 5)), true);
+    write.at(0).contextRead(new ClientContext(Context.upTo(99, 5), 7), true);
     assertThat(write.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
     write.at(0).contextRead(ClientContext.NOTHING, true);
     assertThat(write.steps())

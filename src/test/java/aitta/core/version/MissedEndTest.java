@@ -40,6 +40,20 @@ class MissedEndTest {
     assertThat(a.put(0, 1300).row.hasNotesUnseenBy(b.delete(1400).row)).isFalse();
   }
 
+  /** The value of B has not replaced the moment that A adds for its field. */
+  @Test
+  void aFieldInTheLastMomentOfALifeHasEndedByAWriteThatItHasMissed() {
+    b.row = a.live(1000, 900).row;
+    Version version = Life.version(new Dot(99, 1), HybridTime.ofMillis(999), false, "x");
+    Siblings sent = Siblings.of(version).withObject(a.live(0, 999).row);
+    AssignedVersion field =
+        new AssignedVersion(sent, version.dot(), Context.EMPTY, sent.modifiedAt());
+    Siblings row = b.put(0, 1000).row.join(a.row);
+    assertThat(Owner.isShown(row, 999, 2000)).isFalse();
+    assertThat(ObjectLife.hasEnded(field, row.seen())).isTrue();
+    assertThat(ObjectLife.hasEnded(field, new Owner(3).put(0, 950).row.seen())).isFalse();
+  }
+
   /** An owner has missed the delete of the last field, whose time to live the number has. */
   @Test
   void aNumberHidesOlderFieldsForAsLongAsItIsShown() {

@@ -232,10 +232,9 @@ class ObjectEndTest {
   /** The clock of A is behind. */
   @ParameterizedTest
   @ValueSource(longs = {0, 1000})
-  void anAdditionHasToFollowADeleteThatItHasMissedIfItExpires(long until) {
+  void anAdditionHasToFollowADeleteThatItHasMissed(long until) {
     Siblings held = b.delete(940).row.join(a.add("5", 920, until).row);
-    assertThat(held.timestampToExceed(a.row))
-        .isEqualTo(until == 0 ? 0 : HybridTime.ofMillis(940) + 1);
+    assertThat(held.timestampToExceed(a.row)).isEqualTo(HybridTime.ofMillis(940) + 1);
   }
 
   /** This owner may have missed a prolongation. */
@@ -424,8 +423,8 @@ class ObjectEndTest {
     Siblings row = isDelete ? a.delete(1010).row : a.put(0, 1010).row;
     Siblings early = b.add("1", 990, 0).row;
     assertThat(row.join(early).timestampToExceed(early)).isGreaterThan(row.highestTimestamp());
-    Siblings inTime = new Owner(3).add("1", 1000, 0).row;
-    assertThat(row.join(inTime).timestampToExceed(inTime)).isZero();
+    Siblings inTime = new Owner(3).add("1", 1011, 0).row;
+    assertThat(row.join(inTime).timestampToExceed(inTime)).isLessThan(inTime.highestTimestamp());
   }
 
   /** It was to end the object at 800, and is written at 950, over the next time to live. */

@@ -63,7 +63,9 @@ class DeletedExpiryTest {
       var reply =
           (PeerMessage.Stored) get(replica.store(CART.inMap("pears"), Writes.set(8, 1, "2")));
       assertThat(reply.lacksObject()).isTrue();
-      assertThat(reply.newestTimestamp()).isEqualTo(replica.fetch(CART).highestTimestamp());
+      assertThat(reply.newestTimestamp())
+          .as("tells of the field alone")
+          .isEqualTo(replica.fetch(CART.inMap("pears")).highestTimestamp());
     }
   }
 

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.ExpiryCheck;
 import aitta.core.quorum.Request;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.AssignedVersion;
@@ -243,7 +244,14 @@ final class ReplicaUnderTest {
   }
 
   NewVersion assign(int epoch, Request.Write write, BooleanSupplier isWanted) {
-    NewVersion assign = new NewVersion(isWanted);
+    return assign(epoch, write, new NewVersion(isWanted));
+  }
+
+  NewVersion assign(Request.Write write, ExpiryCheck check) {
+    return assign(PeerMessage.OfReplica.ANY_EPOCH, write, new NewVersion(() -> true, check));
+  }
+
+  private NewVersion assign(int epoch, Request.Write write, NewVersion assign) {
     inbox.tell(
         new RangeReplica.AssignVersion(epoch, write, ClientContext.NOTHING, null, true, assign));
     return assign;
