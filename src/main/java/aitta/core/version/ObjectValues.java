@@ -35,17 +35,22 @@ final class ObjectValues {
   }
 
   /**
-   * A value without an expiry ends with the fields that hide it, if these got theirs later. Else it
-   * would show again when they end, with no change that a feed could tell.
+   * A value ends with the fields beside it if these got their time to live during its life, unless
+   * its own is longer. Else the one that is hidden would show when the other ends, with no change
+   * that a feed could tell. A puts a value until 9:10, which hides a field of B, and C touches that
+   * field until 10:00: both end at 10:00.
    */
   static Version withFields(Version value, List<Version> beside) {
-    if (value.deleted() || value.expiresAtMillis() != 0) {
+    if (value.deleted()) {
       return value;
     }
-    long expires = 0;
+    long own = value.expiresAtMillis();
+    long expires = own;
     for (Version other : beside) {
-      boolean isOfAll = other.isTimeToLive() && value.timestamp() < ObjectLife.askedAt(other);
-      expires = isOfAll ? Math.max(expires, other.expiresAtMillis()) : expires;
+      long askedAt = other.isTimeToLive() ? ObjectLife.askedAt(other) : 0;
+      if (value.timestamp() < askedAt && (own == 0 || HybridTime.millis(askedAt) < own)) {
+        expires = Math.max(expires, other.expiresAtMillis());
+      }
     }
     return value.expiringAt(expires);
   }

@@ -54,6 +54,16 @@ class MissedEndTest {
     assertThat(ObjectLife.hasEnded(field, new Owner(3).put(0, 950).row.seen())).isFalse();
   }
 
+  /** Else the field that it hides would show from 1000 on, and no feed would tell of that. */
+  @Test
+  void aValueLastsAsLongAsTheFieldsThatAreTouchedDuringItsLife() {
+    Siblings row = a.put(1000, 910).row.join(b.touch(2000, 920).row);
+    assertThat(row.hasLive(1999)).isTrue();
+    assertThat(row.hasLive(2000)).isFalse();
+    assertThat(Owner.isShown(row, 900, 2000)).isFalse();
+    assertThat(a.row.join(new Owner(3).touch(2000, 1000).row).hasLive(1000)).isFalse();
+  }
+
   /** An owner has missed the delete of the last field, whose time to live the number has. */
   @Test
   void aNumberHidesOlderFieldsForAsLongAsItIsShown() {
