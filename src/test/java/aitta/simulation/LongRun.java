@@ -23,6 +23,7 @@ public final class LongRun {
           .orElse(Plan.FIRST_SEEDS);
 
   private final LongFunction<Schedule> schedules;
+  private final ThemeTurns turns; // null unless themes take turns
   private final boolean shrinks;
   private final long count;
   private final boolean tell;
@@ -31,8 +32,14 @@ public final class LongRun {
   private final AtomicInteger failures = new AtomicInteger();
   private final long started = System.nanoTime();
 
-  private LongRun(LongFunction<Schedule> schedules, boolean shrinks, long count, boolean tell) {
+  private LongRun(
+      LongFunction<Schedule> schedules,
+      ThemeTurns turns,
+      boolean shrinks,
+      long count,
+      boolean tell) {
     this.schedules = schedules;
+    this.turns = turns;
     this.shrinks = shrinks;
     this.count = count;
     this.tell = tell;
@@ -41,23 +48,25 @@ public final class LongRun {
   /**
    * @param args first {@link Schedule}, number of them, number of threads; any fourth argument
    *     prints the whole trace of each run, unshrunk. With {@code all} before them, the first is a
-   *     number that counts from each of {@link #THEMES} in turns; with {@code near}, it is that of
-   *     a variation of each {@link Finding} in turns, and {@code 0/1/1} varies each twice more.
-   *     Then findings are neither shrunk nor end the run.
+   *     number that counts from each of {@link #THEMES}, which get the same time; with {@code
+   *     near}, it is that of a variation of each {@link Finding} in turns, and {@code 0/1/1} varies
+   *     each twice more. Then findings are neither shrunk nor end the run.
    */
   public static void main(String[] args) throws InterruptedException {
     boolean isSearch = args[0].equals("all") || args[0].equals("near");
     List<String> rest = List.of(args).subList(isSearch ? 1 : 0, args.length);
     LogSilencer.logs();
     Schedule first = Schedule.parse(rest.get(0));
+    ThemeTurns turns = args[0].equals("all") ? new ThemeTurns(THEMES, first.seed(), STEP) : null;
     LongFunction<Schedule> schedules =
         switch (args[0]) {
-          case "all" -> number -> ofThemes(first.seed(), number);
+          case "all" -> number -> turns.next();
           case "near" -> nearFindings(first);
           default -> number -> new Schedule(first.seed() + number * STEP, first.variations());
         };
     boolean tell = rest.size() > 3;
-    LongRun run = new LongRun(schedules, !isSearch && !tell, Long.parseLong(rest.get(1)), tell);
+    LongRun run =
+        new LongRun(schedules, turns, !isSearch && !tell, Long.parseLong(rest.get(1)), tell);
     Thread[] threads = new Thread[Integer.parseInt(rest.get(2))];
     for (int i = 0; i < threads.length; i++) {
       threads[i] = new Thread(run::work);
@@ -69,6 +78,9 @@ public final class LongRun {
     System.out.printf(
         "%d schedules, %d of them wrong, %.1f s%n",
         run.done.get(), run.failures.get(), run.seconds());
+    if (turns != null) {
+      System.out.println(turns);
+    }
   }
 
   private void work() {
@@ -76,6 +88,7 @@ public final class LongRun {
     long number = next.getAndIncrement();
     while (number < count && (!shrinks || failures.get() < MAX_SHRUNK)) {
       Schedule schedule = schedules.apply(number);
+      long begun = System.nanoTime();
       try {
         run(world, schedule);
       } catch (RuntimeException | AssertionError e) {
@@ -85,22 +98,20 @@ public final class LongRun {
         world.close(); // it may hold what the run has left
         world = new World();
       }
+      if (turns != null) {
+        turns.took(schedule, System.nanoTime() - begun);
+      }
       report(done.incrementAndGet());
       number = next.getAndIncrement();
     }
     world.close();
   }
 
-  private static Schedule ofThemes(long first, long number) {
-    int themes = THEMES.size();
-    return Schedule.of(THEMES.get((int) (number % themes)) + first + number / themes * STEP);
-  }
-
   private static LongFunction<Schedule> nearFindings(Schedule first) {
     List<Schedule> found =
         Finding.all().stream()
             .map(Finding::schedule)
-            .filter(one -> THEMES.contains(themeOf(one.seed())))
+            .filter(one -> THEMES.contains(ThemeTurns.themeOf(one.seed())))
             .toList();
     return number -> {
       Schedule near = found.get((int) (number % found.size()));
@@ -110,13 +121,6 @@ public final class LongRun {
       }
       return near;
     };
-  }
-
-  /** Seeds before the first theme count as of that one. */
-  private static long themeOf(long seed) {
-    return Plan.FIRST_SEEDS.stream()
-        .filter(first -> first <= seed)
-        .reduce(Plan.FIRST_SEED_WITH_ALL, Math::max);
   }
 
   private void run(World world, Schedule schedule) {
