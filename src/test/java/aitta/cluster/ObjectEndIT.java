@@ -85,6 +85,21 @@ class ObjectEndIT {
 
   @Test
   @FaultyCluster(nodes = 3, config = PATIENT)
+  void anAdditionThatRacesATextIsDoneOrRefusedButNeverUnavailable(Faults faults) {
+    TestCluster cluster = faults.cluster();
+    for (int i = 0; i < 400; i++) {
+      String number = path("raced" + i) + (i % 2 == 0 ? "" : "/map/eggs");
+      String ttl = i % 4 < 2 ? "" : "&ttl=1h";
+      CompletableFuture<Reply> added =
+          CompletableFuture.supplyAsync(
+              () -> cluster.client(1).post(number + "/add?number=1" + ttl, ""));
+      cluster.client(0).put(number, "many").expect(204);
+      assertThat(added.join().status()).as(number + ttl).isIn(200, 409);
+    }
+  }
+
+  @Test
+  @FaultyCluster(nodes = 3, config = PATIENT)
   void conditionsSeeTheFieldsOfAnObject(Faults faults) {
     TestClient client = faults.cluster().client(0);
     String cart = path("cart");

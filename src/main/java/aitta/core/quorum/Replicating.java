@@ -159,11 +159,17 @@ final class Replicating extends WritePhase {
    * The write that this field has missed is a later value: they have begun at once, and both stay.
    * The value is shown, and the time to live that came with the field is not for it. A field that
    * does not stay is not acknowledged: one from before an expiry that the value follows, or one
-   * that has lost to a newer version of itself.
+   * that has lost to a newer version of itself. Nor is one that would stay for ever: it has set no
+   * time to live since the object had a longer one, which the value may have replaced.
    */
   @Override
   public boolean isOfOtherKind(Key present) {
-    boolean stays = lacksObject && newerTimestamp == 0 && !ObjectLife.hasEnded(version, object);
+    long until = write.request.untilMillis();
+    boolean stays =
+        lacksObject
+            && newerTimestamp == 0
+            && !ObjectLife.hasEnded(version, object)
+            && (until == 0 || ObjectLife.hasSet(version, until));
     if (stays) {
       goOn();
     }

@@ -25,7 +25,10 @@ public sealed interface NextVersion permits AssignedVersion, NextVersion.Rejecte
     INSTANCE
   }
 
-  /** An addition that was to be assigned again needs no later time: a write has replaced it. */
+  /**
+   * An addition that was to be assigned again needs no later time: a write has replaced it, or
+   * hides it with a text.
+   */
   enum NotNeeded implements Rejected {
     INSTANCE
   }

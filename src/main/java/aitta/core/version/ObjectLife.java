@@ -115,6 +115,20 @@ public final class ObjectLife {
         || expires != 0 && expires <= HybridTime.millis(row.timestamp()) + MOMENT_MILLIS;
   }
 
+  /**
+   * Whether a field has given its object an expiry, and did not count on one that was there: that
+   * is older than the field, see {@link #floor}.
+   *
+   * @param untilMillis that the write has asked for, ms since 1970
+   */
+  public static boolean hasSet(AssignedVersion field, long untilMillis) {
+    Siblings known = field.siblings().related().object();
+    return known != null
+        && known.versions().stream()
+            .filter(one -> one.isTimeToLive() && one.timestamp() >= field.timestamp())
+            .anyMatch(one -> one.expiresAtMillis() == untilMillis);
+  }
+
   /** Whether a value has expired whose expiry is not that of the object: a delete has missed it. */
   private static boolean hasStaleValue(Siblings object, long nowMillis) {
     List<Version> versions = object.versions();

@@ -111,8 +111,9 @@ public final class VersionAssignment {
     Version asked =
         new Version(dot, timestamp, false, false, expiryOf(write), Numbers.TYPE, "", number);
     Numbers.Addition next = Numbers.add(known, asked, isOfField, nowMillis);
-    if (next == null) {
-      return new NextVersion.WrongKind(write.key());
+    if (next == null) { // a text that has come since the first version stands after the addition
+      boolean isHidden = before != null && fate != Numbers.Fate.ENDED;
+      return isHidden ? NextVersion.NotNeeded.INSTANCE : new NextVersion.WrongKind(write.key());
     }
     if (fate == Numbers.Fate.ENDED || fate == Numbers.Fate.COUNTED && next.begins()) {
       return NextVersion.NoTotal.INSTANCE; // it must not come back as 0

@@ -16,6 +16,7 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.ObjectEnd;
+import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.replica.Writes;
@@ -400,11 +401,36 @@ class PlainWriteTest {
   @ParameterizedTest
   @ValueSource(longs = {0, 60_000})
   void aFieldThatMeetsALaterValueIsAcknowledgedAsItWasSent(long untilMillis) {
-    Key field = KEY.inMap("apples");
+    AssignedVersion field = untilMillis == 0 ? A1 : withTimeToLive(A1.timestamp(), untilMillis);
+    PlainWrite write = meetLaterValue(field, untilMillis);
+    assertThat(write.at(0).isOfOtherKind(KEY)).isTrue();
+    assertThat(write.steps()).contains(new WriteStep.Succeed(field, 2));
+  }
+
+  /** The value may have replaced that time to live, and the field would never end. */
+  @ParameterizedTest
+  @ValueSource(longs = {60_000, 3_600_000})
+  void aFieldThatMeetsALaterValueFailsIfItHasCountedOnAnEarlierTimeToLive(long earlierMillis) {
+    PlainWrite write = meetLaterValue(withTimeToLive(A1.timestamp() - 1, earlierMillis), 60_000);
+    assertThat(write.at(0).isOfOtherKind(KEY)).isFalse();
+    assertThat(write.steps()).noneMatch(WriteStep.Succeed.class::isInstance);
+  }
+
+  /** Returns {@link #A1} as a field whose object has a time to live. */
+  private static AssignedVersion withTimeToLive(long timestamp, long untilMillis) {
+    Version life =
+        ObjectLife.timeToLive(
+            Siblings.EMPTY, new Dot(2, 1), timestamp, untilMillis, ObjectEnd.Ended.NOTHING);
+    Siblings sent = Siblings.EMPTY.withObject(Siblings.of(life));
+    return new AssignedVersion(sent, A1.dot(), Context.EMPTY, A1.timestamp());
+  }
+
+  /** Sends a field, learns of a value that this owner has missed, and asks for another version. */
+  private static PlainWrite meetLaterValue(AssignedVersion field, long untilMillis) {
     PlainWrite write =
         begin(
             new Request.Write(
-                field,
+                KEY.inMap("apples"),
                 new Request.Content(new byte[1], "text/plain", "", untilMillis),
                 Request.Supersedes.AllKnown.INSTANCE,
                 null,
@@ -412,7 +438,7 @@ class PlainWriteTest {
                 false,
                 false,
                 Duration.ofSeconds(10)));
-    send(write, A1);
+    send(write, field);
     write.at(0).replied(stored("a", false));
     write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 0));
     assertThat(write.steps()).containsExactly(new WriteStep.ReadRow(KEY));
@@ -421,7 +447,6 @@ class PlainWriteTest {
     write.at(0).contextRead(ClientContext.NOTHING, true);
     assertThat(write.steps())
         .containsExactly(new WriteStep.Assign(new ClientContext(Context.ofDot(A1.dot()), 7)));
-    assertThat(write.at(0).isOfOtherKind(KEY)).isTrue();
-    assertThat(write.steps()).contains(new WriteStep.Succeed(A1, 2));
+    return write;
   }
 }

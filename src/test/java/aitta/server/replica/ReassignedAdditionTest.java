@@ -50,7 +50,11 @@ class ReassignedAdditionTest {
   }
 
   private void set(Context seen, boolean latest) {
-    byte[] value = "100".getBytes(StandardCharsets.US_ASCII);
+    set("100", seen, latest);
+  }
+
+  private void set(String text, Context seen, boolean latest) {
+    byte[] value = text.getBytes(StandardCharsets.US_ASCII);
     long timestamp = held.highestTimestamp() + 1;
     Version version = new Version(new Dot(7, 1), timestamp, latest, false, 0, "", "", value);
     held = held.write(seen, version.with(Numbers.replacedBy(held.versions(), seen, List.of())));
@@ -78,6 +82,14 @@ class ReassignedAdditionTest {
     assertThat(sum()).isEqualTo("111");
     add("1", second);
     assertThat(sum()).isEqualTo("111");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatATextHasHiddenNeedsNoOtherVersionThoughANewAdditionIsRefused(boolean latest) {
+    set("many", Context.EMPTY, latest);
+    assertThat(again(first)).isEqualTo(NextVersion.NotNeeded.INSTANCE);
+    assertThat(again(Context.EMPTY)).isEqualTo(new NextVersion.WrongKind(VISITS));
   }
 
   @Test
