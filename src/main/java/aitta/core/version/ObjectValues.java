@@ -60,6 +60,8 @@ final class ObjectValues {
    * write that it has ended, so it goes only beside a later one. A sets 10:00 at 9:00, and B puts a
    * value at 9:30. C has missed that, and writes down the end at 10:00: that is no sibling of the
    * value, nor newer.
+   *
+   * <p>Also leaves out conditional writes that have lost: {@link ObjectEnd} keeps them in a field.
    */
   static List<Version> ofClients(List<Version> versions) {
     long lastWrite =
@@ -70,6 +72,7 @@ final class ObjectValues {
     return versions.stream()
         .filter(
             one -> one.isClientWrite() || one.isExpiry() && one.lastEnd().sinceMillis() > lastWrite)
+        .filter(one -> !hasLost(one, versions))
         .toList();
   }
 }

@@ -30,6 +30,19 @@ class ClientViewTest {
     }
   }
 
+  /** It is read so after the policy of its bucket was changed. */
+  @Test
+  void aConditionalFieldThatHasLostByItsTimeIsNoSiblingWhetherOrNotItsObjectHasARow() {
+    Version lost =
+        new Version(new Dot(Dot.CONDITIONAL, 1), 5, false, false, 0, "", "", new byte[1]);
+    Version winner = new Version(new Dot(98, 1), 6, true, false, 0, "", "", new byte[2]);
+    Siblings field = Siblings.of(lost).join(Siblings.of(winner));
+    Siblings object = Siblings.of(Version.tombstone(new Dot(99, 1), 1, false));
+    for (Siblings held : List.of(field, field.withObject(object))) {
+      assertThat(ClientView.of(held, false, NOW)).isEqualTo(new ClientView.One(winner));
+    }
+  }
+
   @Test
   void onlyTombstonesOrExpiredVersionsAreNothing() {
     Siblings gone = siblings(deleted(1, 5), expiring(2, 6, NOW), deleted(3, 7));
