@@ -112,6 +112,11 @@ class Flaw {
     return lost;
   }
 
+  /** Whether a loss of logs keeps its number when the node starts again. */
+  boolean keepsNumberOfLoss() {
+    return true;
+  }
+
   /** Changes who votes in a log. */
   Members members(Members members) {
     return members;

@@ -66,6 +66,8 @@ class FlawsTest extends SimulationTestBase {
           Map.entry("a field that meets a later value is not told of a later field", 3428028334L),
           Map.entry(
               "an owner tells what an overwrite replaces, and not how new that is", 4927023515L),
+          Map.entry(
+              "a log that has caught up after a loss is lost again after a crash", 6182507724L),
           Map.entry("an owner acknowledges an entry after a gap", 5500000000L),
           Map.entry("the owners before are not asked", 5500000006L),
           Map.entry("an entry of an earlier term is counted", 5500000309L),

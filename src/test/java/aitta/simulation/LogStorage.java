@@ -111,6 +111,7 @@ final class LogStorage {
   LostLogs lostLogs(Owners owners) {
     if (directory.lostLogs == null) {
       boolean isTrusted = !directory.isNew && !directory.isCopied;
+      directory.loss = cluster.timeline().now();
       directory.lostLogs =
           isTrusted
               ? Set.of()
@@ -121,8 +122,9 @@ final class LogStorage {
                   .boxed()
                   .collect(Collectors.toSet());
     }
+    long loss = cluster.flaw().keepsNumberOfLoss() ? directory.loss : cluster.timeline().now();
     LostLogs lost =
-        cluster.flaw().lostLogs(new LostLogs(directory.lostLogs, this::store, this::replace));
+        cluster.flaw().lostLogs(new LostLogs(directory.lostLogs, loss, this::store, this::replace));
     if (hasFaults) {
       keepLater(lost);
     }
@@ -156,13 +158,14 @@ final class LogStorage {
     cluster.timeline().after(KEEP_NANOS, () -> node.run(keep));
   }
 
-  private void store(Set<Integer> ranges) {
+  private void store(Set<Integer> ranges, long loss) {
     if (directory.logFaults.room == LogDisk.Room.NONE) {
       throw new UncheckedIOException(new IOException("no room"));
     }
     disk.flush();
     if (cluster.flaw().recordsDamage() || directory.lostLogs.containsAll(ranges)) {
       directory.lostLogs = ranges;
+      directory.loss = loss;
     }
     directory.logFaults.atStep.run();
   }

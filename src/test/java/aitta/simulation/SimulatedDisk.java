@@ -46,6 +46,7 @@ final class SimulatedDisk {
   boolean hasMadeRanges;
   boolean hasHints; // in a backup: whether it may contain hints
   Set<Integer> lostLogs; // null if it was not looked for them yet
+  long loss; // number of the newest one
   long start;
 
   SimulatedDisk(String incarnation) {
@@ -68,6 +69,7 @@ final class SimulatedDisk {
     copy.isCopied = isCopied;
     copy.hasMadeRanges = hasMadeRanges;
     copy.lostLogs = lostLogs;
+    copy.loss = loss;
     copy.start = start;
     return copy;
   }

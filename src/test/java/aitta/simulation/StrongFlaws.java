@@ -131,11 +131,19 @@ final class StrongFlaws {
           }
         });
     all.put(
+        "a log that has caught up after a loss is lost again after a crash",
+        new Flaw() {
+          @Override
+          boolean keepsNumberOfLoss() {
+            return false;
+          }
+        });
+    all.put(
         "an owner of a strong bucket that lost its disk counts as a new one",
         new ForgottenPromises() {
           @Override
           LostLogs lostLogs(LostLogs lost) {
-            return new LostLogs(List.of(), ranges -> {}, TableId::next);
+            return new LostLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
           }
         });
     all.put(

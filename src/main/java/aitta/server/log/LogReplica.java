@@ -289,8 +289,10 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       timers.startSingleTimer(Due.START, RESTART_DELAY);
       return;
     }
-    if (shared.lost().has(table.range())) {
+    if (shared.lost().has(table.range()) && rows.note(shared.lost().loss())) {
       saved = saved.lost();
+    } else {
+      shared.lost().noted(table.range());
     }
     log = new OpenLog(table, shared, getContext(), timers, events, members, rows, saved);
     log.begin(reachable);

@@ -20,6 +20,7 @@ import aitta.server.storage.TableMark;
 import aitta.server.storage.TableRows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
@@ -30,6 +31,7 @@ import java.util.function.LongFunction;
  * <ul>
  *   <li>0, e, index (8): an entry, see {@link LogFormat}
  *   <li>0, h: term, vote and what else an owner must not forget
+ *   <li>0, l: number of the last loss that row h has taken into account, see {@link LostLogs}
  *   <li>0, p: what other owners have promised this one
  *   <li>0, s: during a {@link LogSalvage}, what row h is to be afterwards
  *   <li>0, z: position before the first entry
@@ -42,6 +44,7 @@ import java.util.function.LongFunction;
  */
 final class LogTable {
   static final byte[] STATE = {0, 'h'};
+  private static final byte[] LOSS = {0, 'l'};
   private static final byte[] PROMISES = {0, 'p'};
   static final byte[] SALVAGED = {0, 's'};
   static final byte[] BASE = {0, 'z'};
@@ -61,6 +64,7 @@ final class LogTable {
   private long bytes; // of entries that were written since some were dropped
   private HardState state; // on disk, or being written
   private Map<NodeId, Promise> promises = Map.of(); // on disk, or being written
+  private byte[] loss; // to be noted with the next write; null for none
 
   LogTable(TableId table, TableRows store) {
     this.table = table;
@@ -85,6 +89,13 @@ final class LogTable {
     state = saved == null ? null : LogFormat.readState(new Input(saved));
     return new Saved(
         state == null ? HardState.fresh() : state, before, entries, appliedAt(mark), promises);
+  }
+
+  /** Notes a loss with the next write of the log; false if the table has noted it already. */
+  boolean note(long number) {
+    byte[] row = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    loss = Arrays.equals(row, store.get(table, LOSS)) ? null : row;
+    return loss != null;
   }
 
   /** Time of the last entry that has changed something, ms since 1970; 0 for none. */
@@ -173,6 +184,10 @@ final class LogTable {
   private void add(Write write, long applied, List<RowChange> rows) {
     if (write == null) {
       return;
+    }
+    if (loss != null) {
+      rows.add(RowChange.put(LOSS, loss));
+      loss = null;
     }
     if (!write.state().equals(state)) {
       state = write.state();

@@ -8,6 +8,7 @@ import aitta.server.journal.index.JournalExpectation;
 import aitta.server.journal.segment.JournalException;
 import aitta.server.log.LostLogs;
 import aitta.server.membership.directory.DataDirectory;
+import aitta.server.membership.directory.DataDirectory.KeptLostLogs;
 import aitta.server.membership.directory.ExcusedMarks;
 import aitta.server.membership.directory.RunMark;
 import aitta.server.storage.StateSettings;
@@ -17,6 +18,7 @@ import aitta.server.storage.StorageSetup;
 import aitta.server.storage.TableId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -184,16 +186,19 @@ final class NodeStorage {
    */
   LostLogs lostLogs(Owners owners) {
     try {
-      Optional<Set<Integer>> noted = directory.lostLogs();
-      Set<Integer> lost = new HashSet<>(noted.orElse(Set.of()));
-      lost.addAll(tables.droppedLogs());
+      Optional<KeptLostLogs> noted = directory.lostLogs();
+      Set<Integer> lost = new HashSet<>(tables.droppedLogs());
       if (isSuspect() || !directory.isTrusted() && noted.isEmpty()) {
         lost.addAll(ownedRanges(owners));
       }
-      if (!lost.equals(noted.orElse(Set.of()))) {
-        directory.keepLostLogs(lost);
+      // Drawn, not counted: a copy of the directory may have tables that are newer than this file.
+      boolean isNewLoss = !lost.isEmpty();
+      long loss = isNewLoss || noted.isEmpty() ? new SecureRandom().nextLong() : noted.get().loss();
+      noted.ifPresent(kept -> lost.addAll(kept.ranges()));
+      if (isNewLoss) {
+        directory.keepLostLogs(lost, loss);
       }
-      return new LostLogs(lost, this::keepLostLogs, this::replaceLog);
+      return new LostLogs(lost, loss, this::keepLostLogs, this::replaceLog);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -208,10 +213,10 @@ final class NodeStorage {
         .collect(Collectors.toSet());
   }
 
-  private void keepLostLogs(Set<Integer> ranges) {
+  private void keepLostLogs(Set<Integer> ranges, long loss) {
     store().flush(); // else a crash brings back a replaced table that nothing says to be lost
     try {
-      directory.keepLostLogs(ranges);
+      directory.keepLostLogs(ranges, loss);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot record which logs are lost", e);
     }

@@ -220,7 +220,7 @@ class DamagedOnlyCopyTest {
   }
 
   private void start(TableId table) {
-    LostLogs lost = new LostLogs(List.of(), ranges -> {}, this::drop);
+    LostLogs lost = new LostLogs(List.of(), 1, (ranges, loss) -> {}, this::drop);
     log = new LogUnderTest(system, damagedStore(), table, lost, members);
   }
 

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log of a range on a real disk, without other owners. */
 class LogReplicaTest {
@@ -103,7 +105,7 @@ class LogReplicaTest {
     await().atMost(PATIENCE).until(() -> log.states.isSettled(TABLE.range(), 2));
     system.stop(log.actor);
 
-    LostLogs none = new LostLogs(List.of(), ranges -> {}, TableId::next);
+    LostLogs none = new LostLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
     log = new LogUnderTest(system, TABLE, none, new NodeId("other"));
     await().atMost(PATIENCE).until(() -> !log.sent.isEmpty());
     Message told = LogFormat.decodeMessage(((PeerMessage.OfLog) log.sent.peek()).message());
@@ -129,7 +131,7 @@ class LogReplicaTest {
     log.write(KEY, "12", 0);
     system.stop(log.actor);
     NodeId other = new NodeId("other");
-    LostLogs lost = new LostLogs(List.of(LogUnderTest.RANGE), kept -> {}, TableId::next);
+    LostLogs lost = lostBy(1);
     log = new LogUnderTest(system, TABLE, lost, other);
     Queue<PeerMessage.Reply> replies = new ConcurrentLinkedQueue<>();
     PeerMessage.FetchObjects fetch =
@@ -144,14 +146,32 @@ class LogReplicaTest {
     assertThat(replies).allMatch(PeerMessage.Refused.class::isInstance);
   }
 
+  /** The directory names a log for some seconds after it has caught up. */
+  @ParameterizedTest
+  @CsvSource({"1, true", "2, false"})
+  void aLogThatHasCaughtUpIsLostAgainOnlyByAnotherLoss(long loss, boolean isWhole) {
+    system.stop(log.actor);
+    log = new LogUnderTest(system, TABLE, lostBy(1));
+    log.write(KEY, "12", 0);
+    system.stop(log.actor);
+
+    LostLogs lost = lostBy(loss);
+    log = new LogUnderTest(system, TABLE, lost, new NodeId("other"));
+    await().atMost(PATIENCE).until(() -> lost.ranges().isEmpty());
+    assertThat(new LogTables(system.store(), TableId::log).isWhole(LogUnderTest.RANGE))
+        .isEqualTo(isWhole);
+  }
+
+  private static LostLogs lostBy(long loss) {
+    return new LostLogs(List.of(LogUnderTest.RANGE), loss, (ranges, number) -> {}, TableId::next);
+  }
+
   /** A single owner has nobody who could tell it. */
   @Test
   void theOnlyOwnerGoesOnWithAnOlderCopy() {
     log.write(KEY, "12", 0);
     system.stop(log.actor);
-    log =
-        new LogUnderTest(
-            system, TABLE, new LostLogs(List.of(LogUnderTest.RANGE), kept -> {}, TableId::next));
+    log = new LogUnderTest(system, TABLE, lostBy(1));
     assertThat(log.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
   }
 

@@ -97,7 +97,7 @@ class LogTableTest {
   void onlyAFirstOwnerWithoutTableOrLossKnowsThatItsLogIsUnused() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       LogTables tables = new LogTables(store, TableId::log);
-      LostLogs lost = new LostLogs(List.of(2), ranges -> {}, TableId::next);
+      LostLogs lost = new LostLogs(List.of(2), 1, (ranges, loss) -> {}, TableId::next);
       new WrittenLog(store, 1).append(objects -> {});
       assertThat(tables.isUnused(0, 1, lost)).isTrue();
       assertThat(tables.isUnused(0, 2, lost)).isFalse();

@@ -87,7 +87,7 @@ final class LogUnderTest {
   }
 
   LogUnderTest(TestSystem system, TableId table) {
-    this(system, table, new LostLogs(List.of(), ranges -> {}, TableId::next));
+    this(system, table, new LostLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next));
   }
 
   /**

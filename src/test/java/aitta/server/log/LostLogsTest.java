@@ -16,7 +16,8 @@ class LostLogsTest {
   private final LostLogs lost =
       new LostLogs(
           List.of(),
-          ranges -> steps.add("note " + ranges),
+          1,
+          (ranges, loss) -> steps.add("note " + ranges + " as loss " + loss),
           table -> {
             steps.add("drop " + table.taken());
             return table.next();
@@ -25,7 +26,7 @@ class LostLogsTest {
   @Test
   void logIsNeverWithoutATable() {
     lost.replace(DAMAGED, next -> steps.add("begin " + next.taken()));
-    assertThat(steps).containsExactly("note [7]", "begin 1", "drop 0");
+    assertThat(steps).containsExactly("note [7] as loss 2", "begin 1", "drop 0");
   }
 
   @Test
@@ -38,6 +39,6 @@ class LostLogsTest {
                       throw new DiskFullException("no room", null);
                     }))
         .isInstanceOf(DiskFullException.class);
-    assertThat(steps).containsExactly("note [7]");
+    assertThat(steps).containsExactly("note [7] as loss 2");
   }
 }

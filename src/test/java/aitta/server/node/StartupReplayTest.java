@@ -126,7 +126,7 @@ class StartupReplayTest {
     try (DataDirectory directory =
         DataDirectory.open(settings.node().dataDir(), settings.node().id(), "test")) {
       directory.distrust();
-      directory.keepLostLogs(Set.of());
+      directory.keepLostLogs(Set.of(), 1);
       before = directory.id();
     }
     deleteNewestSegment();

@@ -34,7 +34,10 @@ public final class DataDirectory implements Closeable {
    *
    * @param directory id of the directory that has lost them
    */
-  private record KeptLostLogs(String directory, Set<Integer> ranges) {}
+  /**
+   * @param loss number of the newest loss, which the tables of logs note
+   */
+  public record KeptLostLogs(String directory, Set<Integer> ranges, long loss) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
@@ -374,15 +377,12 @@ public final class DataDirectory implements Closeable {
   }
 
   /** Ranges whose logs may be lost; empty if this directory has not noted any. */
-  public Optional<Set<Integer>> lostLogs() throws IOException {
-    return lostLogsFile
-        .read(KeptLostLogs.class)
-        .filter(kept -> kept.directory().equals(id()))
-        .map(KeptLostLogs::ranges);
+  public Optional<KeptLostLogs> lostLogs() throws IOException {
+    return lostLogsFile.read(KeptLostLogs.class).filter(kept -> kept.directory().equals(id()));
   }
 
-  public void keepLostLogs(Set<Integer> ranges) throws IOException {
-    lostLogsFile.writeValue(new KeptLostLogs(id(), ranges));
+  public void keepLostLogs(Set<Integer> ranges, long loss) throws IOException {
+    lostLogsFile.writeValue(new KeptLostLogs(id(), ranges, loss));
   }
 
   /** Feature level of the cluster when it last told: what files in this directory may need. */
