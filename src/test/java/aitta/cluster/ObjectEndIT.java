@@ -100,6 +100,21 @@ class ObjectEndIT {
 
   @Test
   @FaultyCluster(nodes = 3, config = PATIENT)
+  void aFieldThatRacesAValueIsDoneOrRefusedButNeverUnavailable(Faults faults) {
+    TestCluster cluster = faults.cluster();
+    for (int i = 0; i < 200; i++) {
+      String object = path("swapped" + i);
+      cluster.client(0).put(object + "/map/eggs?ttl=1h", "6").expect(204);
+      CompletableFuture<Reply> field =
+          CompletableFuture.supplyAsync(
+              () -> cluster.client(1).put(object + "/map/milk?ttl=1m", "1"));
+      cluster.client(0).put(object, "paid").expect(204);
+      assertThat(field.join().status()).as(object).isIn(204, 409);
+    }
+  }
+
+  @Test
+  @FaultyCluster(nodes = 3, config = PATIENT)
   void conditionsSeeTheFieldsOfAnObject(Faults faults) {
     TestClient client = faults.cluster().client(0);
     String cart = path("cart");

@@ -53,7 +53,9 @@ class FlawsTest extends SimulationTestBase {
   private static final Map<String, String> VARIED =
       Map.of(
           "a reader that is behind goes on at another owner as if it had been at the end",
-          "9651927252/2039/1/3015/1/511");
+          "9651927252/2039/1/3015/1/511",
+          "a field behind a later value counts on a time to live that is replaced",
+          "3921001591/2366");
 
   /** Seeds known to find a mistake, tried first: a search takes up to minutes. */
   private static final Map<String, Long> KNOWN =

@@ -321,6 +321,7 @@ final class LifeFlaws {
                             asked.replaced(),
                             asked.prepared(),
                             asked.storeNow(),
+                            asked.sentField(),
                             asked.waiting());
                   } else if (arguments[last] instanceof HintStore.AssignVersion asked) {
                     arguments[last] =

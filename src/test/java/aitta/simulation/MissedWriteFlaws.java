@@ -9,9 +9,11 @@ import aitta.server.coordinator.VersionAssigner;
 import aitta.server.peer.PeerMessage;
 import aitta.server.replica.RangeReplica;
 import aitta.server.replica.WaitingWrite;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 
 /** Deliberate mistakes in what an owner learns of the writes that it has missed. */
 final class MissedWriteFlaws {
@@ -41,7 +43,12 @@ final class MissedWriteFlaws {
   private MissedWriteFlaws() {}
 
   static void addTo(Map<String, Flaw> all) {
-    all.put("an owner that is back goes by an end that it wrote down alone", neverAskingAgain());
+    all.put(
+        "an owner that is back goes by an end that it wrote down alone",
+        asking(MissedWriteFlaws::neverAskingAgain));
+    all.put(
+        "a field behind a later value counts on a time to live that is replaced",
+        settingNoLateTimeToLive());
     all.put(
         "a total stays older than a write that its owner has missed",
         tellingNoTime((store, stored) -> !store.key().isPart() && store.siblings().isNumber()));
@@ -53,7 +60,40 @@ final class MissedWriteFlaws {
         Flaw.answered(MissedWriteFlaws::withoutTime));
   }
 
-  private static Flaw neverAskingAgain() {
+  private static RangeReplica.AssignVersion neverAskingAgain(RangeReplica.AssignVersion asked) {
+    return new RangeReplica.AssignVersion(
+        asked.epoch(),
+        asked.write(),
+        asked.replaced(),
+        asked.prepared(),
+        asked.storeNow(),
+        asked.sentField(),
+        new Confirmed(asked.waiting()));
+  }
+
+  /** Answers in the replica's stead, with the field as it is. */
+  private static Flaw settingNoLateTimeToLive() {
+    return new Flaw() {
+      @Override
+      VersionAssigner assigner(SimulatedNode node, VersionAssigner real) {
+        return (VersionAssigner)
+            Proxy.newProxyInstance(
+                VersionAssigner.class.getClassLoader(),
+                new Class<?>[] {VersionAssigner.class},
+                (proxy, method, arguments) -> {
+                  if (arguments != null
+                      && arguments[arguments.length - 1] instanceof RangeReplica.AssignVersion asked
+                      && asked.sentField() != null) {
+                    asked.waiting().assigned(new WaitingWrite.TimeToLiveSet(asked.sentField()));
+                    return null;
+                  }
+                  return method.invoke(real, arguments);
+                });
+      }
+    };
+  }
+
+  private static Flaw asking(UnaryOperator<RangeReplica.AssignVersion> change) {
     return new Flaw() {
       @Override
       VersionAssigner assigner(SimulatedNode node, VersionAssigner assigner) {
@@ -63,14 +103,7 @@ final class MissedWriteFlaws {
                 assigner,
                 (method, arguments) -> {
                   if (arguments[arguments.length - 1] instanceof RangeReplica.AssignVersion asked) {
-                    arguments[arguments.length - 1] =
-                        new RangeReplica.AssignVersion(
-                            asked.epoch(),
-                            asked.write(),
-                            asked.replaced(),
-                            asked.prepared(),
-                            asked.storeNow(),
-                            new Confirmed(asked.waiting()));
+                    arguments[arguments.length - 1] = change.apply(asked);
                   }
                 },
                 "assign");

@@ -138,6 +138,7 @@ final class SiblingsFlaws {
         new ClientContext(Context.EMPTY, request.replaced().timestamp()),
         request.prepared(),
         request.storeNow(),
+        request.sentField(),
         request.waiting());
   }
 

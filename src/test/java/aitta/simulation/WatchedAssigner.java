@@ -80,6 +80,7 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
             request.replaced(),
             request.prepared(),
             request.storeNow(),
+            request.sentField(),
             new Watched(request.waiting(), ledger, request.write(), prepares, request.prepared())));
   }
 

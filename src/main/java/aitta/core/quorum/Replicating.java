@@ -147,7 +147,11 @@ final class Replicating extends WritePhase {
 
   @Override
   public void assigned(AssignedVersion another, boolean isStored) {
-    write.become(new Replicating(write, another, nextCheck)).begin(isStored);
+    Replicating phase = write.become(new Replicating(write, another, nextCheck));
+    if (another.dot().equals(version.dot())) {
+      phase.newer = newer; // it has only got its time to live: what is newer by now is concurrent
+    }
+    phase.begin(isStored);
   }
 
   @Override
@@ -159,18 +163,20 @@ final class Replicating extends WritePhase {
    * The write that this field has missed is a later value: they have begun at once, and both stay.
    * The value is shown, and the time to live that came with the field is not for it. A field that
    * does not stay is not acknowledged: one from before an expiry that the value follows, or one
-   * that has lost to a newer version of itself. Nor is one that would stay for ever: it has set no
-   * time to live since the object had a longer one, which the value may have replaced.
+   * that has lost to a newer version of itself.
+   *
+   * <p>The field may have set no time to live, since the object had a longer one, which the value
+   * has replaced. So it sets one now, and is sent again with that.
    */
   @Override
   public boolean isOfOtherKind(Key present) {
-    long until = write.request.untilMillis();
-    boolean stays =
-        lacksObject
-            && newerTimestamp == 0
-            && !ObjectLife.hasEnded(version, object)
-            && (until == 0 || ObjectLife.hasSet(version, until));
-    if (stays) {
+    boolean stays = lacksObject && newerTimestamp == 0 && !ObjectLife.hasEnded(version, object);
+    if (stays && write.request.prolongsObject()) {
+      lacksObject = false;
+      nextCheck = check;
+      write.add(new WriteStep.SetTimeToLive(version));
+      write.wakeAfterPatience();
+    } else if (stays) {
       goOn();
     }
     return stays;

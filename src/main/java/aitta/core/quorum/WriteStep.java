@@ -12,6 +12,7 @@ public sealed interface WriteStep
         WriteStep.ReadContext,
         WriteStep.ReadRow,
         WriteStep.Assign,
+        WriteStep.SetTimeToLive,
         WriteStep.Replicate,
         WriteStep.Succeed,
         WriteStep.Fail,
@@ -33,6 +34,9 @@ public sealed interface WriteStep
    * @param replaced what it replaces and is newer than, beside what this node knows
    */
   record Assign(ClientContext replaced) implements WriteStep {}
+
+  /** Has this node set the time to live of a field that was sent, as of that field's time. */
+  record SetTimeToLive(AssignedVersion field) implements WriteStep {}
 
   /**
    * Begins to send a version. Replies about an earlier one are outdated.

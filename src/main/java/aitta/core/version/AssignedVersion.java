@@ -9,6 +9,11 @@ package aitta.core.version;
  */
 public record AssignedVersion(Siblings siblings, Dot dot, Context superseded, long timestamp)
     implements NextVersion {
+  /** The same field, sent with more of the row of its object. */
+  public AssignedVersion joinObject(Siblings object) {
+    return new AssignedVersion(siblings.joinObject(object), dot, superseded, timestamp);
+  }
+
   /** Its dot; if it only gives an addition a later time, that of the version which has added. */
   public Dot lastChange() {
     Version version = siblings.find(dot);

@@ -116,17 +116,17 @@ public final class ObjectLife {
   }
 
   /**
-   * Whether a field has given its object an expiry, and did not count on one that was there: that
-   * is older than the field, see {@link #floor}.
+   * Returns the row of an object with the time to live of a field that stays behind a newer value.
+   * It is as old as the field, so the value cuts it, see {@link Lives}: a field of 9:00 for an hour
+   * ends at 10:00, and a value of 9:01 stays.
    *
-   * @param untilMillis that the write has asked for, ms since 1970
+   * @param timestamp of the field
+   * @param untilMillis that its write has asked for, ms since 1970
    */
-  public static boolean hasSet(AssignedVersion field, long untilMillis) {
-    Siblings known = field.siblings().related().object();
-    return known != null
-        && known.versions().stream()
-            .filter(one -> one.isTimeToLive() && one.timestamp() >= field.timestamp())
-            .anyMatch(one -> one.expiresAtMillis() == untilMillis);
+  public static Siblings withLateTimeToLive(
+      Siblings object, Dot dot, long timestamp, long untilMillis) {
+    return object.write(
+        Context.EMPTY, timeToLive(Siblings.EMPTY, dot, timestamp, untilMillis, Ended.NOTHING));
   }
 
   /** Whether a value has expired whose expiry is not that of the object: a delete has missed it. */

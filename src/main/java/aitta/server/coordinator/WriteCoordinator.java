@@ -116,6 +116,8 @@ class WriteCoordinator implements Coordinator {
         replicate(next.version());
       } else if (step instanceof WriteStep.Assign next) {
         assign(next.replaced());
+      } else if (step instanceof WriteStep.SetTimeToLive next) {
+        askReplica(ClientContext.NOTHING, null, false, next.field());
       } else if (step instanceof WriteStep.Succeed done) {
         running.answer(sent.done(done.count()));
       } else if (step instanceof WriteStep.Fail failed) {
@@ -188,6 +190,11 @@ class WriteCoordinator implements Coordinator {
 
   /** See {@link RangeReplica.AssignVersion}. */
   final void assignAsOwner(ClientContext replaced, AssignedVersion prepared, boolean storeNow) {
+    askReplica(replaced, prepared, storeNow, null);
+  }
+
+  private void askReplica(
+      ClientContext replaced, AssignedVersion prepared, boolean storeNow, AssignedVersion field) {
     waiting = new Waiting();
     Route route = write.route();
     shared
@@ -195,7 +202,7 @@ class WriteCoordinator implements Coordinator {
         .assign(
             route.range(),
             new RangeReplica.AssignVersion(
-                route.epoch(), request, replaced, prepared, storeNow, waiting));
+                route.epoch(), request, replaced, prepared, storeNow, field, waiting));
   }
 
   @Override
@@ -203,6 +210,9 @@ class WriteCoordinator implements Coordinator {
     trace("version assigned by", shared.self());
     if (message.reply() instanceof WaitingWrite.Refused refused) {
       return refused(refused);
+    }
+    if (message.reply() instanceof WaitingWrite.TimeToLiveSet set) {
+      return assigned(set.field(), false);
     }
     NextVersion outcome = ((WaitingWrite.Assigned) message.reply()).outcome();
     if (outcome instanceof AssignedVersion version) {

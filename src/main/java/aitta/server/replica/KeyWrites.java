@@ -146,6 +146,11 @@ final class KeyWrites {
       message.waiting().assigned(new WaitingWrite.Refused(Reason.LATE, "range " + range));
       return;
     }
+    if (message.sentField() != null) {
+      AssignedVersion field = withTimeToLive(write, message.sentField());
+      message.waiting().assigned(new WaitingWrite.TimeToLiveSet(field));
+      return;
+    }
     if (write.precondition() != null) {
       AssignedVersion version = prolong(write, message.prepared(), now);
       message.waiting().assigned(new WaitingWrite.Assigned(version));
@@ -283,6 +288,18 @@ final class KeyWrites {
     AssignedVersion version = VersionAssignment.withObject(judged, row, now);
     shared.clock().observe(version.timestamp());
     return version;
+  }
+
+  /** Sets the time to live of a field that was sent, and returns it with the row of its object. */
+  private AssignedVersion withTimeToLive(Request.Write write, AssignedVersion field) {
+    Key object = write.key().object();
+    Siblings newest = siblings.newest(object);
+    Siblings sendable = isCaughtUp.getAsBoolean() ? newest : sent.of(object);
+    Siblings row =
+        state.setLateTimeToLive(object, newest, sendable, field.timestamp(), write.untilMillis());
+    keepSent(object, row);
+    dropFieldsIfEnded(object, newest, siblings.newest(object));
+    return field.joinObject(row);
   }
 
   /**

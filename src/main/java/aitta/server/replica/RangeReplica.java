@@ -58,6 +58,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
    *     for none. That of a conditional write only gets the time to live of its object
    * @param storeNow whether the version is stored at once; else it is only prepared, and stored
    *     later or never
+   * @param sentField version of a field that only needs its time to live; null for none
    */
   public record AssignVersion(
       int epoch,
@@ -65,8 +66,20 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
       ClientContext replaced,
       AssignedVersion prepared,
       boolean storeNow,
+      AssignedVersion sentField,
       WaitingWrite waiting)
-      implements Command {}
+      implements Command {
+    /** Asks for a new version. */
+    public AssignVersion(
+        int epoch,
+        Request.Write write,
+        ClientContext replaced,
+        AssignedVersion prepared,
+        boolean storeNow,
+        WaitingWrite waiting) {
+      this(epoch, write, replaced, prepared, storeNow, null, waiting);
+    }
+  }
 
   /**
    * Requests have arrived. What they change is written as one event.

@@ -227,6 +227,14 @@ public final class ReplicaState {
     return row;
   }
 
+  /** Like {@link #updateExpiry}, but see {@link ObjectLife#withLateTimeToLive}. */
+  Siblings setLateTimeToLive(
+      Key object, Siblings current, Siblings sent, long timestamp, long untilMillis) {
+    Siblings row = ObjectLife.withLateTimeToLive(sent, writer.ofObject(), timestamp, untilMillis);
+    stage(object, current, current.join(row));
+    return row;
+  }
+
   /**
    * Joins siblings from another node.
    *

@@ -48,8 +48,7 @@ public final class VersionAssignment {
     if (untilMillis == 0 || !(outcome instanceof AssignedVersion field)) {
       return outcome;
     }
-    Siblings sent = field.siblings().joinObject(object.apply(untilMillis));
-    return new AssignedVersion(sent, field.dot(), field.superseded(), field.timestamp());
+    return field.joinObject(object.apply(untilMillis));
   }
 
   /**

@@ -1,6 +1,7 @@
 package aitta.server.replica;
 
 import aitta.core.quorum.ExpiryCheck;
+import aitta.core.version.AssignedVersion;
 import aitta.core.version.NextVersion;
 import aitta.server.peer.PeerMessage;
 
@@ -13,6 +14,9 @@ public interface WaitingWrite {
   sealed interface Assignment {}
 
   record Assigned(NextVersion outcome) implements Assignment {}
+
+  /** A field that was sent, now with the time to live of its object, to be sent again. */
+  record TimeToLiveSet(AssignedVersion field) implements Assignment {}
 
   record Refused(PeerMessage.Reason reason, String detail) implements Assignment {}
 

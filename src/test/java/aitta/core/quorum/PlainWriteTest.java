@@ -398,31 +398,32 @@ class PlainWriteTest {
     assertThat(write.steps()).noneMatch(WriteStep.Succeed.class::isInstance);
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {0, 60_000})
-  void aFieldThatMeetsALaterValueIsAcknowledgedAsItWasSent(long untilMillis) {
-    AssignedVersion field = untilMillis == 0 ? A1 : withTimeToLive(A1.timestamp(), untilMillis);
-    PlainWrite write = meetLaterValue(field, untilMillis);
+  @Test
+  void aFieldThatMeetsALaterValueIsAcknowledgedAsItWasSent() {
+    PlainWrite write = meetLaterValue(A1, 0);
     assertThat(write.at(0).isOfOtherKind(KEY)).isTrue();
-    assertThat(write.steps()).contains(new WriteStep.Succeed(field, 2));
+    assertThat(write.steps()).contains(new WriteStep.Succeed(A1, 2));
   }
 
-  /** The value may have replaced that time to live, and the field would never end. */
-  @ParameterizedTest
-  @ValueSource(longs = {60_000, 3_600_000})
-  void aFieldThatMeetsALaterValueFailsIfItHasCountedOnAnEarlierTimeToLive(long earlierMillis) {
-    PlainWrite write = meetLaterValue(withTimeToLive(A1.timestamp() - 1, earlierMillis), 60_000);
-    assertThat(write.at(0).isOfOtherKind(KEY)).isFalse();
-    assertThat(write.steps()).noneMatch(WriteStep.Succeed.class::isInstance);
-  }
+  /** It may have counted on one that the value has replaced, and would never end. */
+  @Test
+  void aFieldThatMeetsALaterValueIsAcknowledgedOnceAQuorumHasItsTimeToLive() {
+    PlainWrite write = meetLaterValue(A1, 60_000);
+    assertThat(write.at(0).isOfOtherKind(KEY)).isTrue();
+    assertThat(write.steps()).containsExactly(new WriteStep.SetTimeToLive(A1));
+    write.at(0).replied(stored("c", false));
+    assertThat(write.steps()).isEmpty();
 
-  /** Returns {@link #A1} as a field whose object has a time to live. */
-  private static AssignedVersion withTimeToLive(long timestamp, long untilMillis) {
-    Version life =
-        ObjectLife.timeToLive(
-            Siblings.EMPTY, new Dot(2, 1), timestamp, untilMillis, ObjectEnd.Ended.NOTHING);
-    Siblings sent = Siblings.EMPTY.withObject(Siblings.of(life));
-    return new AssignedVersion(sent, A1.dot(), Context.EMPTY, A1.timestamp());
+    AssignedVersion ending =
+        A1.joinObject(
+            ObjectLife.withLateTimeToLive(Siblings.EMPTY, new Dot(2, 1), A1.timestamp(), 60_000));
+    write.at(0).assigned(ending, false);
+    write.at(0).replied(stored("a", false));
+    assertThat(write.steps())
+        .contains(new WriteStep.Replicate(ending, false))
+        .noneMatch(WriteStep.Succeed.class::isInstance);
+    write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 0));
+    assertThat(write.steps()).contains(new WriteStep.Succeed(ending, 2));
   }
 
   /** Sends a field, learns of a value that this owner has missed, and asks for another version. */
