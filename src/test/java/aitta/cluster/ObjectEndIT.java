@@ -102,14 +102,19 @@ class ObjectEndIT {
   @FaultyCluster(nodes = 3, config = PATIENT)
   void aFieldThatRacesAValueIsDoneOrRefusedButNeverUnavailable(Faults faults) {
     TestCluster cluster = faults.cluster();
-    for (int i = 0; i < 200; i++) {
-      String object = path("swapped" + i);
+    cluster.client(0).putJson("/v1/buckets/newest", "{\"conflicts\":\"latest\"}").expect(200);
+    for (int i = 0; i < 400; i++) {
+      String object = i % 4 < 2 ? path("swapped" + i) : "/v1/buckets/newest/keys/swapped" + i;
+      boolean adds = i % 2 == 0;
       cluster.client(0).put(object + "/map/eggs?ttl=1h", "6").expect(204);
       CompletableFuture<Reply> field =
           CompletableFuture.supplyAsync(
-              () -> cluster.client(1).put(object + "/map/milk?ttl=1m", "1"));
+              () ->
+                  adds
+                      ? cluster.client(1).post(object + "/map/milk/add?number=1&ttl=1m", "")
+                      : cluster.client(1).put(object + "/map/milk?ttl=1m", "1"));
       cluster.client(0).put(object, "paid").expect(204);
-      assertThat(field.join().status()).as(object).isIn(204, 409);
+      assertThat(field.join().status()).as(object).isIn(adds ? 200 : 204, 409);
     }
   }
 

@@ -25,6 +25,7 @@ final class Replicating extends WritePhase {
 
   private final AssignedVersion version;
   private final OverwriteCheck check;
+  private AssignedVersion answer; // that version as its client is told of it
   private OverwriteCheck nextCheck = OverwriteCheck.passed(); // of the version after this one
   private NewerVersions newer = new NewerVersions();
   private WriteRound round;
@@ -38,6 +39,7 @@ final class Replicating extends WritePhase {
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
     super(write);
     this.version = version;
+    this.answer = version;
     this.check = check;
     this.round = write.round();
     this.epoch = write.route.epoch();
@@ -148,8 +150,9 @@ final class Replicating extends WritePhase {
   @Override
   public void assigned(AssignedVersion another, boolean isStored) {
     Replicating phase = write.become(new Replicating(write, another, nextCheck));
-    if (another.dot().equals(version.dot())) {
-      phase.newer = newer; // it has only got its time to live: what is newer by now is concurrent
+    if (another.dot().equals(version.dot())) { // it has only got its time to live
+      phase.newer = newer; // what is newer by now is concurrent
+      phase.answer = answer; // the value may have replaced it, yet an addition is told its sum
     }
     phase.begin(isStored);
   }
@@ -257,7 +260,7 @@ final class Replicating extends WritePhase {
       next = Next.NOTHING;
     }
     if (round.isMet()) {
-      write.add(new WriteStep.Succeed(version, round.count()));
+      write.add(new WriteStep.Succeed(answer, round.count()));
       write.become(new Answered(write, round)).settle();
     } else if (next == Next.NOTHING && !round.catchingUp().isEmpty() && write.isTimeForOwners()) {
       next = Next.OWNERS;

@@ -88,7 +88,9 @@ final class ConditionalStoring implements ConditionalCoordinator.Phase {
   private void settle() {
     if (round.isMet() && !coordinator.isLate()) {
       running.answer(
-          fails ? new Outcome.PreconditionFailed(version.siblings()) : sent.done(round.count()));
+          fails
+              ? new Outcome.PreconditionFailed(version.siblings())
+              : sent.done(version, round.count()));
     } else if (round.isHopeless()) {
       running.answer(fails && !isLed ? ConditionalCoordinator.FOR_NEXT_LEADER : notMet());
     }

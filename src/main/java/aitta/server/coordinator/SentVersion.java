@@ -93,13 +93,14 @@ final class SentVersion {
   /**
    * Outcome of a write that has succeeded.
    *
+   * @param shown the version as its client is told of it
    * @param count nodes that have it on disk
    */
-  Outcome.WriteDone done(int count) {
+  Outcome.WriteDone done(AssignedVersion shown, int count) {
     return new Outcome.WriteDone(
-        version.siblings(),
-        version.dot(),
-        version.siblings().seenByWriterOf(version.dot(), version.superseded()),
+        shown.siblings(),
+        shown.dot(),
+        shown.siblings().seenByWriterOf(shown.dot(), shown.superseded()),
         count,
         route.owners().size());
   }

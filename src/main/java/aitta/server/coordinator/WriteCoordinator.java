@@ -119,7 +119,7 @@ class WriteCoordinator implements Coordinator {
       } else if (step instanceof WriteStep.SetTimeToLive next) {
         askReplica(ClientContext.NOTHING, null, false, next.field());
       } else if (step instanceof WriteStep.Succeed done) {
-        running.answer(sent.done(done.count()));
+        running.answer(sent.done(done.version(), done.count()));
       } else if (step instanceof WriteStep.Fail failed) {
         running.answer(
             WriteOutcomes.notMet(write.route(), request, failed.count(), failed.catchingUp()));

@@ -423,7 +423,7 @@ class PlainWriteTest {
         .contains(new WriteStep.Replicate(ending, false))
         .noneMatch(WriteStep.Succeed.class::isInstance);
     write.at(0).replied(new WriteRound.Stored(node("b"), true, false, true, 0));
-    assertThat(write.steps()).contains(new WriteStep.Succeed(ending, 2));
+    assertThat(write.steps()).contains(new WriteStep.Succeed(A1, 2));
   }
 
   /** Sends a field, learns of a value that this owner has missed, and asks for another version. */
