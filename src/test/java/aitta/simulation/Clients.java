@@ -98,14 +98,14 @@ final class Clients {
   /** Sends a write. Some clients close their connection soon, and write something newer. */
   private void send(Plan.Action action, SplittableRandom random, Request.Write write) {
     long asked = cluster.timeline().now();
-    List<Long> deliveries = cluster.deliveries();
+    GoneHints before = new GoneHints(cluster.deliveries(), cluster.expiredHints());
     Open open =
         submit(
             action,
             random,
             write,
             () -> describe(write),
-            outcome -> done(write, asked, deliveries, outcome));
+            outcome -> done(write, asked, before, outcome));
     if (clientsGiveUp && open != null && write.content() != null && random.nextInt(3) == 0) {
       long patience = random.nextLong(1_000_000, random.nextBoolean() ? 20_000_000 : 600_000_000);
       cluster.timeline().after(patience, () -> giveUp(open, write, random));
@@ -269,13 +269,16 @@ final class Clients {
     return (write.strict() ? "strict " : "") + write.w() + " " + what + " of " + write.key() + with;
   }
 
-  private void done(Request.Write write, long asked, List<Long> deliveries, Outcome outcome) {
+  /** Hints that have left their nodes so far. */
+  private record GoneHints(List<Long> deliveries, long expired) {}
+
+  private void done(Request.Write write, long asked, GoneHints before, Outcome outcome) {
     if (outcome instanceof Outcome.WriteDone done) {
       long now = cluster.timeline().now();
       boolean quorate = write.strict() && write.w().of(done.n()) > done.n() / 2;
       boolean knows = isQuiet || quorate && !faults.hasLostDisk();
       cluster.ledger().acknowledged(write, done, asked, now, knows, isQuiet);
-      requireDurable(write, done, deliveries);
+      requireDurable(write, done, before);
       cluster.watch().look(write.key());
       if (write.precondition() == null) {
         memory.written(write.key(), done);
@@ -294,10 +297,14 @@ final class Clients {
   }
 
   /** Checks that as many nodes as promised have the version on disk when the client is answered. */
-  private void requireDurable(Request.Write write, Outcome.WriteDone done, List<Long> deliveries) {
+  private void requireDurable(Request.Write write, Outcome.WriteDone done, GoneHints before) {
     int holders = faults.hasLostDisk() ? 1 : 0;
     // A former owner may have dropped its replica since.
     int wanted = Math.min(write.w().of(done.n()), cluster.ownersOf(write.key()).size());
+    if (!write.strict() && cluster.expiredHints() != before.expired()) {
+      // It may have joined an old hint, which goes once a majority of the owners has it.
+      wanted = Math.min(wanted, done.n() / 2 + 1);
+    }
     for (SimulatedNode node : cluster.nodes()) {
       boolean known =
           node.isUp() && node.process().hasStarted() && node.process().state().isReady();
@@ -305,7 +312,8 @@ final class Clients {
           !known || node.process().state().holds(write.key(), done.dot(), write.strict()) ? 1 : 0;
     }
     // Two hints for one owner become one version in its replica.
-    boolean hintsMayBeDelivered = !write.strict() && !cluster.deliveries().equals(deliveries);
+    boolean hintsMayBeDelivered =
+        !write.strict() && !cluster.deliveries().equals(before.deliveries());
     if (holders < wanted && !hintsMayBeDelivered) {
       cluster.wrong(
           done.dot()

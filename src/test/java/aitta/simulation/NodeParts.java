@@ -509,6 +509,10 @@ final class NodeParts {
     return hintStatistics.counts() == null ? Map.of() : hintStatistics.counts();
   }
 
+  long expiredHints() {
+    return hintStatistics.expiredCount();
+  }
+
   long deliveries() {
     return hintStatistics.deliveredCounts().values().stream().mapToLong(Long::longValue).sum();
   }

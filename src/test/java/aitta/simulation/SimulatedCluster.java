@@ -306,6 +306,14 @@ final class SimulatedCluster {
     return nodes.stream().map(SimulatedNode::deliveries).toList();
   }
 
+  /** Hints that running nodes have left to anti-entropy, as they were past their age. */
+  long expiredHints() {
+    return nodes.stream()
+        .filter(SimulatedNode::isUp)
+        .mapToLong(node -> node.process().expiredHints())
+        .sum();
+  }
+
   boolean clocksAgree() {
     return clocksAgree;
   }

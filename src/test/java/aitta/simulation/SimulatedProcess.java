@@ -303,6 +303,10 @@ final class SimulatedProcess {
     return state;
   }
 
+  long expiredHints() {
+    return parts.expiredHints();
+  }
+
   long deliveries() {
     return parts.deliveries();
   }
