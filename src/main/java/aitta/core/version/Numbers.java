@@ -326,6 +326,19 @@ public final class Numbers {
     return seen.isEmpty() ? null : new Replaced(seen);
   }
 
+  /**
+   * The same for a touch, whose value is the sum that it has found. That lacks hidden totals, so it
+   * notes none. A sets 100, and B adds 1 with a clock that is behind. C touches the 100, while B
+   * gives its total a later time: the number is 101.
+   */
+  public static Replaced replacedByTouch(List<Version> versions, Context superseded) {
+    List<Version> counted =
+        versions.stream()
+            .filter(one -> !(one.additions() instanceof Total && isBeaten(one, versions)))
+            .toList();
+    return replacedBy(counted, superseded, List.of());
+  }
+
   /** Whether the writer of a total has begun another one since. */
   static boolean isNextOf(Version version, Version earlier) {
     return version.additions() instanceof Total next

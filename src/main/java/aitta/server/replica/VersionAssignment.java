@@ -222,7 +222,10 @@ public final class VersionAssignment {
     long timestamp = HybridTime.next(floor, nowMillis);
     Version version =
         version(dot, current, ObjectEnd.Ended.NOTHING, timestamp, present, false)
-            .with(Numbers.replacedBy(current.versions(), superseded, List.of()));
+            .with(
+                write.givesTimeToLive()
+                    ? Numbers.replacedByTouch(current.versions(), superseded)
+                    : Numbers.replacedBy(current.versions(), superseded, List.of()));
     if (write.latest() && write.givesTimeToLive() && !version.deleted()) {
       // A touch brings no new value, so it must not win over one that is being written.
       version =

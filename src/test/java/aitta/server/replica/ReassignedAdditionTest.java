@@ -92,6 +92,29 @@ class ReassignedAdditionTest {
     assertThat(again(Context.EMPTY)).isEqualTo(new NextVersion.WrongKind(VISITS));
   }
 
+  /** Returns what is held, touched by a leader that has seen all of it. */
+  private Siblings touched() {
+    Dot dot = new Dot(Dot.CONDITIONAL, 1);
+    return VersionAssignment.conditional(held, Writes.touch(VISITS, 60_000), dot, 0, 1).siblings();
+  }
+
+  @Test
+  void whatATouchHasFoundHiddenCountsOnceItIsNewer() {
+    set(Context.EMPTY, true);
+    Siblings touched = touched();
+    add("1", first);
+    held = held.join(touched);
+    assertThat(sum()).isEqualTo("101");
+  }
+
+  @Test
+  void whatATouchHasDroppedAsHiddenIsNotAcknowledged() {
+    set(Context.EMPTY, true);
+    held = touched();
+    assertThat(again(first)).isEqualTo(NextVersion.NoTotal.INSTANCE);
+    assertThat(sum()).isEqualTo("100");
+  }
+
   @Test
   void whatADeleteHasSeenNeedsNoOtherVersion() {
     held = deleted();
