@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,21 @@ class DataDirectoryTest {
   private static void write(Path file, String content) throws IOException {
     Files.createDirectories(file.getParent());
     Files.writeString(file, content);
+  }
+
+  record LostLogsWithoutNumber(String directory, Set<Integer> ranges) {}
+
+  @Test
+  void lostLogsAreKeptWithTheNumberOfTheirLossAndReadWithoutOne() throws IOException {
+    try (DataDirectory directory = open()) {
+      directory.keepLostLogs(Set.of(3), -7);
+      assertThat(directory.lostLogs())
+          .contains(new DataDirectory.KeptLostLogs(directory.id(), Set.of(3), -7));
+      new AtomicFile(directory.path(), "lost-logs")
+          .writeValue(new LostLogsWithoutNumber(directory.id(), Set.of(4)));
+      assertThat(directory.lostLogs())
+          .contains(new DataDirectory.KeptLostLogs(directory.id(), Set.of(4), 0));
+    }
   }
 
   @Test
