@@ -104,7 +104,8 @@ class ContractBatchIT {
   }
 
   @Test
-  void preconditionsAreJudgedForEachOperation() {
+  void preconditionsAreEvaluatedForEachOperation() {
+    client.putJson(Paths.bucket(bucket), "{\"consistency\":\"strong\"}").expect(200);
     put("k", "first").put("ifNoneMatch", "*");
     assertThat(statuses(send(""))).containsExactly(204);
     put("k", "second").put("ifNoneMatch", "*");

@@ -16,9 +16,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ContractFeedIT {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** In strong buckets the change of a field is one of its object. */
-  private static final String OBJECT = "{\"key\":\"cart\",\"kind\":\"map\"}";
-
   private final TestCluster cluster;
   private final TestClient client;
   private final String bucket = Paths.fresh("feed");
@@ -55,21 +52,21 @@ class ContractFeedIT {
                     .anyMatch(one -> List.of(parts).stream().allMatch(one.toString()::contains)));
   }
 
-  /**
-   * @param field what the change of a field looks like
-   */
-  private void tellsEachKindOfChange(String field) {
+  private void reportsChangesOfValues() {
     String key = Paths.key(bucket, "a b");
     client.put(key + "?w=all", "value").expect(204);
     awaitChange("{\"key\":\"a%20b\",\"etag\":\"", "\"lastModified\":\"", "\"size\":5}");
     client.delete(key + "?w=all").expect(204);
     awaitChange("{\"key\":\"a%20b\",\"deleted\":true}");
-    client.put(Paths.key(bucket, "cart") + "/map/apples?w=all", "7").expect(204);
-    awaitChange(field);
-    client.delete(Paths.key(bucket, "cart") + "?w=all").expect(204);
-    awaitChange("{\"key\":\"cart\",\"deleted\":true}");
     client.put(Paths.key(bucket, "short") + "?ttl=1h&w=all", "x").expect(204);
     awaitChange("\"key\":\"short\"", "\"expires\":\"");
+  }
+
+  private void reportsAFieldChangeAsAChangeOfItsObject() {
+    client.put(Paths.key(bucket, "cart") + "/map/apples", "7").expect(204);
+    awaitChange("{\"key\":\"cart\",\"kind\":\"map\"}");
+    client.delete(Paths.key(bucket, "cart")).expect(204);
+    awaitChange("{\"key\":\"cart\",\"deleted\":true}");
   }
 
   /** Changes the bucket at the node that is asked for changes: others may know of it later. */
@@ -79,19 +76,21 @@ class ContractFeedIT {
 
   @Test
   void tellsEachKindOfChangeAtAnyNode() {
-    tellsEachKindOfChange("{\"key\":\"cart\",\"kind\":\"map\",\"field\":\"apples\",\"etag\":\"");
+    reportsChangesOfValues();
   }
 
   @Test
   void tellsEachKindOfChangeOfAStrongBucket() {
     change("{\"consistency\":\"strong\"}");
-    tellsEachKindOfChange(OBJECT);
+    reportsChangesOfValues();
+    reportsAFieldChangeAsAChangeOfItsObject();
   }
 
   @Test
   void tellsEachKindOfChangeOfABucketWhoseKeysLieTogether() {
     change("{\"consistency\":\"strong\",\"together\":true}");
-    tellsEachKindOfChange(OBJECT);
+    reportsChangesOfValues();
+    reportsAFieldChangeAsAChangeOfItsObject();
   }
 
   @Test

@@ -16,18 +16,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract of fields and additions. */
+/** The contract of fields and increments, which need a strong bucket. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractFieldIT {
   private final TestCluster cluster;
   private final TestClient client;
-  private final String bucket = Paths.fresh("fields");
-  private final String path = Paths.key(bucket, "k");
+  private final String bucket;
+  private final String path;
 
   ContractFieldIT(TestCluster cluster) {
     this.cluster = cluster;
     this.client = cluster.client(0);
+    this.bucket = client.createStrongBucket("fields");
+    this.path = Paths.key(bucket, "k");
   }
 
   private String field(String kind, String name) {
@@ -106,33 +108,26 @@ class ContractFieldIT {
   }
 
   @Test
-  void siblingsStayInTheirField() {
-    client.put(field("map", "a"), "1", "Aitta-Context", "none").expect(204);
-    client.put(field("map", "a"), "2", "Aitta-Context", "none").expect(204);
-    client.put(field("map", "b"), "3").expect(204);
-    Reply both = client.get(field("map", "a"));
-    assertThat(both.siblingTexts()).containsExactly("1", "2");
-    client.get(field("map", "b")).expect(200);
-    JsonNode page = client.get(path).expect(200).json();
-    assertThat(page.path("fields").path(0).path("siblings")).hasSize(2);
-    client.put(field("map", "b"), "4", "Aitta-Context", both.context()).expect(400);
-    client.put(field("map", "a"), "3", "Aitta-Context", both.context()).expect(204);
-    assertThat(client.get(field("map", "a")).expect(200).text()).isEqualTo("3");
+  void theContextOfAFieldGuardsOnlyThatField() {
+    String context = client.put(field("map", "a"), "1").expect(204).context();
+    client.put(field("map", "b"), "2").expect(204);
+    client.put(field("map", "b"), "3", "Aitta-Context", context).expect(400);
+    client.put(field("map", "a"), "4", "Aitta-Context", context).expect(204);
+    client.put(field("map", "a"), "5", "Aitta-Context", context).expect(412);
+    client.put(field("map", "a"), "6", "Aitta-Context", "none").expect(412);
+    assertThat(client.get(field("map", "a")).expect(200).text()).isEqualTo("4");
   }
 
   @Test
-  void theContextOfAnObjectCoversTheFieldsThatItShowed() {
-    for (String seen : List.of("a", "b", "c")) {
-      client.put(field("map", seen), "seen").expect(204);
-    }
-    Reply all = client.get(path).expect(200);
-    client.put(field("map", "b"), "changed").expect(204);
-    client.post(field("map", "n") + "/add?number=1", "").expect(200);
-    client.put(field("map", "d"), "new", "Aitta-Context", "none").expect(204);
-    client.delete(path, "Aitta-Context", all.context()).expect(204);
-    assertThat(fields()).containsExactly("b", "d", "n");
-    Reply rest = client.get(path).expect(200);
-    client.put(path, "a value", "Aitta-Context", rest.context()).expect(204);
+  void theContextOfAnObjectIsStaleOnceAnyFieldHasChanged() {
+    client.put(field("map", "a"), "seen").expect(204);
+    client.put(field("map", "b"), "seen").expect(204);
+    Reply before = client.get(path).expect(200);
+    client.delete(field("map", "b")).expect(204);
+    client.delete(path, "Aitta-Context", before.context()).expect(412);
+    assertThat(fields()).containsExactly("a");
+    Reply after = client.get(path).expect(200);
+    client.put(path, "a value", "Aitta-Context", after.context()).expect(204);
     assertThat(client.get(path).expect(200).text()).isEqualTo("a value");
     assertThat(names(client.get(path + "/map").json())).isEmpty();
   }
@@ -208,7 +203,7 @@ class ContractFieldIT {
   void additionsAddUpThroughAllNodes() {
     String add = "/add?ttl=1h&w=all&strict=true&timeout=10s&number=";
     for (String number : List.of(path, field("map", "a"), field("ranking", "a"))) {
-      client.delete(path + "?w=all").expect(204); // the next one may be judged by any owner
+      client.delete(path).expect(204);
       client.post(number + add + "0.1", "").expect(200);
       cluster.client(1).post(number + add + "0.2", "").expect(200);
       Reply sum = cluster.client(2).post(number + add + "-1", "").expect(200);
@@ -217,12 +212,6 @@ class ContractFieldIT {
       client.put(number, "5").expect(204);
       assertThat(client.post(number + "/add?number=1", "").expect(200).text()).isEqualTo("6");
     }
-    assertThat(
-            client
-                .post(path + "/add?number=1", "", "Idempotency-Key", "a")
-                .expectProblem(400, "invalid-request")
-                .text())
-        .contains("\\\"consistency\\\":\\\"strong\\\"");
   }
 
   @Test

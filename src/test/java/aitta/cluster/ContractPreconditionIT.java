@@ -1,7 +1,9 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -9,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract of conditional writes: judged at one place, and at most one of a race wins. */
+/** The contract of conditional writes, which need a strong bucket. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractPreconditionIT {
@@ -18,11 +20,12 @@ class ContractPreconditionIT {
 
   private final TestCluster cluster;
   private final TestClient client;
-  private final String path = Paths.key("contract", Paths.fresh("condition"));
+  private final String path;
 
   ContractPreconditionIT(TestCluster cluster) {
     this.cluster = cluster;
     this.client = cluster.client(0);
+    this.path = Paths.key(client.createStrongBucket("conditions"), "k");
   }
 
   @Test
@@ -90,15 +93,11 @@ class ContractPreconditionIT {
   }
 
   @Test
-  void tagOfSeveralVersionsResolvesThemAndTheTagOfOneDoesNot() {
-    String one = client.put(path, "a", "Aitta-Context", "none").expect(204).etag();
-    cluster.client(1).put(path, "b", "Aitta-Context", "none").expect(204);
-    client.put(path, "c", "If-Match", one).expectProblem(412, "precondition-failed");
-    client.put(path, "c", "If-None-Match", "*").expectProblem(412, "precondition-failed");
-    String both = cluster.client(2).get(path).expect(300).etag();
-    cluster.client(1).put(path, "c", "If-Match", both).expect(204);
-    assertThat(client.get(path).expect(200).text()).isEqualTo("c");
-    client.put(path, "d", "If-Match", both).expectProblem(412, "precondition-failed");
+  void expiredKeyCountsAsAbsent() {
+    client.put(path + "?ttl=1s", "short").expect(204);
+    await().atMost(Duration.ofSeconds(15)).until(() -> client.get(path).status() == 404);
+    client.put(path, "again", "If-None-Match", "*").expect(204);
+    assertThat(cluster.client(1).get(path).expect(200).text()).isEqualTo("again");
   }
 
   @ParameterizedTest

@@ -63,8 +63,7 @@ class ContractQuorumIT {
     awaitQuorumNotMet(() -> client.put(path + "?strict=true", "sixth"), 2, 1);
     awaitQuorumNotMet(() -> client.get(path), 2, 1);
     awaitQuorumNotMet(() -> client.put(path, "seventh"), 2, 1);
-    client.put(path, "eighth", "If-Match", "*").expectProblem(503, "quorum-not-met");
-    client.put(path + "?w=one", "ninth").expect(204);
+    client.put(path + "?w=one", "eighth").expect(204);
     Reply alone = client.get(path + "?r=one");
     assertThat(alone.status()).as("%s", alone).isIn(200, 300);
 
@@ -79,7 +78,7 @@ class ContractQuorumIT {
                 Reply read = node.client().get(path + "?strict=true");
                 assertThat(read.status()).as("%s", read).isIn(200, 300);
                 assertThat(read.status() == 200 ? read.text() : read.siblingTexts().toString())
-                    .contains("ninth");
+                    .contains("eighth");
               });
     }
   }
@@ -87,13 +86,16 @@ class ContractQuorumIT {
   /** The killed node was the first owner of a third of the keys. */
   @Test
   @FaultyCluster(nodes = 3)
-  void conditionalWritesAndTouchGoOnWithoutAnyOneNode(Faults faults) {
+  void conditionalWritesAndTouchNeedOnlyAMajorityOfOwners(Faults faults) {
     TestCluster cluster = faults.cluster();
+    String bucket = cluster.client(0).createStrongBucket("locks");
+    String timeout = "?timeout=30s"; // a request may have to wait for an election
     List<String> keys =
-        IntStream.range(0, 24).mapToObj(i -> Paths.key("quorum", Paths.fresh("lock"))).toList();
+        IntStream.range(0, 24).mapToObj(i -> Paths.key(bucket, "lock-" + i)).toList();
     Map<String, String> tags = new HashMap<>();
     for (String key : keys) {
-      tags.put(key, cluster.client(0).put(key, "0", "If-None-Match", "*").expect(204).etag());
+      Reply taken = cluster.client(0).put(key + timeout, "0", "If-None-Match", "*");
+      tags.put(key, taken.expect(204).etag());
     }
     TestNode dead = cluster.node(2);
     dead.kill();
@@ -102,15 +104,16 @@ class ContractQuorumIT {
     for (TestNode node : living) {
       for (String key : keys) {
         TestClient client = node.client();
-        client.put(key, "x", "If-None-Match", "*").expectProblem(412, "precondition-failed");
-        String tag = client.put(key, node.id(), "If-Match", tags.get(key)).expect(204).etag();
-        client.put(key, "x", "If-Match", tags.get(key)).expectProblem(412, "precondition-failed");
-        client.post(key + "/touch?ttl=1h", "").expect(204);
-        assertThat(client.get(key + "?strict=true").expect(200).etag()).isNotEqualTo(tag);
-        tags.put(key, client.get(key + "?strict=true").expect(200).etag());
+        String url = key + timeout;
+        client.put(url, "x", "If-None-Match", "*").expectProblem(412, "precondition-failed");
+        String tag = client.put(url, node.id(), "If-Match", tags.get(key)).expect(204).etag();
+        client.put(url, "x", "If-Match", tags.get(key)).expectProblem(412, "precondition-failed");
+        client.post(key + "/touch" + timeout + "&ttl=1h", "").expect(204);
+        tags.put(key, client.get(url).expect(200).etag());
+        assertThat(tags.get(key)).isNotEqualTo(tag);
       }
     }
-    String free = Paths.key("quorum", Paths.fresh("lock"));
+    String free = Paths.key(bucket, "free") + timeout;
     List<Reply> racing =
         Work.inParallel(
             8, one -> cluster.client(one % 2).put(free, "" + one, "If-None-Match", "*"));
@@ -119,7 +122,7 @@ class ContractQuorumIT {
     dead.startAndAwaitReady();
     cluster.awaitAllUp();
     for (String key : keys) {
-      dead.client().put(key, "back", "If-Match", tags.get(key)).expect(204);
+      dead.client().put(key + timeout, "back", "If-Match", tags.get(key)).expect(204);
     }
   }
 

@@ -44,7 +44,7 @@ class ContractTimeToLiveIT {
       assertThat(node.client().get(path).expectProblem(404, "not-found").context()).isNotBlank();
       node.client().get(path + "?r=one").expect(404);
     }
-    client.put(path, "again", "If-None-Match", "*").expect(204);
+    client.put(path, "again").expect(204);
     assertThat(cluster.client(1).get(path).expect(200).text()).isEqualTo("again");
   }
 

@@ -13,17 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of touches. */
+/** The contract of touch, which needs a strong bucket. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractTouchIT {
   private final TestCluster cluster;
   private final TestClient client;
-  private final String path = Paths.key(Paths.fresh("touch"), "k");
+  private final String path;
 
   ContractTouchIT(TestCluster cluster) {
     this.cluster = cluster;
     this.client = cluster.client(0);
+    this.path = Paths.key(client.createStrongBucket("touch"), "k");
   }
 
   private Instant expiry(TestClient asked) {
@@ -56,7 +57,7 @@ class ContractTouchIT {
   }
 
   @Test
-  void touchesAtOnceThroughAllNodesLeaveOneVersion() {
+  void concurrentTouchesThroughAllNodesAllSucceed() {
     client.put(path + "?ttl=1m", "session").expect(204);
     List<CompletableFuture<Integer>> touches = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
@@ -71,13 +72,10 @@ class ContractTouchIT {
   }
 
   @Test
-  void nothingAndSeveralVersionsAreRefused() {
+  void missingKeyIsNotFound() {
     Reply nothing = client.post(path + "/touch?ttl=1h", "").expectProblem(404, "not-found");
     assertThat(nothing.context()).isNotBlank();
-    client.put(path, "one", "Aitta-Context", "none").expect(204);
-    client.put(path, "two", "Aitta-Context", "none").expect(204);
-    client.post(path + "/touch?ttl=1h", "").expectProblem(409, "too-many-siblings");
-    assertThat(client.get(path).siblingTexts()).containsExactly("one", "two");
+    client.put(path, "one").expect(204);
     client.delete(path).expect(204);
     client.post(path + "/touch?ttl=1h", "").expectProblem(404, "not-found");
   }

@@ -9,11 +9,12 @@ import aitta.api.ClusterReport.Status;
 import aitta.api.ProblemType;
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
+import aitta.client.ReadOptions;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
-import aitta.client.error.QuorumNotMetException;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
@@ -77,6 +78,10 @@ class DepartureIT {
 
   private static AittaClient client() {
     return AittaClient.builder().node(cluster.node(0).url()).token(admin).deadline(LIMIT).build();
+  }
+
+  private static String[] bearer() {
+    return new String[] {"Authorization", "Bearer " + admin};
   }
 
   private static CommandLineRun aitta() {
@@ -197,14 +202,14 @@ class DepartureIT {
               () ->
                   client.cluster().status().nodes().stream()
                       .anyMatch(n -> n.id().equals("n2") && n.status() == Status.UNREACHABLE));
-      WriteOptions both =
-          WriteOptions.DEFAULT.w("all").strictly().timeout(Duration.ofMillis(500)).ifAbsent();
-      QuorumNotMetException missing =
-          catchThrowableOfType(
-              QuorumNotMetException.class,
-              () -> client.put(Key.of("barn", "new"), Value.text("x"), both));
-      assertThat(missing.required()).isEqualTo(2);
-      assertThat(missing.received()).isLessThan(2);
+      JsonNode missing =
+          cluster
+              .client(0)
+              .put(Paths.key("barn", "new") + "?w=all&strict=true&timeout=500ms", "x", bearer())
+              .expectProblem(503, "quorum-not-met")
+              .json();
+      assertThat(missing.path("required").asInt()).isEqualTo(2);
+      assertThat(missing.path("received").asInt(-1)).isIn(0, 1);
     }
     assertThat(run(aitta, "remove n2 --no-wait")).isEqualTo(1);
     assertThat(aitta.err()).contains("aitta: ", "--force");
@@ -216,16 +221,12 @@ class DepartureIT {
       // One node is left, which now has every range alone.
       client.put(Key.of("barn", "k0"), Value.text("v0"));
       assertThat(client.cluster().status().nodes()).hasSize(1);
-      // What the other one alone knew is lost only once somebody says so.
-      WriteOptions strict = WriteOptions.DEFAULT.strictly();
-      WriteOptions once = strict.timeout(Duration.ofMillis(500)).ifAbsent();
-      assertThat(
-              catchThrowableOfType(
-                  QuorumNotMetException.class,
-                  () -> client.put(Key.of("barn", "strict"), Value.text("x"), once)))
-          .isNotNull();
+      // Strict reads fail until an operator accepts the loss of what only the other node had.
+      String strictRead = Paths.key("barn", "k0") + "?strict=true&timeout=500ms";
+      cluster.client(0).get(strictRead, bearer()).expectProblem(503, "quorum-not-met");
       assertThat(run(aitta, "repair --accept-loss --no-wait")).as(aitta.err()).isZero();
-      client.put(Key.of("barn", "strict"), Value.text("y"), strict);
+      assertThat(client.get(Key.of("barn", "k0"), ReadOptions.DEFAULT.strictly()).values())
+          .contains(Value.text("v0"));
     }
   }
 }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.ShellBlock;
 import aitta.client.AittaClient;
-import aitta.client.BucketChange;
 import aitta.client.Examples;
 import aitta.client.Field;
 import aitta.client.FieldOptions;
@@ -18,29 +17,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.Test;
 
 /**
- * The examples of the documentation while a node is killed, and while the cluster is cut in two:
- * nothing that was acknowledged is missing afterwards, and each addition has counted once. One
- * without an answer may have counted or not; nothing else fails.
+ * The documented examples of fields and counters, in strong buckets, while a node is killed. Every
+ * acknowledged change is present afterwards, and each acknowledged increment has counted once. An
+ * increment without a response may or may not have counted.
  */
 @AcceptanceTest
 class FieldsIT {
   private static final int WORKERS = 4;
-  private static final int ARTICLES = 5;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final Examples examples = new Examples();
   private final String bucket = Paths.fresh("fields");
   private final Key visits = Key.of(bucket, "visits");
   private final Key scores = Key.of(bucket, "scores");
-  private final Key cart = Key.of(bucket, "cart");
-  private final Key settings = Key.of(Paths.fresh("settings"), "settings");
+  private final Key settings = Key.of(bucket, "settings");
   private final long firstMinute = Instant.now().getEpochSecond() / 60;
   private final AtomicIntegerArray rounds = new AtomicIntegerArray(WORKERS);
   private final AtomicInteger unclear = new AtomicInteger(); // additions without an answer
@@ -51,21 +47,28 @@ class FieldsIT {
   void examplesGoOnWhileANodeIsKilled(Faults faults) throws Exception {
     TestCluster cluster = faults.cluster();
     TestNode killed = cluster.node(faults.random().nextInt(3));
-    List<TestNode> others = cluster.nodes().stream().filter(node -> node != killed).toList();
+    for (String name : List.of(bucket, "limits")) {
+      cluster.client(0).putJson(Paths.bucket(name), "{\"consistency\":\"strong\"}").expect(200);
+    }
     try (AittaClient client = client(cluster.nodes(), true);
         Work.Running<Integer> working = Work.start(WORKERS, worker -> use(client, worker))) {
       awaitRounds(working, 10);
       killed.kill();
       awaitRounds(working, 10);
-      for (ShellBlock block : ShellBlock.of(Path.of("src/site/markdown/examples.md"))) {
-        check(block, others, cluster.home());
-      }
       killed.startAndAwaitReady();
       awaitRounds(working, 10);
       over.set(true);
       working.join();
     }
     expectAll(cluster);
+  }
+
+  @Test
+  @FaultyCluster(nodes = 3)
+  void shellExamplesPrintWhatTheDocumentationShows(Faults faults) throws Exception {
+    for (ShellBlock block : ShellBlock.of(Path.of("src/site/markdown/examples.md"))) {
+      check(block, faults.cluster().nodes(), faults.cluster().home());
+    }
   }
 
   private void check(ShellBlock block, List<TestNode> nodes, Path folder)
@@ -78,27 +81,6 @@ class FieldsIT {
         PastedBlock.start(PastedBlock.Shell.BASH, folder, java.util.Map.of(), commands);
     assertThat(pasted.await()).as("%s", pasted).isZero();
     assertThat(pasted.output()).as("%s", pasted).isEqualTo(block.answer().strip());
-  }
-
-  @Test
-  @FaultyCluster(nodes = 4, separate = true)
-  void bothSidesOfACutClusterGoOnAndAddUp(Faults faults) {
-    TestCluster cluster = faults.cluster();
-    try (AittaClient left = client(cluster.nodes().subList(0, 2), false);
-        AittaClient right = client(cluster.nodes().subList(2, 4), false);
-        Work.Running<Integer> working =
-            Work.start(WORKERS, worker -> use(worker % 2 == 0 ? left : right, worker))) {
-      awaitRounds(working, 5);
-      cluster.network().cut(Set.of(0, 1), Set.of(2, 3));
-      awaitRounds(working, 5);
-      TestCluster.awaitUnreachable(cluster.node(0), cluster.nodes().subList(2, 4));
-      awaitRounds(working, 10);
-      cluster.network().heal();
-      awaitRounds(working, 5);
-      over.set(true);
-      working.join();
-    }
-    expectAll(cluster);
   }
 
   private static AittaClient client(List<TestNode> nodes, boolean followsRing) {
@@ -125,17 +107,13 @@ class FieldsIT {
 
   /** One user of all examples. */
   private int use(AittaClient client, int worker) {
-    client.buckets().change(settings.bucket(), BucketChange.nothing().latestWins());
     int number = 0;
     while (!over.get()) {
       Work.think();
       number++;
-      String article = "article-" + number % ARTICLES;
       add(() -> assertThat(examples.countVisit(client, visits)).isPositive());
       add(() -> assertThat(examples.mayCall(client, user(worker), 1_000_000)).isTrue());
       add(() -> examples.score(client, scores, user(worker), 1));
-      add(() -> examples.buy(client, cart, article, 1));
-      assertThat(examples.articles(client, cart)).isNotEmpty();
       examples.change(client, settings, user(worker), "" + number);
       rounds.incrementAndGet(worker);
     }
@@ -183,9 +161,6 @@ class FieldsIT {
       assertThat(examples.settings(client, settings)).containsEntry(user(worker), "" + mine);
     }
     expectSum(number(client, visits), all, "visits");
-    BigDecimal articles =
-        examples.articles(client, cart).values().stream().reduce(BigDecimal.ZERO, BigDecimal::add);
-    expectSum(articles, all, "articles in the cart");
     assertThat(examples.best(client, scores)).hasSize(WORKERS);
     assertThat(client.page(scores, FieldOptions.lowest(WORKERS)).fields())
         .extracting(Field::number)

@@ -217,8 +217,9 @@ class HandoffIT {
   private static void fill(TestCluster cluster) {
     int at = 0;
     for (Map.Entry<String, String> one : filled().entrySet()) {
-      String path = Paths.key("filled", one.getKey()) + "?w=all&timeout=10s";
-      cluster.client(at++ % 3).put(path, one.getValue(), "If-None-Match", "*").expect(204);
+      cluster
+          .client(at++ % 3)
+          .putWithoutSiblings(Paths.key("filled", one.getKey()), one.getValue());
     }
   }
 

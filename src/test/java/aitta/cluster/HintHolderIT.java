@@ -37,11 +37,7 @@ class HintHolderIT {
     List<TestNode> others = faults.cluster().nodes().subList(0, 3);
     List<String> contexts = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
-      faults
-          .node(i % 4)
-          .client()
-          .put(path(i) + "?w=all&timeout=10s", "old", "If-None-Match", "*") // and never twice
-          .expect(204);
+      faults.node(i % 4).client().putWithoutSiblings(path(i), "old");
       contexts.add(holder.client().get(path(i)).expect(200).context());
     }
     others.forEach(TestNode::kill);

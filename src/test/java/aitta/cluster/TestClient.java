@@ -1,5 +1,7 @@
 package aitta.cluster;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -68,6 +70,28 @@ final class TestClient {
   /** {@code PUT} of a JSON document, as the properties of a bucket are changed. */
   Reply putJson(String path, String json) {
     return put(path, json, "Content-Type", "application/json");
+  }
+
+  /** Creates a strong bucket with a fresh name, which it returns. All nodes must be reachable. */
+  String createStrongBucket(String stem) {
+    String bucket = Paths.fresh(stem);
+    putJson(Paths.bucket(bucket), "{\"consistency\":\"strong\"}").expect(200);
+    return bucket;
+  }
+
+  /**
+   * Writes a value so that it is the only version on all owners. A write whose first owner is slow
+   * can be stored twice, as two siblings; it is then repeated, which replaces both.
+   */
+  void putWithoutSiblings(String path, String value) {
+    await("a single version of " + path)
+        .pollDelay(Duration.ZERO)
+        .atMost(ANSWER_LIMIT)
+        .until(
+            () -> {
+              put(path + "?w=all&timeout=10s", value).expect(204);
+              return get(path + "?r=all&timeout=10s").status() == 200;
+            });
   }
 
   /**
