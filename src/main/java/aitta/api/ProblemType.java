@@ -14,6 +14,7 @@ public enum ProblemType {
   MEMBERSHIP_CONFLICT(409, "membership-conflict", "The cluster's members don't allow this"),
   BACKUP_CONFLICT(409, "backup-conflict", "Another backup stands in the way"),
   WRONG_KIND(409, "wrong-kind", "The object is of another kind"),
+  STRONG_BUCKET_REQUIRED(409, "strong-bucket-required", "The operation needs a strong bucket"),
   BUCKET_NOT_EMPTY(409, "bucket-not-empty", "Only an empty bucket can change so"),
   TOO_MANY_SIBLINGS(409, "too-many-siblings", "The key has too many concurrent versions"),
   CURSOR_EXPIRED(410, "cursor-expired", "The cursor is too old"),

@@ -106,6 +106,22 @@ public sealed interface Outcome {
     }
   }
 
+  /**
+   * The request {@linkplain Request#needsStrongBucket needs a strong bucket}, but its bucket is
+   * eventual; nothing was done.
+   */
+  record StrongBucketRequired(String bucket) implements Outcome {
+    /** Explains the refusal to a user, with the command that creates a strong bucket. */
+    public String detail() {
+      return String.format(
+          "bucket '%1$s' is eventual, but this operation needs a strong bucket and was not done."
+              + " Create a strong bucket with `aitta bucket create %1$s --strong`, or send"
+              + " {\"consistency\":\"strong\"} to PUT /v1/buckets/%1$s. Only an empty bucket can"
+              + " be changed, so choose another name if this bucket has keys",
+          bucket);
+    }
+  }
+
   /** The context names versions that were never written; nothing was done. */
   record InvalidContext(String detail) implements Outcome {}
 

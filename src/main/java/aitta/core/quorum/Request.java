@@ -27,6 +27,22 @@ public sealed interface Request {
   }
 
   /**
+   * Whether only a strong bucket can execute this request. An eventual bucket supports only reads,
+   * unconditional writes and deletes of whole values; for anything else the outcome is {@link
+   * Outcome.StrongBucketRequired}.
+   */
+  default boolean needsStrongBucket() {
+    if (key().isPart()) {
+      return true;
+    }
+    if (this instanceof Write write) {
+      boolean isTouch = write.content() != null && write.content().isPresent();
+      return write.precondition() != null || write.adds() || isTouch;
+    }
+    return !(this instanceof Read);
+  }
+
+  /**
    * Runs commands of another protocol on a strong bucket, where the key's range is led.
    *
    * @param commands as that protocol encodes them; the outcome is {@link Outcome.CommandsDone}

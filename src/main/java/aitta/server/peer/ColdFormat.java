@@ -110,6 +110,7 @@ public final class ColdFormat {
           entry("quorum", Outcome.QuorumNotMet.class),
           entry("siblings", Outcome.TooManySiblings.class),
           entry("kind", Outcome.WrongKind.class),
+          entry("strong-required", Outcome.StrongBucketRequired.class),
           entry("context", Outcome.InvalidContext.class),
           entry("overloaded", Outcome.Overloaded.class),
           entry("busy", Outcome.Busy.class),

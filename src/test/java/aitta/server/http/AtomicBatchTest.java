@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.core.quorum.Outcome;
-import aitta.core.strong.DecidedRows;
-import aitta.core.strong.RequestJudge;
 import aitta.server.settings.BucketProperties;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
@@ -25,20 +23,12 @@ class AtomicBatchTest {
   static final RunningEdge edge =
       RunningEdge.start(RunningEdge.settings(64, 40_000_000, Duration.ofSeconds(30)));
 
-  private final DecidedRows rows = new DecidedRows();
-
   @BeforeEach
-  void leadStrongBuckets() {
-    Map<String, String> strong = Map.of("consistency", "strong");
-    edge.backend.properties.put("b", BucketProperties.of(strong));
-    edge.backend.properties.put("other", BucketProperties.of(strong));
+  void createStrongBuckets() {
+    edge.backend.makeStrong("b");
+    edge.backend.makeStrong("other");
     edge.backend.properties.put(
         "near", BucketProperties.of(Map.of("consistency", "strong", "together", "true")));
-    rows.passTo(System.currentTimeMillis());
-    edge.backend.script =
-        request ->
-            CompletableFuture.completedFuture(
-                rows.decide(objects -> new RequestJudge(objects, 3).run(request)));
   }
 
   private static JsonNode post(int status, String... operations) throws Exception {
@@ -100,8 +90,6 @@ class AtomicBatchTest {
         .startsWith("operations[1]: key b may lie elsewhere than a;");
     assertThat(post(400, put("a", ""), operation("get", "other", "a", "")).path("detail").asText())
         .contains("not in 'b' and 'other'");
-    assertThat(post(400, operation("get", "plain", "a", "")).path("detail").asText())
-        .contains("bucket 'plain' is eventual");
     post(200, operation("get", "near", "a", ""), operation("get", "near", "b", ""));
   }
 

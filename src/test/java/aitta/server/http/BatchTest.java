@@ -138,7 +138,7 @@ class BatchTest {
   }
 
   @Test
-  void contextsAndPreconditionsMeanWhatTheyMeanAlone() throws Exception {
+  void contextsMeanWhatTheyMeanAlone() throws Exception {
     String context = batch(put("k", "1")).get(0).get("context").asText();
     JsonNode beside = batch(put("k", "2", "context", "none"), put("k", "3", "context", ""));
     assertThat(statuses(beside)).containsExactly("204", "204");
@@ -146,9 +146,13 @@ class BatchTest {
     batch(put("k", "4", "context", context));
     assertThat(batch(get("k")).get(0).get("siblings")).hasSize(3);
     batch(put("k", "5"));
-    JsonNode alone = batch(get("k")).get(0);
-    assertThat(alone.get("status").asInt()).isEqualTo(200);
-    String etag = alone.get("etag").asText();
+    assertThat(statuses(batch(get("k")))).containsExactly("200");
+  }
+
+  @Test
+  void preconditionsMeanWhatTheyMeanAlone() throws Exception {
+    edge.backend.makeStrong("b");
+    String etag = batch(put("k", "5")).get(0).get("etag").asText();
     JsonNode failed = batch(put("k", "6", "ifNoneMatch", "*")).get(0);
     assertThat(failed.get("status").asInt()).isEqualTo(412);
     assertThat(failed.get("etag").asText()).isEqualTo(etag);
@@ -221,6 +225,7 @@ class BatchTest {
 
   @Test
   void fieldsAreNamedByTheirKind() throws Exception {
+    edge.backend.makeStrong("b");
     JsonNode results =
         batch(
             put("cart", "2", "map", "app%00les"),
@@ -238,8 +243,9 @@ class BatchTest {
     assertThat(results.get(6).get("value").binaryValue()).containsExactly('2');
     Key cart = Key.of("b", "cart");
     Key scores = Key.of("b", "scores");
-    assertThat(edge.backend.state)
-        .containsOnlyKeys(
+    assertThat(edge.backend.requests)
+        .extracting(Request::key)
+        .containsOnly(
             cart.inMap("app\0les"),
             cart.inMap(""),
             Key.of("b", "tags").inSet("red"),
@@ -255,6 +261,7 @@ class BatchTest {
   /** An import brings back what an export has read. */
   @Test
   void aRankingTakesASumThatIsLongerThanWhatCanBeAdded() throws Exception {
+    edge.backend.makeStrong("b");
     String sum = "1" + "0".repeat(40) + "." + "1".repeat(38);
     JsonNode results =
         batch(put("scores", sum, "ranking", "ann"), put("scores", sum + "1", "ranking", "bob"));
@@ -263,6 +270,7 @@ class BatchTest {
 
   @Test
   void valuesThatDoNotFitTheirFieldAreRefusedAlone() throws Exception {
+    edge.backend.makeStrong("b");
     JsonNode results =
         batch(
             put("tags", "x", "set", "red"),
@@ -277,7 +285,9 @@ class BatchTest {
         .containsExactly("400", "400", "400", "400", "400", "400", "400", "204");
     assertThat(results.get(1).get("problem").get("detail").asText())
         .startsWith("the value of a member of a ranking must be a decimal number");
-    assertThat(edge.backend.state).containsOnlyKeys(Key.of("b", "cart").inMap("pears"));
+    assertThat(edge.backend.requests)
+        .extracting(Request::key)
+        .containsExactly(Key.of("b", "cart").inMap("pears"));
   }
 
   @Test
@@ -310,6 +320,7 @@ class BatchTest {
 
   @Test
   void anObjectAndItsFieldsAreChangedInOrder() throws Exception {
+    edge.backend.makeStrong("b");
     Queue<Key> order = new ConcurrentLinkedQueue<>();
     edge.backend.script =
         request -> {

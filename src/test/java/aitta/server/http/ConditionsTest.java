@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Request;
 import aitta.core.version.Precondition;
-import aitta.server.settings.BucketProperties;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +26,12 @@ class ConditionsTest {
     edge.backend.requests.clear();
   }
 
+  /** Replaces the eventual bucket with a strong one that has the same key. */
+  private void useStrongBucket() throws Exception {
+    edge.backend.makeStrong("b");
+    write();
+  }
+
   private static RawConnection.Answer put(String... headers) throws Exception {
     return edge.askWithBody("PUT " + KEY, "x", headers);
   }
@@ -37,7 +41,6 @@ class ConditionsTest {
   }
 
   private static Precondition precondition() {
-    edge.backend.requests.removeIf(Request::isRead); // whether there are fields
     return ((Request.Write) edge.backend.requests.poll()).precondition();
   }
 
@@ -89,21 +92,21 @@ class ConditionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"PUT " + KEY, "DELETE " + KEY, "POST " + KEY + "/add?number=1"})
+  @ValueSource(strings = {"PUT " + KEY, "DELETE " + KEY})
   void onlyAStrongBucketKnowsARepeatedWrite(String request) throws Exception {
     RawConnection.Answer refused = edge.ask(request, "Idempotency-Key: a");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.text()).contains("\\\"consistency\\\":\\\"strong\\\"");
-    edge.backend.properties.put("b", BucketProperties.of(Map.of("consistency", "strong")));
+    edge.backend.makeStrong("b");
     assertThat(edge.ask(request, "Idempotency-Key: " + "a".repeat(129)).status()).isEqualTo(400);
     assertThat(edge.backend.requests).isEmpty();
     edge.ask(request, "Idempotency-Key: " + "a".repeat(128));
     assertThat(((Request.Write) edge.backend.requests.poll()).id()).isEqualTo("a".repeat(128));
-    edge.backend.properties.clear();
   }
 
   @Test
   void headersOfAWriteBecomeItsPrecondition() throws Exception {
+    useStrongBucket();
     put("If-None-Match: *");
     assertThat(precondition()).isEqualTo(Precondition.NothingLive.INSTANCE);
     put("If-Match: *");
@@ -122,6 +125,7 @@ class ConditionsTest {
 
   @Test
   void failedPreconditionShowsWhatIsThere() throws Exception {
+    useStrongBucket();
     RawConnection.Answer failed = put("If-None-Match: *");
     assertThat(failed.status()).isEqualTo(412);
     assertThat(failed.text()).contains("/problems/precondition-failed");
@@ -139,6 +143,7 @@ class ConditionsTest {
 
   @Test
   void contradictingConditionsAreRefused() throws Exception {
+    useStrongBucket();
     String context = edge.ask("GET " + KEY).header("aitta-context");
     edge.backend.requests.clear();
     String[][] together = {

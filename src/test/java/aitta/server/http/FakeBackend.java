@@ -18,13 +18,14 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.strong.DecidedRows;
+import aitta.core.strong.RequestJudge;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
 import aitta.core.version.ContextTokens;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
-import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.coordinator.Caller;
@@ -40,11 +41,9 @@ import aitta.server.settings.BucketSamples;
 import aitta.server.settings.BucketUpdate;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -54,12 +53,17 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.apache.pekko.Done;
 
-/** Fake with one replica in memory and real versions; fails on demand. */
+/**
+ * Backend in memory that fails on demand. Eventual buckets are one replica with real versions, and
+ * strong buckets are executed by the real {@link RequestJudge}.
+ */
 public final class FakeBackend implements Backend {
   static final long WRITER = Dot.FIRST_RANDOM + 7;
   private static final byte[] SECRET = "sixteen bytes at least".getBytes(StandardCharsets.US_ASCII);
 
+  /** Contents of the eventual buckets. */
   public final Map<Key, Siblings> state = new ConcurrentHashMap<>();
+
   public final Map<String, BucketProperties> properties = new ConcurrentHashMap<>();
   public final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
@@ -84,12 +88,14 @@ public final class FakeBackend implements Backend {
   public volatile RuntimeException changesFail;
   volatile RuntimeException propertiesFail;
   private final ContextTokens tokens = new ContextTokens(List.of(SECRET));
+  private DecidedRows strongRows = new DecidedRows();
   private long counter;
   private long lastTime;
 
   /** Returns to an empty node without faults. */
   public synchronized void reset() {
     state.clear();
+    strongRows = new DecidedRows();
     properties.clear();
     requests.clear();
     repairs.clear();
@@ -164,7 +170,6 @@ public final class FakeBackend implements Backend {
   /** Outcome of a listing. */
   ListOutcome listed(ListRequest request) {
     TreeMap<String, ListEntry> found = new TreeMap<>();
-    Set<Key> objects = new HashSet<>(); // whose sizes are counted
     boolean hashed = request.show() == ListRequest.Show.HASHED;
     state.forEach(
         (key, siblings) -> {
@@ -178,7 +183,6 @@ public final class FakeBackend implements Backend {
           boolean conflicts = request.show() == ListRequest.Show.CONFLICTS;
           boolean sizes = request.show() == ListRequest.Show.SIZES;
           if (view != ClientView.Nothing.INSTANCE
-              && (!sizes || objects.add(key.object()))
               && (!conflicts || view instanceof ClientView.Several)
               && isWanted
               && row.compareTo(request.from()) >= 0) {
@@ -214,16 +218,25 @@ public final class FakeBackend implements Backend {
         name, versions, versions.stream().map(version -> (long) version.value().length).toList());
   }
 
+  /** Makes a bucket strong. */
+  public void makeStrong(String bucket) {
+    properties.put(bucket, BucketProperties.of(Map.of("consistency", "strong")));
+  }
+
+  /** Executes a request without recording it. */
   public synchronized Outcome done(Request request) {
-    Siblings now = state.getOrDefault(request.key(), Siblings.EMPTY);
-    if (request instanceof Request.Write write) {
-      ClientView view = ClientView.of(now, write.latest(), System.currentTimeMillis());
-      if (write.precondition() != null && !write.precondition().holds(view)) {
-        return new Outcome.PreconditionFailed(now);
-      }
-      return written(write.over(now, System.currentTimeMillis()), now);
+    String bucket = request.key().bucket();
+    if (properties.getOrDefault(bucket, BucketProperties.DEFAULT).strong()) {
+      strongRows.passTo(System.currentTimeMillis());
+      return strongRows.decide(objects -> new RequestJudge(objects, 3).run(request));
     }
-    return new Outcome.ReadDone(now, 2, 3, false);
+    if (request.needsStrongBucket()) {
+      return new Outcome.StrongBucketRequired(bucket);
+    }
+    Siblings now = state.getOrDefault(request.key(), Siblings.EMPTY);
+    return request instanceof Request.Write write
+        ? written(write, now)
+        : new Outcome.ReadDone(now, 2, 3, false);
   }
 
   private Outcome written(Request.Write write, Siblings now) {
@@ -250,8 +263,7 @@ public final class FakeBackend implements Backend {
   }
 
   private static Context superseded(Request.Write write, Siblings now) {
-    Precondition precondition = write.precondition();
-    if (precondition == null && write.supersedes() instanceof Request.Supersedes.Exactly exactly) {
+    if (write.supersedes() instanceof Request.Supersedes.Exactly exactly) {
       return exactly.seen().context();
     }
     boolean nothing = write.supersedes() == Request.Supersedes.Nothing.INSTANCE;

@@ -171,14 +171,12 @@ class SiblingsTest {
   }
 
   @Test
-  void tagOfAllSiblingsServesBothKindsOfConditions() throws Exception {
+  void tagOfAllSiblingsServesConditionalReads() throws Exception {
     String etag = get().header("etag");
     RawConnection.Answer same = get("If-None-Match: " + etag);
     assertThat(same.status()).isEqualTo(304);
     assertThat(same.header("etag")).isEqualTo(etag);
     assertThat(get("If-Modified-Since: Sat, 06 Nov 2094 08:49:37 GMT").status()).isEqualTo(300);
-    assertThat(edge.askWithBody("PUT " + KEY, "x", "If-Match: " + etag).status()).isEqualTo(204);
-    assertThat(get().text()).isEqualTo("x");
   }
 
   @Test

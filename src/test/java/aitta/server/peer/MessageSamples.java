@@ -340,6 +340,7 @@ final class MessageSamples {
     outcomes.put("overloaded", new Outcome.Overloaded("full"));
     outcomes.put("busy", new Outcome.Busy("a script"));
     outcomes.put("not-ready", new Outcome.NotReady("starting"));
+    outcomes.put("strong-required", new Outcome.StrongBucketRequired("barn"));
     outcomes.put("read", new Outcome.ReadDone(SET, 2, 3, true));
     outcomes.put(
         "parts",

@@ -38,6 +38,11 @@ public record DeletionRoutes(Backend backend, EdgeSettings settings, BackendCall
           "a deletion of many keys takes no Idempotency-Key: repeated, it also deletes what was"
               + " written since");
     }
+    if (call.ifMatch() != null || call.ifNoneMatch() != null) {
+      throw Refusal.invalid(
+          "headers If-Match and If-None-Match do not apply to a deletion of many keys; send them"
+              + " with the deletion of a single key instead");
+    }
     call.checkWaiting();
     NodeReply<DeletionReport> reply = backend.startDeletion(bucket, prefix, keys.to());
     return CompletableFuture.completedFuture(

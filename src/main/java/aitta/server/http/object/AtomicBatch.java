@@ -54,13 +54,7 @@ record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall
   /** Refuses a key that need not lie in the range of the first one. */
   private void checkPlace(Key key, Key first) throws Refusal {
     BucketProperties bucket = requests.backend().properties(key.bucket());
-    if (!bucket.strong()) {
-      throw Refusal.invalid(
-          "bucket '"
-              + key.bucket()
-              + "' is eventual; with atomic=true all keys lie in one bucket with"
-              + " \"consistency\":\"strong\"");
-    }
+    StrongBuckets.require(key, bucket);
     if (!key.bucket().equals(first.bucket())) {
       throw Refusal.invalid(
           String.format(

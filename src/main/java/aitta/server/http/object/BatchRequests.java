@@ -63,21 +63,19 @@ record BatchRequests(
     return caller -> backend.submit(request, caller);
   }
 
-  /** Translates one operation as it is for a strong bucket: to a read or a write. */
+  /** Translates one operation to a read or a write. */
   Request request(BatchItem operation, Key key, Duration left) throws Refusal {
     BucketProperties bucket = backend.properties(key.bucket());
-    if (key.isPart() && !key.kind().isField() && !bucket.strong()) {
-      throw Refusal.invalid(
-          "lists and streams need a bucket with \"consistency\":\"strong\", unlike '"
-              + key.bucket()
-              + "'");
-    }
     if (operation.kind() == BatchItem.Kind.GET) {
       return options.read(key, bucket, left);
     }
-    return options
-        .write(key, bucket, conditions(operation, key), content(operation, key), left)
-        .withId(IdempotencyKey.of(operation.get("idempotencyKey"), bucket));
+    return options.write(
+        key,
+        bucket,
+        conditions(operation, key),
+        content(operation, key),
+        operation.get("idempotencyKey"),
+        left);
   }
 
   /** What an operation writes; null for a delete. */
@@ -122,7 +120,7 @@ record BatchRequests(
     if (value.length > settings.maxValueBytes() * (key.kind() == PartKind.STREAM ? 4L : 1L)) {
       throw BodySink.tooLarge(settings.maxValueBytes());
     }
-    if (!FieldValues.isExportedScore(key, value, backend.properties(key.bucket()).strong())) {
+    if (!FieldValues.isExportedScore(key, value)) {
       FieldValues.check(key, value);
     }
     byte[] stored = PartText.stored(key, value);

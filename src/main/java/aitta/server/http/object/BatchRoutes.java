@@ -43,6 +43,11 @@ public record BatchRoutes(
     BatchRequests requests = new BatchRequests(backend, settings, options, fields, clock);
     Duration timeout = query.timeout(null);
     boolean isAtomic = query.flag("atomic", false);
+    if (call.ifMatch() != null || call.ifNoneMatch() != null) {
+      throw Refusal.invalid(
+          "headers If-Match and If-None-Match do not apply to a batch; set ifMatch or ifNoneMatch"
+              + " on each operation instead");
+    }
     JsonBodies.checkType(call);
     backendCall.inFlight().checkRoom();
     return bodies.with(call, MAX_BYTES, body -> run(call, requests, timeout, isAtomic, body));

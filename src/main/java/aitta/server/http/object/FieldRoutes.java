@@ -54,6 +54,7 @@ public record FieldRoutes(
     Request.ReadParts read =
         new Request.ReadParts(
             key, range(key, kind, query), options.r(), options.strict(), options.timeout());
+    StrongBuckets.check(read, properties);
     return backendCall.run(
         read.timeout(),
         () -> read(read, call.beginTrace()),

@@ -18,14 +18,13 @@ final class FieldValues {
 
   private FieldValues() {}
 
-  /**
-   * Whether a value is a score that an export of such a bucket may have. A batch takes it again.
-   */
-  static boolean isExportedScore(Key key, byte[] value, boolean isStrong) {
-    return key.kind() == PartKind.RANKING
-        && (isStrong ? EXTREME : SUM)
-            .matcher(new String(value, StandardCharsets.US_ASCII))
-            .matches();
+  /** Whether a value is a score that an export can contain, and that an import must accept. */
+  static boolean isExportedScore(Key key, byte[] value) {
+    if (key.kind() != PartKind.RANKING) {
+      return false;
+    }
+    String text = new String(value, StandardCharsets.US_ASCII);
+    return EXTREME.matcher(text).matches() || SUM.matcher(text).matches();
   }
 
   /** Refuses a value that does not fit its kind of field. */

@@ -77,7 +77,6 @@ public record ObjectRoutes(
     if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
       throw Refusal.invalid("an addition takes neither a context nor a precondition");
     }
-    String id = IdempotencyKey.of(call.idempotencyKey(), bucket);
     BodyReader.expectNone(call);
     Duration ttl =
         query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
@@ -89,8 +88,8 @@ public record ObjectRoutes(
                 bucket,
                 WriteConditions.ADDITION,
                 FieldValues.addition("parameter 'number'", number).lasting(ttl, clock.getAsLong()),
-                timeout)
-            .withId(id);
+                call.idempotencyKey(),
+                timeout);
     ObjectAnswers answers = new ObjectAnswers(key, bucket, backend.tokens(), clock);
     return backendCall.run(
         timeout,
@@ -121,6 +120,9 @@ public record ObjectRoutes(
 
   private CompletionStage<HttpResponse> explain(ApiCall call, Key key) throws Refusal {
     Duration timeout = call.query(OF_EXPLAIN).timeout(settings.defaultTimeout());
+    if (key.isPart()) {
+      StrongBuckets.require(key, backend.properties(key.bucket()));
+    }
     return backendCall.run(
         timeout,
         () -> backend.explain(key, timeout),
@@ -131,13 +133,13 @@ public record ObjectRoutes(
     Query query = call.query(OF_DELETE);
     BucketProperties bucket = backend.properties(key.bucket());
     WriteConditions conditions = WriteConditions.of(call, key, backend.tokens());
+    Duration timeout = query.timeout(settings.defaultTimeout());
     Request.Write write =
         RequestOptions.of(query, settings.replicas())
-            .write(key, bucket, conditions, null, query.timeout(settings.defaultTimeout()))
-            .withId(IdempotencyKey.of(call.idempotencyKey(), bucket));
+            .write(key, bucket, conditions, null, call.idempotencyKey(), timeout);
     ObjectAnswers answers = new ObjectAnswers(key, bucket, backend.tokens(), clock);
     return backendCall.run(
-        write.timeout(), () -> backend.submit(write, call.beginTrace()), answers::toDelete);
+        timeout, () -> backend.submit(write, call.beginTrace()), answers::toDelete);
   }
 
   private CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {
@@ -153,7 +155,6 @@ public record ObjectRoutes(
     String type = key.kind() == PartKind.RANKING ? Numbers.TYPE : ContentTypeText.of(call);
     String encoding = ContentTypeText.encoding(call);
     WriteConditions conditions = WriteConditions.of(call, key, backend.tokens());
-    String id = IdempotencyKey.of(call.idempotencyKey(), bucket);
     RequestOptions options = RequestOptions.of(query, settings.replicas());
     Duration timeout = query.timeout(settings.defaultTimeout());
     ObjectAnswers answers = new ObjectAnswers(key, bucket, backend.tokens(), clock);
@@ -165,7 +166,8 @@ public record ObjectRoutes(
           FieldValues.check(key, value);
           Request.Content content =
               new Request.Content(value, type, encoding, 0).lasting(ttl, clock.getAsLong());
-          Request.Write write = options.write(key, bucket, conditions, content, timeout).withId(id);
+          Request.Write write =
+              options.write(key, bucket, conditions, content, call.idempotencyKey(), timeout);
           return backendCall.run(
               timeout,
               () -> backend.submit(write, call.beginTrace()),

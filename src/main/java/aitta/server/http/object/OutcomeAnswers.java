@@ -40,6 +40,9 @@ final class OutcomeAnswers {
                   ? "Programs made for Redis read and change it"
                   : "Delete it first, or use another key"));
     }
+    if (outcome instanceof Outcome.StrongBucketRequired required) {
+      return new Refusal(ProblemType.STRONG_BUCKET_REQUIRED, required.detail());
+    }
     if (outcome instanceof Outcome.TooLarge large) {
       return new Refusal(
           Problem.valueTooLarge(

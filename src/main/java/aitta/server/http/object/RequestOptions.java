@@ -17,30 +17,40 @@ record RequestOptions(ConsistencyLevel r, ConsistencyLevel w, Boolean strict) {
         query.text("strict") == null ? null : query.flag("strict", false));
   }
 
-  Request.Read read(Key key, BucketProperties bucket, Duration timeout) {
-    return new Request.Read(key, r == null ? bucket.r() : r, isStrict(bucket), timeout);
+  /** Builds a read request, or refuses one that the bucket does not support. */
+  Request.Read read(Key key, BucketProperties bucket, Duration timeout) throws Refusal {
+    Request.Read read =
+        new Request.Read(key, r == null ? bucket.r() : r, isStrict(bucket), timeout);
+    StrongBuckets.check(read, bucket);
+    return read;
   }
 
   /**
-   * Makes a write request.
+   * Builds a write request, or refuses one that the bucket does not support.
    *
    * @param content null for a delete
+   * @param idempotencyKey as the client sent it; null for none
    */
   Request.Write write(
       Key key,
       BucketProperties bucket,
       WriteConditions conditions,
       Request.Content content,
-      Duration timeout) {
-    return new Request.Write(
-        key,
-        content,
-        conditions.supersedes(),
-        conditions.precondition(),
-        w == null ? bucket.w() : w,
-        isStrict(bucket),
-        bucket.latest(),
-        timeout);
+      String idempotencyKey,
+      Duration timeout)
+      throws Refusal {
+    Request.Write write =
+        new Request.Write(
+            key,
+            content,
+            conditions.supersedes(),
+            conditions.precondition(),
+            w == null ? bucket.w() : w,
+            isStrict(bucket),
+            bucket.latest(),
+            timeout);
+    StrongBuckets.check(write, bucket);
+    return write.withId(IdempotencyKey.of(idempotencyKey, bucket));
   }
 
   private boolean isStrict(BucketProperties bucket) {

@@ -60,6 +60,7 @@ public record TouchRoutes(
     Key key = call.key();
     Query query = call.query(PARAMETERS);
     BucketProperties properties = backend.properties(key.bucket());
+    StrongBuckets.require(key, properties);
     Duration ttl =
         query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, properties.ttl());
     if (ttl == null) {

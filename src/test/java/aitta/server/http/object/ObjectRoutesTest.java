@@ -5,22 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartPage;
 import aitta.core.quorum.Request;
-import aitta.core.version.AssignedVersion;
-import aitta.core.version.ClientContext;
-import aitta.core.version.Dot;
-import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.server.http.RawConnection;
 import aitta.server.http.RunningEdge;
 import aitta.server.http.message.HttpDates;
-import aitta.server.replica.VersionAssignment;
-import aitta.server.replica.Writes;
 import aitta.server.settings.BucketSamples;
 import java.time.Duration;
-import java.util.Base64;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -63,26 +54,6 @@ class ObjectRoutesTest {
     assertThat(read.header("x-content-type-options")).isEqualTo("nosniff");
     assertThat(read.header("content-security-policy")).isEqualTo("sandbox");
     assertThat(read.header("server")).isNull();
-  }
-
-  /** An owner that lacks the newest value may still speak of the fields that it has replaced. */
-  @Test
-  void aValueIsFoundThoughAnOwnerSpeaksOfFieldsThatAreGone() throws Exception {
-    put("new");
-    edge.backend.script =
-        request -> {
-          Outcome outcome = edge.backend.done(request);
-          if (outcome instanceof Outcome.ReadDone done && request instanceof Request.Read) {
-            outcome = new Outcome.ReadDone(done.siblings(), 2, 3, true);
-          } else if (request instanceof Request.ReadParts) {
-            PartPage gone = new PartPage(List.of(), new byte[0]);
-            outcome = new Outcome.PartsRead(gone, 2, 3, ClientContext.NOTHING);
-          }
-          return CompletableFuture.completedFuture(outcome);
-        };
-    assertThat(get().text()).isEqualTo("new");
-    edge.ask("POST " + KEY + "/touch?ttl=1h");
-    assertThat(get().header("aitta-expires")).isNotNull();
   }
 
   @Test
@@ -322,74 +293,6 @@ class ObjectRoutesTest {
             "PUT " + KEY + "?return=body", "two", "Aitta-Context: none", "Accept: text/html");
     assertThat(beside.status()).isEqualTo(300);
     assertThat(beside.header("aitta-context")).isEqualTo(get().header("aitta-context"));
-  }
-
-  /** Adds 2 for a second, long ago, so the answer comes when that is over. */
-  private static Outcome addedLongAgo(Key key, Siblings held, long assignedMillis) {
-    Request.Write write = Writes.until(Writes.addition(key, "2"), 2000);
-    AssignedVersion made = add(Dot.FIRST_RANDOM, held, write, assignedMillis);
-    return new Outcome.WriteDone(made.siblings(), made.dot(), made.siblings().seen(), 2, 3);
-  }
-
-  private static AssignedVersion add(long writer, Siblings held, Request.Write write, long now) {
-    Dot life = new Dot(writer + 9, 1);
-    return (AssignedVersion)
-        VersionAssignment.withExpiry(
-            write,
-            held,
-            write.untilMillis(),
-            now,
-            until ->
-                write.key().isPart()
-                    ? ObjectLife.updated(Siblings.EMPTY, Siblings.EMPTY, () -> life, until, 0, now)
-                    : held,
-            own ->
-                VersionAssignment.onFallback(
-                    writer, own, write, ClientContext.NOTHING, 0, now, Writes.NO_LIMITS));
-  }
-
-  /** Another owner has added 5 before, at 500 ms. */
-  @ParameterizedTest
-  @CsvSource({
-    "/add,3000,1000,7", // it goes on with that number
-    "/add,900,1000,2", // that had expired
-    "/add,2500,3000,2", // so had this addition when it got its version
-    "/map/f/add,1500,1000,7"
-  })
-  void additionThatHasExpiredByItsAnswerIsToldItsSum(
-      String path, long fiveUntil, long assigned, String sum) throws Exception {
-    Key key = path.equals("/add") ? Key.of("b", "k") : Key.of("b", "k").inMap("f");
-    Request.Write five = Writes.until(Writes.addition(key, "5"), fiveUntil);
-    Siblings held = add(Dot.FIRST_RANDOM + 1, Siblings.EMPTY, five, 500).siblings();
-    Outcome done = addedLongAgo(key, held, assigned);
-    edge.backend.script = request -> CompletableFuture.completedFuture(done);
-    RawConnection.Answer answer = edge.ask("POST " + KEY + path + "?number=2&ttl=1s");
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.text()).isEqualTo(sum);
-    String batch =
-        "{\"operations\":[{\"op\":\"add\",\"bucket\":\"b\",\"key\":\"k\",\"number\":\"2\"}]}";
-    assertThat(edge.askWithBody("POST /v1/batch", batch, "Content-Type: application/json").text())
-        .contains("\"status\":200", Base64.getEncoder().encodeToString(answer.body()));
-  }
-
-  /** An export gives its fields the expiry that their page tells. */
-  @Test
-  void pageWhoseFieldsAllHaveSiblingsTellsWhenItsObjectEnds() throws Exception {
-    long now = System.currentTimeMillis();
-    Key key = Key.of("b", "k").inMap("f");
-    Request.Write write = Writes.until(Writes.add(key, "v"), now + 3_600_000);
-    Siblings one = add(Dot.FIRST_RANDOM, Siblings.EMPTY, write, now).siblings();
-    Siblings both = one.join(add(Dot.FIRST_RANDOM + 1, Siblings.EMPTY, write, now).siblings());
-    Outcome read =
-        new Outcome.PartsRead(
-            new PartPage(List.of(new PartPage.Part(key, both)), new byte[0]),
-            2,
-            3,
-            ClientContext.NOTHING);
-    edge.backend.script = request -> CompletableFuture.completedFuture(read);
-    RawConnection.Answer page = edge.ask("GET " + KEY + "/map");
-    assertThat(page.text()).contains("siblings");
-    assertThat(page.header("aitta-expires")).isEqualTo(HttpDates.header(now + 3_600_000));
   }
 
   @Test

@@ -17,6 +17,7 @@ class OutcomeAnswersTest {
           new Outcome.QuorumNotMet(2, 1, "only n1 answered"),
           new Outcome.TooManySiblings(101, 5),
           new Outcome.WrongKind("a map"),
+          new Outcome.StrongBucketRequired("b"),
           new Outcome.TooLarge(12),
           new Outcome.InvalidContext("names versions that were never written"),
           new Outcome.Overloaded("busy"),
@@ -44,7 +45,7 @@ class OutcomeAnswersTest {
   @Test
   void eachRefusalHasItsStatus() {
     assertThat(FAILED.stream().map(outcome -> OutcomeAnswers.refusal(outcome).problem().status()))
-        .containsExactly(503, 409, 409, 413, 400, 429, 503, 503);
+        .containsExactly(503, 409, 409, 409, 413, 400, 429, 503, 503);
   }
 
   @Test
