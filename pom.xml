@@ -30,7 +30,7 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- Tables that import reads. -->
     <commons-csv.version>1.14.1</commons-csv.version>
-    <!-- Certificates that nodes make for themselves. -->
+    <!-- Reads PEM files, and creates the certificates that nodes derive from the cluster secret. -->
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>

@@ -1,10 +1,8 @@
 package aitta.server.security;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -12,29 +10,32 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.PublicKey;
-import java.security.Signature;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Base64;
+import java.util.Date;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/**
- * Certificate authority for one test. Writes X.509 itself (RFC 5280), since the JDK issues
- * certificates only by a tool that takes seconds.
- */
+/** Certificate authority for one test. */
 public final class TestAuthority {
   private static final char[] NO_PASSWORD = new char[0];
-  private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'");
-  private static final byte[] ECDSA_WITH_SHA256 =
-      sequence(new byte[] {6, 8, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 4, 3, 2});
-  private static final byte[] SERVER_AUTH = {6, 8, 0x2b, 6, 1, 5, 5, 7, 3, 1};
   private static final AtomicLong SERIAL = new AtomicLong(System.nanoTime());
 
   private final Path folder;
@@ -121,7 +122,9 @@ public final class TestAuthority {
   private static KeyPair keys(String algorithm) {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-      generator.initialize(algorithm.equals("EC") ? 256 : 2048);
+      if (!algorithm.startsWith("Ed")) {
+        generator.initialize(algorithm.equals("EC") ? 256 : 2048);
+      }
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
@@ -129,64 +132,34 @@ public final class TestAuthority {
   }
 
   private X509Certificate sign(String subject, PublicKey key, Wish wish, boolean isAuthority) {
-    byte[] content =
-        sequence(
-            Pkcs8.tagged(0xa0, integer(BigInteger.TWO)), // version 3
-            integer(BigInteger.valueOf(SERIAL.incrementAndGet())),
-            ECDSA_WITH_SHA256,
-            named(name),
-            sequence(time(wish.from()), time(wish.to())),
-            named(subject),
-            key.getEncoded(),
-            Pkcs8.tagged(0xa3, sequence(isAuthority ? basic() : extensions(wish))));
+    X509v3CertificateBuilder builder =
+        new JcaX509v3CertificateBuilder(
+            new X500Name("CN=" + name),
+            BigInteger.valueOf(SERIAL.incrementAndGet()),
+            Date.from(Instant.now().plus(wish.from())),
+            Date.from(Instant.now().plus(wish.to())),
+            new X500Name("CN=" + subject),
+            key);
+    GeneralName[] hosts = {
+      new GeneralName(GeneralName.iPAddress, "127.0.0.1"),
+      new GeneralName(GeneralName.dNSName, "localhost")
+    };
     try {
-      Signature signature = Signature.getInstance("SHA256withECDSA");
-      signature.initSign(keys.getPrivate());
-      signature.update(content);
-      byte[] bits = Pkcs8.joined(new byte[1], signature.sign());
-      byte[] whole = sequence(content, ECDSA_WITH_SHA256, Pkcs8.tagged(0x03, bits));
-      return (X509Certificate)
-          CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(whole));
-    } catch (GeneralSecurityException e) {
+      if (isAuthority) {
+        builder.addExtension(Extension.basicConstraints, false, new BasicConstraints(true));
+      } else {
+        builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(hosts));
+      }
+      if (wish.serverOnly()) {
+        builder.addExtension(
+            Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
+      }
+      ContentSigner signer =
+          new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate());
+      return new JcaX509CertificateConverter().getCertificate(builder.build(signer));
+    } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  private static byte[] basic() {
-    return extension(19, sequence(new byte[] {1, 1, (byte) 0xff}));
-  }
-
-  private static byte[] extensions(Wish wish) {
-    byte[] names =
-        extension(
-            17,
-            sequence(
-                Pkcs8.tagged(0x87, new byte[] {127, 0, 0, 1}),
-                Pkcs8.tagged(0x82, "localhost".getBytes(StandardCharsets.US_ASCII))));
-    return wish.serverOnly() ? Pkcs8.joined(names, extension(37, sequence(SERVER_AUTH))) : names;
-  }
-
-  private static byte[] extension(int number, byte[] value) {
-    return sequence(new byte[] {6, 3, 0x55, 0x1d, (byte) number}, Pkcs8.tagged(0x04, value));
-  }
-
-  private static byte[] named(String commonName) {
-    byte[] text = Pkcs8.tagged(0x0c, commonName.getBytes(StandardCharsets.UTF_8));
-    return sequence(Pkcs8.tagged(0x31, sequence(new byte[] {6, 3, 0x55, 4, 3}, text)));
-  }
-
-  private static byte[] time(Duration fromNow) {
-    String text = TIME.format(Instant.now().plus(fromNow).atOffset(ZoneOffset.UTC));
-    return Pkcs8.tagged(0x18, text.getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private static byte[] integer(BigInteger number) {
-    return Pkcs8.tagged(0x02, number.toByteArray());
-  }
-
-  private static byte[] sequence(byte[]... parts) {
-    return Pkcs8.tagged(0x30, Pkcs8.joined(parts));
   }
 
   private static byte[] encoded(X509Certificate certificate) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.server.config.InvalidSettingException;
 import aitta.server.config.SecuritySettings;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.interfaces.ECPrivateKey;
@@ -12,12 +13,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of certificates and keys, valid and invalid. */
 class TlsFilesTest {
@@ -88,7 +94,7 @@ class TlsFilesTest {
   }
 
   @Test
-  void olderFormsOfKeysAreTakenToo() throws Exception {
+  void keysInPkcs1AndSec1FormAreAccepted() throws Exception {
     byte[] pkcs8 = Pem.privateKey(Files.readAllBytes(rsa.key())).getEncoded();
     Path pkcs1 =
         file(
@@ -100,20 +106,57 @@ class TlsFilesTest {
             "sec1.pem",
             "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n"
                 + "-----END EC PARAMETERS-----\n"
-                + TestAuthority.pem("EC PRIVATE KEY", sec1(good.key())));
+                + TestAuthority.pem("EC PRIVATE KEY", sec1(SECObjectIdentifiers.secp256r1)));
     open(good.certificate(), sec1, authority.authorities()).close();
   }
 
-  /** RFC 5915: version, the number, and the curve, secp256r1. */
-  private static byte[] sec1(Path key) throws Exception {
-    byte[] sent = ((ECPrivateKey) Pem.privateKey(Files.readAllBytes(key))).getS().toByteArray();
-    byte[] number = new byte[32];
-    int length = Math.min(sent.length, number.length);
-    System.arraycopy(sent, sent.length - length, number, number.length - length, length);
-    byte[] curve = {6, 8, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 3, 1, 7};
-    byte[] version = {2, 1, 1};
-    return Pkcs8.tagged(
-        0x30, Pkcs8.joined(version, Pkcs8.tagged(0x04, number), Pkcs8.tagged(0xa0, curve)));
+  /** Encodes the key of {@link #good} as in RFC 5915. */
+  private static byte[] sec1(ASN1ObjectIdentifier curve) throws Exception {
+    BigInteger secret = ((ECPrivateKey) good.keys().getPrivate()).getS();
+    return new org.bouncycastle.asn1.sec.ECPrivateKey(256, secret, curve).getEncoded();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Ed25519", "Ed448"})
+  void edwardsCurveKeysAreAccepted(String algorithm) {
+    TestAuthority.Issued issued = authority.issue(algorithm, wish(algorithm, -1, 90, false));
+    open(issued.certificate(), issued.key(), authority.authorities()).close();
+  }
+
+  @Test
+  void oneLooselyFormattedFileCanHoldCertificateAndKey() throws Exception {
+    String text =
+        "\uFEFF"
+            + Files.readString(good.certificate()).strip()
+            + Files.readString(good.key()).indent(2).stripLeading()
+            + "a comment\n"
+            + TestAuthority.pem("DH PARAMETERS", new byte[9]);
+    Path both = file("both.pem", text.replace("\n", "\r\n"));
+    open(both, both, authority.authorities()).close();
+  }
+
+  @Test
+  void unreadableKeyIsRefusedWithTheReason() throws Exception {
+    String headers = "KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\n";
+    String key = Files.readString(good.key());
+    Map<String, String> reasons =
+        Map.of(
+            TestAuthority.pem("RSA PRIVATE KEY", new byte[16]).replaceFirst("KEY-----\n", headers),
+            "its key is encrypted",
+            TestAuthority.pem("RSA PRIVATE KEY", new byte[16]),
+            "its key is damaged",
+            TestAuthority.pem("EC PRIVATE KEY", sec1(null)),
+            "its EC key names no curve",
+            key.substring(0, key.indexOf("-----END")),
+            "a PEM block in it is damaged",
+            key.replaceFirst("\nM", "\n!"),
+            "a PEM block in it is damaged");
+    for (Map.Entry<String, String> reason : reasons.entrySet()) {
+      Path bad = file("bad.pem", reason.getKey());
+      refused(
+          () -> open(good.certificate(), bad, authority.authorities()),
+          "bad.pem: " + reason.getValue());
+    }
   }
 
   @Test
