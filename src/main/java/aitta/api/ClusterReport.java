@@ -28,7 +28,7 @@ public record ClusterReport(
   public ClusterReport {
     nodes = List.copyOf(nodes);
     transfers = List.copyOf(transfers);
-    heldUpBy = heldUpBy == null ? List.of() : List.copyOf(heldUpBy); // missing in older nodes'
+    heldUpBy = List.copyOf(heldUpBy);
   }
 
   /** Status of a member. */

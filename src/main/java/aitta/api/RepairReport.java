@@ -12,7 +12,7 @@ public record RepairReport(List<Range> ranges, List<HeldUpBy> heldUpBy) {
 
   public RepairReport {
     ranges = List.copyOf(ranges);
-    heldUpBy = heldUpBy == null ? List.of() : List.copyOf(heldUpBy); // missing in older nodes'
+    heldUpBy = List.copyOf(heldUpBy);
   }
 
   /**
@@ -34,7 +34,7 @@ public record RepairReport(List<Range> ranges, List<HeldUpBy> heldUpBy) {
       List<String> waitingFor) {
 
     public Range {
-      waitingFor = waitingFor == null ? List.of() : List.copyOf(waitingFor); // older nodes say none
+      waitingFor = List.copyOf(waitingFor);
     }
   }
 }

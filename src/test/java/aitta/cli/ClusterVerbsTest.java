@@ -129,7 +129,7 @@ class ClusterVerbsTest {
                 200,
                 "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":[],"
                     + "\"transfers\":[{\"range\":4,\"from\":null,\"to\":\"n2\",\"bytesDone\":1024,"
-                    + "\"bytesTotal\":4096,\"bytesPerSecond\":512,\"etaSeconds\":95}]}"));
+                    + "\"bytesTotal\":4096,\"bytesPerSecond\":512,\"etaSeconds\":95}],\"heldUpBy\":[]}"));
     aitta.run("status");
     assertThat(aitta.out()).contains("RANGE  FROM  TO", "1.0 KiB  4.0 KiB  512 B/s  1m35s");
   }
@@ -142,7 +142,7 @@ class ClusterVerbsTest {
                 200,
                 "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":[{\"id\":"
                     + "\"n1\",\"zone\":\"z\",\"weight\":1,\"status\":\"up\",\"hintsHeld\":9,"
-                    + "\"hintsFor\":{\"n2\":7,\"n3\":2},\"diskFull\":true,\"http\":\"here\"}],\"transfers\":[]}"));
+                    + "\"hintsFor\":{\"n2\":7,\"n3\":2},\"diskFull\":true,\"http\":\"here\"}],\"transfers\":[],\"heldUpBy\":[]}"));
     aitta.run("status");
     assertThat(aitta.out()).containsPattern("DISK +HTTP\nn1 .* 7 for n2, 2 for n3 .* full +here");
   }
@@ -159,7 +159,7 @@ class ClusterVerbsTest {
                     + node.formatted("n1", 0)
                     + ","
                     + node.formatted("n2", 2)
-                    + "],\"transfers\":[]}"));
+                    + "],\"transfers\":[],\"heldUpBy\":[]}"));
     aitta.run("status");
     assertThat(aitta.out())
         .contains("Node n2 keeps 2 folders set-aside-*")
@@ -191,7 +191,7 @@ class ClusterVerbsTest {
           return Answer.json(
               200,
               ("{\"ranges\":[{\"range\":0,\"lastRun\":%s,\"keysCompared\":2,\"keysRepaired\":1,"
-                      + "\"inSync\":true}]}")
+                      + "\"inSync\":true,\"waitingFor\":[]}],\"heldUpBy\":[]}")
                   .formatted(run ? "\"2026-11-22T00:00:00Z\"" : "null"));
         });
     assertThat(aitta.run("repair --range 0 -o json")).isZero();
@@ -234,7 +234,7 @@ class ClusterVerbsTest {
                 ? Answer.json(
                     200,
                     "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,"
-                        + "\"nodes\":[],\"transfers\":[]}")
+                        + "\"nodes\":[],\"transfers\":[],\"heldUpBy\":[]}")
                 : null);
     assertThat(aitta.run("leave n2 --progress plain")).isZero();
     assertThat(aitta.err()).contains("leave n2: 16 ranges").contains("done");
@@ -257,7 +257,7 @@ class ClusterVerbsTest {
   @Test
   void whatHoldsUpAChangeIsInItsOutputAndInTheStatus() {
     String held = ",\"heldUpBy\":[{\"node\":\"n3\",\"reason\":\"unreachable\",\"ranges\":7}]}";
-    String ranges = "{\"ranges\":[{\"range\":0,\"lastRun\":null}]";
+    String ranges = "{\"ranges\":[{\"range\":0,\"lastRun\":null,\"waitingFor\":[]}]";
     String nodes =
         "{\"nodes\":[{\"id\":\"n2\",\"status\":\"removed\",\"rangesOwned\":7,\"hintsFor\":{}}],"
             + "\"transfers\":[]";

@@ -325,8 +325,10 @@ public final class MemoryCluster implements AutoCloseable {
             : Answer.json(
                 200,
                 "{\"ranges\":[{\"range\":0,\"lastRun\":\"2026-11-22T00:00:00Z\",\"keysCompared\":2,"
-                    + "\"keysRepaired\":1,\"inSync\":true},{\"range\":1,\"lastRun\":null,"
-                    + "\"keysCompared\":0,\"keysRepaired\":0,\"inSync\":false}]}");
+                    + "\"keysRepaired\":1,\"inSync\":true,\"waitingFor\":[]},"
+                    + "{\"range\":1,\"lastRun\":null,"
+                    + "\"keysCompared\":0,\"keysRepaired\":0,\"inSync\":false,"
+                    + "\"waitingFor\":[]}],\"heldUpBy\":[]}");
       default:
         return query.containsKey("dry-run")
             ? Answer.json(200, "{\"moves\":[{\"range\":3,\"from\":\"n1\",\"to\":\"n2\"}]}")
@@ -346,6 +348,7 @@ public final class MemoryCluster implements AutoCloseable {
       node.put("catchingUp", 0).put("diskFull", false).put("setAside", 0);
     }
     report.putArray("transfers");
+    report.putArray("heldUpBy");
     return report;
   }
 

@@ -30,7 +30,7 @@ class GrowingFormatsTest {
   private static final Map<String, String> SAMPLES =
       Map.ofEntries(
           Map.entry(
-              "core.feed.KnownPlaces#decode", "01050100000000000000070901000000000000000b0c08"),
+              "core.feed.KnownPlaces#decode", "01050100000000000000070901000000000000000b0c0800"),
           Map.entry("core.strong.BucketSize#decode", "0301"),
           Map.entry("core.strong.EntryEffects#decode", "05010161010102"),
           Map.entry("core.strong.StoredValue#decode", "070903612f62000000"),
@@ -41,7 +41,8 @@ class GrowingFormatsTest {
           Map.entry("server.peer.Bundle#decode", "010202050600"),
           Map.entry("server.peer.Chunk#decode", "01016eac020102020708"),
           Map.entry("server.replica.RangeStatistics#decode", "03ac02"),
-          Map.entry("server.redis.command.CommandRequest#decode", "010200050601010161070101016201"),
+          Map.entry(
+              "server.redis.command.CommandRequest#decode", "01020005060101016107010101620100"),
           Map.entry(
               "server.replica.ReplicaMetadata#decode",
               "0103ac02fffffffffffffffb1104010161000000000000000b0501"),

@@ -229,7 +229,7 @@ public record KnownPlaces(
       matches.add(new Match(new Place(in.getLong(), in.getVarint()), in.getVarint()));
     }
     Map<String, Long> floors = new HashMap<>();
-    for (int left = in.optional().getCount(2); left > 0; left--) {
+    for (int left = in.getCount(2); left > 0; left--) {
       floors.put(in.getString(), in.getVarint());
     }
     return new KnownPlaces(starts, matches, floors, floor);

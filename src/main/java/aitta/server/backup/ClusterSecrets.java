@@ -47,6 +47,6 @@ public record ClusterSecrets(List<byte[]> secrets, byte[] settings) {
     for (int left = in.getCount(17); left > 0; left--) {
       secrets.add(in.getBytes());
     }
-    return new ClusterSecrets(secrets, in.optional().getBytes());
+    return new ClusterSecrets(secrets, in.getBytes());
   }
 }

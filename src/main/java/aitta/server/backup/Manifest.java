@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Describes a node's share of a backup. Written last: a share without it is incomplete.
@@ -56,7 +57,7 @@ public record Manifest(
     members = List.copyOf(members);
     missing = List.copyOf(missing);
     files = List.copyOf(files);
-    level = level == null ? FeatureLevel.FIRST : level;
+    Objects.requireNonNull(level, "level");
   }
 
   /** Describes a file that has the same and more. */

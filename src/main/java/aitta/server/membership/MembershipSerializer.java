@@ -1,6 +1,5 @@
 package aitta.server.membership;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingFormat;
 import aitta.server.peer.Cbor;
@@ -11,7 +10,6 @@ import java.util.List;
 public final class MembershipSerializer extends ManifestSerializer {
   private static final Cbor CBOR =
       new Cbor()
-          .nullable(FeatureLevel.class)
           .compact(
               Ring.class,
               (ring, out) -> out.putRaw(RingFormat.encode(ring)),

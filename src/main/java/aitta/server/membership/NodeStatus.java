@@ -43,8 +43,6 @@ public record NodeStatus(
     ringMembers = Collections.unmodifiableSortedSet(new TreeSet<>(ringMembers));
     removed = Collections.unmodifiableSortedMap(new TreeMap<>(removed));
     members = List.copyOf(members);
-    // A build before the range logs tells none; its status is read to say why it is refused.
-    level = level == null ? FeatureLevel.FIRST : level;
   }
 
   static NodeStatus of(LocalNode self, MemberWatch watch, Optional<RingState> state) {

@@ -20,7 +20,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Part of a node that holds its data: the storage, and the actors on it once there is a ring. */
@@ -87,21 +86,14 @@ public final class DataPlane implements Part {
             every(system, NodeReports.INTERVAL, () -> started.report(context.view().get())));
     started.report(
         context.view().get()); // so that peers know of this start before the first request
-    CompletionStage<Done> ready =
-        storage
-            .whenReady(system, context, started.replay()::isDone)
-            .thenApply(
-                done -> {
-                  started.replay().end();
-                  started.administration().start();
-                  return done;
-                });
-    ready.thenRunAsync(
-        () ->
-            EarlierDatabases.report(
-                storage.store(), bucket -> context.buckets().propertiesOf(bucket).strong()),
-        system.dispatchers().lookup(DispatcherSelector.blocking()));
-    return ready;
+    return storage
+        .whenReady(system, context, started.replay()::isDone)
+        .thenApply(
+            done -> {
+              started.replay().end();
+              started.administration().start();
+              return done;
+            });
   }
 
   private void look(NodeContext context, JournalMonitor journal) {

@@ -22,7 +22,7 @@ final class RequestFormat {
   private static final int WAITING = 18; // commands of a client that may wait
   private static final int PLACED = 19; // commands that may come again
 
-  // What commands are; builds that do not know REPEATED take it for CHANGE.
+  // Whether the commands write, only read, or are a retry of a write.
   private static final int CHANGE = 0;
   private static final int READ = 1;
   private static final int REPEATED = 2;

@@ -50,30 +50,16 @@ class ConfigCheckTest {
   }
 
   @Test
-  void aBuildBeforeTheRangeLogsIsRefusedOnEitherSide() {
-    Config old = with("aitta-compat.wire = 1");
+  void anotherMessageFormatIsRefusedOnEitherSide() {
+    Config old = with("aitta-compat.wire = 2");
     assertThat(check.check(old, here))
         .isInstanceOf(Invalid.class)
         .asString()
-        .contains("the joining node is of a build before the range logs", "export", "import");
+        .contains("the joining node uses format 2", "aitta export", "aitta import");
     assertThat(check.check(here, old))
         .isInstanceOf(Invalid.class)
         .asString()
-        .contains("the cluster is of a build before the range logs");
-  }
-
-  /** It compares this value with its own, 1, and names both. */
-  @Test
-  void aBuildBeforeTheRangeLogsIsSentAValueThatItRefuses() {
-    assertThat(CollectionConverters.asJava(check.requiredKeys())).contains("aitta-compat.wire");
-    assertThat(here.getInt("aitta-compat.wire")).isEqualTo(2);
-  }
-
-  @Test
-  void aBuildWithLogsThatTellsNoVersionOfMessagesIsAdmittedOnEitherSide() {
-    Config silent = here.withoutPath("aitta-compat.wire");
-    assertThat(check.check(silent, here)).isEqualTo(Valid.getInstance());
-    assertThat(check.check(here, silent)).isEqualTo(Valid.getInstance());
+        .contains("the cluster uses message format 2");
   }
 
   @Test

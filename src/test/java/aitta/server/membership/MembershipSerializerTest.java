@@ -49,47 +49,39 @@ class MembershipSerializerTest {
         RingRegistry.EMPTY.with(STATE));
   }
 
-  private static Properties samples(String... versions) throws IOException {
+  private static String sample(int format, String manifest) throws IOException {
     Properties samples = new Properties();
-    for (String version : versions) {
-      String name = "messages-" + version + ".properties";
-      try (InputStream file = MembershipSerializerTest.class.getResourceAsStream(name)) {
-        samples.load(file);
-      }
+    String name = "messages-" + format + ".properties";
+    try (InputStream file = MembershipSerializerTest.class.getResourceAsStream(name)) {
+      samples.load(file);
     }
-    return samples;
-  }
-
-  private Object read(String version, String manifest) throws IOException {
-    String sample = samples(version).getProperty(manifest);
-    return serializer.fromBinary(HexFormat.of().parseHex(sample), manifest);
+    return samples.getProperty(manifest);
   }
 
   @ParameterizedTest
   @MethodSource("messages")
   void messagesAreWrittenAndReadAsInTheSampleFile(Object message) throws IOException {
     String manifest = serializer.manifest(message);
-    String sample = samples("1", "2").getProperty(manifest);
+    String sample = sample(3, manifest);
     assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
     assertThat(serializer.fromBinary(HexFormat.of().parseHex(sample), manifest)).isEqualTo(message);
-    assertThat(read("1", manifest)).isEqualTo(message);
   }
 
   @Test
-  void probesOfABuildBeforeTheRangeLogsAreReadSoThatTheRefusalHasAReason() throws IOException {
-    NodeStatus asking = ((Membership.Probe) read("before-logs", "probe")).from();
-    assertThat(JoinPlan.refusal(asking, joined(2, "r", up(2))))
-        .contains("the joining node is of a build before the range logs");
-    NodeStatus answering = ((Membership.Answer) read("before-logs", "answer")).from();
-    assertThat(JoinPlan.refusal(MembershipSamples.alone(2, ""), answering))
-        .contains("the cluster is of a build before the range logs");
+  void aNodeWithAnEarlierMessageFormatIsRefusedWithTheReason() throws IOException {
+    byte[] probe = HexFormat.of().parseHex(sample(2, "probe"));
+    NodeStatus old = ((Membership.Probe) serializer.fromBinary(probe, "probe")).from();
+    assertThat(JoinPlan.refusal(old, joined(2, "r", up(2))))
+        .contains("the joining node uses format 2", "aitta export", "aitta import");
+    assertThat(JoinPlan.refusal(MembershipSamples.alone(2, ""), old))
+        .contains("the cluster uses message format 2");
   }
 
   @Test
   void aRingIsHandedOutWithItsSecrets() throws IOException {
     RingBootstrap.HandOut message =
         new RingBootstrap.HandOut(at(1), STATE, List.of(new byte[] {1, 2, 3}), true);
-    String sample = samples("1").getProperty(serializer.manifest(message));
+    String sample = sample(3, serializer.manifest(message));
     assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
     RingBootstrap.HandOut read =
         (RingBootstrap.HandOut)

@@ -33,7 +33,7 @@ class IncompatibleNodeTest {
   @TempDir Path home;
 
   @ParameterizedTest
-  @ValueSource(strings = {"aitta-compat.hash = sha1-160", "aitta-compat.wire = 1"})
+  @ValueSource(strings = {"aitta-compat.hash = sha1-160", "aitta-compat.wire = 2"})
   void aNodeWithADifferenceIsRefusedAndStops(String difference) {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       ActorSystem<Void> stranger = join(cluster.node(1), difference);

@@ -11,15 +11,14 @@ import java.util.Map;
  * Settings that must be equal on all nodes of a cluster.
  *
  * @param hash name of the hash that places keys on the ring
- * @param wire version of the messages between nodes. It only keeps out the builds before the range
- *     logs; later ones differ by their {@link aitta.core.codec.FeatureLevel}
+ * @param wire version of the messages between nodes. It changes only when a rolling upgrade is
+ *     impossible; compatible changes use a {@link aitta.core.codec.FeatureLevel} instead
  */
 public record ConfigCompatibility(String cluster, int ranges, int replicas, String hash, int wire) {
   /** Hash by which {@code aitta.core.model.Key} places a key. */
   public static final String HASH = "md5-128";
 
-  /** Builds before the range logs have 1, and refuse any other. */
-  private static final int WITH_LOGS = 2;
+  private static final int WIRE = 3;
 
   /** Paths of the values in the configuration that Pekko compares when a node joins. */
   public static final List<String> PATHS =
@@ -30,12 +29,8 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
           "aitta-compat.hash",
           "aitta-compat.wire");
 
-  public ConfigCompatibility {
-    wire = wire == 0 ? WITH_LOGS : wire; // the first builds with logs tell none
-  }
-
   public static ConfigCompatibility of(String cluster, int ranges, int replicas) {
-    return new ConfigCompatibility(cluster, ranges, replicas, HASH, WITH_LOGS);
+    return new ConfigCompatibility(cluster, ranges, replicas, HASH, WIRE);
   }
 
   public Config toConfig() {
@@ -57,7 +52,7 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
         config.getInt(PATHS.get(1)),
         config.getInt(PATHS.get(2)),
         config.getString(PATHS.get(3)),
-        config.hasPath(PATHS.get(4)) ? config.getInt(PATHS.get(4)) : 0);
+        config.getInt(PATHS.get(4)));
   }
 
   /**
@@ -71,9 +66,11 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
     refuse(reasons, "the hash of keys is", hash, joining.hash);
     if (wire != joining.wire) {
       reasons.add(
-          (wire < joining.wire ? "the cluster" : "the joining node")
-              + " is of a build before the range logs, which cannot work with later ones; its data"
-              + " comes over by 'aitta export' and 'aitta import'");
+          String.format(
+              "the cluster uses message format %d and the joining node uses format %d, so they"
+                  + " cannot work together; start a separate cluster and move the data with 'aitta"
+                  + " export' and 'aitta import'",
+              wire, joining.wire));
     }
     return reasons;
   }

@@ -33,8 +33,6 @@ public final class DataDirectory implements Closeable {
    * Ranges whose logs may be lost.
    *
    * @param directory id of the directory that has lost them
-   */
-  /**
    * @param loss number of the newest loss, which the tables of logs note
    */
   public record KeptLostLogs(String directory, Set<Integer> ranges, long loss) {}

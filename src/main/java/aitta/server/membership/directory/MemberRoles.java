@@ -28,6 +28,8 @@ public record MemberRoles(
     int level) {
 
   private static final String NONE = "none";
+  private static final Set<String> NAMES =
+      Set.of("node", "zone", "weight", "http", "start", "ring", "dir", "level");
 
   public Set<String> toRoles() {
     Set<String> roles = new TreeSet<>();
@@ -51,11 +53,11 @@ public record MemberRoles(
         named.put(role.substring(0, end), role.substring(end + 1));
       }
     }
-    if (!named.keySet().containsAll(Set.of("node", "zone", "weight", "http", "start", "dir"))) {
+    if (!named.keySet().containsAll(NAMES)) {
       return Optional.empty();
     }
     try {
-      String ring = named.getOrDefault("ring", NONE);
+      String ring = named.get("ring");
       return Optional.of(
           new MemberRoles(
               new NodeId(named.get("node")),
@@ -65,7 +67,7 @@ public record MemberRoles(
               Long.parseLong(named.get("start")),
               ring.equals(NONE) ? "" : ring,
               named.get("dir"),
-              Integer.parseInt(named.getOrDefault("level", "1"))));
+              Integer.parseInt(named.get("level"))));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -102,6 +102,6 @@ public record CommandRequest(
         isTransaction,
         watched,
         commands,
-        in.optional().getByte() == 1);
+        in.getByte() == 1);
   }
 }

@@ -46,18 +46,12 @@ class DataDirectoryTest {
     Files.writeString(file, content);
   }
 
-  record LostLogsWithoutNumber(String directory, Set<Integer> ranges) {}
-
   @Test
-  void lostLogsAreKeptWithTheNumberOfTheirLossAndReadWithoutOne() throws IOException {
+  void lostLogsAreKeptWithTheNumberOfTheirLoss() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepLostLogs(Set.of(3), -7);
       assertThat(directory.lostLogs())
           .contains(new DataDirectory.KeptLostLogs(directory.id(), Set.of(3), -7));
-      new AtomicFile(directory.path(), "lost-logs")
-          .writeValue(new LostLogsWithoutNumber(directory.id(), Set.of(4)));
-      assertThat(directory.lostLogs())
-          .contains(new DataDirectory.KeptLostLogs(directory.id(), Set.of(4), 0));
     }
   }
 

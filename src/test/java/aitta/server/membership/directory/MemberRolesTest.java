@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
 import aitta.server.config.HostPort;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,13 +37,10 @@ class MemberRolesTest {
   @Test
   void aMemberWithOtherRolesIsNotANode() {
     assertThat(MemberRoles.of(List.of("dc-default", "node=n1"))).isEmpty();
-    assertThat(
-            MemberRoles.of(
-                List.of("node=n 1", "zone=z", "weight=1", "http=h:1", "start=1", "dir=d")))
-        .isEmpty();
-    assertThat(
-            MemberRoles.of(
-                List.of("node=n1", "zone=z", "weight=x", "http=h:1", "start=1", "dir=d")))
-        .isEmpty();
+    for (String invalid : List.of("node=n 1", "weight=x")) {
+      List<String> roles = new ArrayList<>(roles(1, 1, "").toRoles());
+      roles.add(invalid); // replaces the valid role of the same name
+      assertThat(MemberRoles.of(roles)).as(invalid).isEmpty();
+    }
   }
 }
