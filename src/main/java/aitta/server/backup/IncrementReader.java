@@ -37,6 +37,7 @@ final class IncrementReader implements AutoCloseable {
    * Opens a file.
    *
    * @throws BackupDamagedException if it is missing, damaged, or another one than its name says
+   * @throws BackupFormatException if this version cannot read it
    */
   IncrementReader(Path file) throws IOException {
     this.file = file;
@@ -97,7 +98,7 @@ final class IncrementReader implements AutoCloseable {
   private <T> T reading(Reading<T> reading) throws IOException {
     try {
       return reading.read();
-    } catch (BackupDamagedException e) {
+    } catch (BackupDamagedException | BackupFormatException e) {
       throw e;
     } catch (EOFException e) {
       throw new BackupDamagedException(file + " is damaged: it is cut short");

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,6 +78,7 @@ final class IncrementSaver {
       throw new IOException(folder.path() + " has another backup: take another name");
     }
     List<Increment> all = new ArrayList<>(folder.list());
+    checkOwnFolder(all);
     List<Increment> path = folder.path(all, Instant.MAX);
     number = all.stream().mapToLong(Increment::to).max().orElse(0);
     if (!path.isEmpty() && path.get(path.size() - 1).to() == number) {
@@ -91,15 +93,38 @@ final class IncrementSaver {
     }
   }
 
-  private void goOnAfter(Increment last) throws IOException {
-    Manifest mine = source.manifest(last.fileName(), last.until());
-    try (IncrementReader reader = new IncrementReader(folder.file(last))) {
-      Manifest found = reader.header().manifest();
+  /**
+   * Refuses the folder unless its newest readable file is from this node and in this format.
+   * Compaction would otherwise delete the files of another backup.
+   */
+  private void checkOwnFolder(List<Increment> all) throws IOException {
+    List<Increment> newestFirst =
+        all.stream()
+            .filter(one -> !one.isMark())
+            .sorted(Comparator.comparingLong(Increment::to).reversed())
+            .toList();
+    for (Increment one : newestFirst) {
+      Manifest found;
+      try (IncrementReader reader = new IncrementReader(folder.file(one))) {
+        found = reader.header().manifest();
+      } catch (BackupDamagedException e) {
+        continue;
+      } catch (BackupFormatException e) {
+        throw new IOException(
+            folder.path() + " holds a backup of another version of Aitta: take another name", e);
+      }
+      Manifest mine = source.manifest(one.fileName(), one.until());
       if (!found.ring().equals(mine.ring()) || !found.node().equals(mine.node())) {
         throw new IOException(
             "%s is of node %s of ring %s: take another name"
                 .formatted(folder.path(), found.node(), found.ring()));
       }
+      return;
+    }
+  }
+
+  private void goOnAfter(Increment last) throws IOException {
+    try (IncrementReader reader = new IncrementReader(folder.file(last))) {
       places = byPart(reader.header().places());
       savedUntil = last.until();
       lookedAt = savedUntil;

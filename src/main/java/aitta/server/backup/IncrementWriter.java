@@ -21,9 +21,9 @@ import java.nio.file.StandardOpenOption;
  * Writes a file of a continuous backup, from its beginning to its end. The file is of no use until
  * {@link #finish} has written its last bytes: no other name has to be given to it then.
  *
- * <p>Format 1: one frame of zstd with a checksum, of blocks that begin with their length (4 bytes):
- * manifest, secrets, places; for each replica a section, its keys, and an empty block; another
- * empty block. {@link IncrementFolder} knows the end of the file.
+ * <p>The manifest states the format. The file is one frame of zstd with a checksum, of blocks that
+ * begin with their length (4 bytes): manifest, secrets, places; for each replica a section, its
+ * keys, and an empty block; another empty block. {@link IncrementFolder} knows the end of the file.
  */
 final class IncrementWriter implements AutoCloseable {
   /** Readers hold so much of each file that they merge; see {@code ZSTD_c_windowLog}. */

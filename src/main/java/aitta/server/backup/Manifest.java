@@ -5,6 +5,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Hashes;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ import java.util.Objects;
  * <p>The file has the JSON in one line, then a line with {@code crc32c} and the checksum of the
  * first.
  *
- * @param format version of the whole share
+ * @param format version of the whole share, including the rows and siblings in its other files
  * @param cluster name of the cluster
  * @param ring id of the ring
  * @param node node that made the share
@@ -43,7 +44,7 @@ public record Manifest(
     List<SavedFile> files,
     FeatureLevel level) {
   public static final String FILE = "backup.json";
-  public static final int FORMAT = 1;
+  public static final int FORMAT = 2;
   private static final String CHECKSUM = "crc32c ";
 
   /**
@@ -89,7 +90,8 @@ public record Manifest(
   /**
    * Reads the manifest of a share.
    *
-   * @throws BackupDamagedException if it is missing, damaged, or of another format
+   * @throws BackupDamagedException if it is missing or damaged
+   * @throws BackupFormatException if this version cannot read the share
    */
   public static Manifest read(Path share) throws IOException {
     Path file = share.resolve(FILE);
@@ -105,7 +107,7 @@ public record Manifest(
    *
    * @param file where it was, for messages
    */
-  static Manifest decode(byte[] bytes, Path file) throws BackupDamagedException {
+  static Manifest decode(byte[] bytes, Path file) throws IOException {
     String text = new String(bytes, StandardCharsets.UTF_8);
     String[] lines = text.split("\n", -1);
     if (lines.length != 3
@@ -115,18 +117,29 @@ public record Manifest(
     }
     Manifest manifest;
     try {
-      manifest = Json.MAPPER.readValue(lines[0], Manifest.class);
+      JsonNode json = Json.MAPPER.readTree(lines[0]);
+      checkFormat(json.path("format").asInt(), file);
+      manifest = Json.MAPPER.treeToValue(json, Manifest.class);
     } catch (JsonProcessingException | RuntimeException e) {
       throw new BackupDamagedException(file + " is damaged: " + e.getMessage());
     }
-    if (manifest.format() != FORMAT) {
-      throw new BackupDamagedException(
-          file + " has format " + manifest.format() + "; this build reads " + FORMAT);
-    }
     if (!manifest.level().isKnown()) {
-      throw new BackupDamagedException(file + " needs " + manifest.level().needed());
+      throw new BackupFormatException(file + " needs " + manifest.level().needed());
     }
     return manifest;
+  }
+
+  private static void checkFormat(int format, Path file) throws BackupFormatException {
+    if (format != FORMAT) {
+      String remedy =
+          format > FORMAT
+              ? "Restore it with the version that wrote it, or a newer one"
+              : "Restore it with the build that wrote it and run 'aitta export' there for each"
+                  + " bucket, then run 'aitta import' here";
+      throw new BackupFormatException(
+          "%s belongs to a backup in format %d, but this version reads only format %d. %s"
+              .formatted(file, format, FORMAT, remedy));
+    }
   }
 
   private static String checksum(String json) {

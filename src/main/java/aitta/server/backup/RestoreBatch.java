@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * Keys with their siblings to restore into a cluster: the body of {@code POST /v1/cluster/restore}.
  *
- * <p>Format 1: version byte; number of secrets, each with its length; number of keys, each with
+ * <p>Format 2: version byte; number of secrets, each with its length; number of keys, each with
  * bucket, name and siblings with their length; CRC-32C of all before.
  *
  * @param secrets keys for context tokens of the original cluster, the signing key first; sent with
@@ -22,7 +22,7 @@ public record RestoreBatch(List<byte[]> secrets, List<Entry> entries) {
   /** Size of the largest batch accepted; more than the siblings of one key can take. */
   public static final int MAX_BYTES = 72 << 20;
 
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   /** Key with its siblings. */
   public record Entry(Key key, Siblings siblings) {

@@ -32,6 +32,7 @@ public final class SavedCluster implements AutoCloseable {
    * @param folders each a node's share, or a folder with shares
    * @param at time of which a running backup is wanted; null for the last one
    * @throws BackupDamagedException if a share is unreadable, or they are of different backups
+   * @throws BackupFormatException if another version of Aitta is needed to read a share
    */
   public static SavedCluster open(List<Path> folders, Instant at) throws IOException {
     SavedCluster cluster = new SavedCluster();

@@ -71,7 +71,7 @@ class FormatsTest {
     RestoreBatch.Entry rye = new RestoreBatch.Entry(Key.of("barn", "rye"), SIBLINGS);
     String batch =
         HexFormat.of().formatHex(new RestoreBatch(List.of(SECRET), List.of(rye)).encode());
-    assertThat(batch).startsWith("0101107369787465656e206279746573202121" + "01" + "046261726e");
+    assertThat(batch).startsWith("0201107369787465656e206279746573202121" + "01" + "046261726e");
   }
 
   @Test
@@ -110,10 +110,22 @@ class FormatsTest {
   void aBackupOfAHigherFeatureLevelIsRefusedByName() throws IOException {
     FeatureLevel later = new FeatureLevel(99, "9.1.0", "objects with songs");
     Manifest manifest =
-        new Manifest(1, "a", "b", "r", "n1", 16, 3, "", List.of(), List.of(), List.of(), later);
+        new Manifest(
+            Manifest.FORMAT,
+            "a",
+            "b",
+            "r",
+            "n1",
+            16,
+            3,
+            "",
+            List.of(),
+            List.of(),
+            List.of(),
+            later);
     Files.write(folder.resolve(Manifest.FILE), manifest.encode());
     assertThatThrownBy(() -> Manifest.read(folder))
-        .isInstanceOf(BackupDamagedException.class)
+        .isInstanceOf(BackupFormatException.class)
         .hasMessageContainingAll("objects with songs", "9.1.0");
   }
 

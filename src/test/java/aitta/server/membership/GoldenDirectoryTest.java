@@ -4,26 +4,32 @@ import static aitta.server.membership.MembershipSamples.at;
 import static aitta.server.membership.MembershipSamples.id;
 import static aitta.server.membership.MembershipSamples.roles;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.membership.directory.DataDirectory;
+import aitta.server.membership.directory.DataDirectoryException;
 import aitta.server.membership.directory.DirectoryClaims;
 import aitta.server.membership.directory.KnownPeer;
+import aitta.server.membership.directory.OrphanedFolders;
 import aitta.server.membership.directory.RingVote;
 import aitta.server.membership.directory.RunMark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sample files of a data directory in format 1. Every later version must read them, so they are
- * never written again; {@link #main} wrote them once.
+ * Sample files of a data directory. Later versions must read the files of format 2, which {@link
+ * #main} wrote once. One file of format 1 is kept to test that this format is refused.
  */
 class GoldenDirectoryTest {
   private static final List<String> FILES =
@@ -49,11 +55,36 @@ class GoldenDirectoryTest {
   @TempDir Path home;
 
   @Test
-  void format1IsRead() throws IOException {
+  void format1IsRefusedBeforeAnythingIsChanged() throws IOException {
+    copy("directory-1", "identity");
+    Set<PosixFilePermission> mode = PosixFilePermissions.fromString("rwxr-xr-x");
+    Files.setPosixFilePermissions(home, mode);
+    assertThatThrownBy(() -> DataDirectory.open(home, id(1), "test"))
+        .isInstanceOf(DataDirectoryException.class)
+        .hasMessageContainingAll(home.toString(), "format 1", "aitta export", "aitta import");
+    assertThat(home.toFile().list()).containsExactly("identity");
+    assertThat(Files.getPosixFilePermissions(home)).isEqualTo(mode);
+  }
+
+  @Test
+  void orphanedDataInFormat1IsRefused() throws IOException {
+    copy("directory-1", "identity");
+    Files.move(home.resolve("identity"), home.resolve("ring")); // the format is checked first
+    assertThatThrownBy(() -> OrphanedFolders.ring(home))
+        .isInstanceOf(DataDirectoryException.class)
+        .hasMessageContainingAll("format 1", "aitta export");
+  }
+
+  private void copy(String samples, String name) throws IOException {
+    try (InputStream file = getClass().getResourceAsStream(samples + "/" + name)) {
+      Files.copy(file, home.resolve(name));
+    }
+  }
+
+  @Test
+  void format2IsRead() throws IOException {
     for (String name : FILES) {
-      try (InputStream file = getClass().getResourceAsStream("directory-1/" + name)) {
-        Files.copy(file, home.resolve(name));
-      }
+      copy("directory-2", name);
     }
     try (DataDirectory directory = DataDirectory.open(home, id(1), "test")) {
       assertThat(directory.hasMadeRanges()).isTrue();

@@ -96,6 +96,7 @@ public final class Reimporter {
 
   private void offer(Path folder) throws InterruptedException {
     try {
+      // This also refuses a folder in another format, before its state is opened.
       Optional<Ring> old = OrphanedFolders.ring(folder);
       if (old.isEmpty() || !old.get().isSameRing(shared.owners().ring())) {
         LOG.warn(

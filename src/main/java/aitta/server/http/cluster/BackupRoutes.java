@@ -137,7 +137,11 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
     try {
       return RestoreBatch.decode(bytes);
     } catch (MalformedException e) {
-      throw Refusal.invalid("the body is not what 'aitta restore' sends: " + e.getMessage());
+      throw Refusal.invalid(
+          "the body is not what 'aitta restore' of this version sends: "
+              + e.getMessage()
+              + ". To move data from a build with another format, use 'aitta export' there and"
+              + " 'aitta import' here");
     }
   }
 

@@ -29,13 +29,14 @@ import org.slf4j.LoggerFactory;
  * or the new one: the new one is written beside it, forced to disk and renamed, and the folder is
  * forced, too.
  *
- * <p>Format 1: {@code AITTA}, a format byte, the file's name, the content's length as a varint, the
- * content, and a CRC-32C over all of it. The format byte covers the content, too. The name reveals
- * a file that was renamed by mistake. Writers hold this object's monitor.
+ * <p>Format 2: {@code AITTA}, a format byte, the file's name, the content's length as a varint, the
+ * content, and a CRC-32C over all of it. The format byte is the version of the whole data
+ * directory, including the content of these files, the event journal and the tables. The name
+ * reveals a file that was renamed by mistake. Writers hold this object's monitor.
  */
 final class AtomicFile {
   private static final byte[] MAGIC = "AITTA".getBytes(StandardCharsets.US_ASCII);
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
   private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
   private static final String UNFINISHED = ".new";
   private static final Set<PosixFilePermission> OWNER =
@@ -67,7 +68,7 @@ final class AtomicFile {
   /**
    * Reads the content; empty if the file was never written.
    *
-   * @throws DataDirectoryException if it is damaged, or written by a newer version
+   * @throws DataDirectoryException if it is damaged, or in another format
    */
   Optional<byte[]> read() throws IOException {
     if (!Files.exists(path())) {
@@ -83,7 +84,7 @@ final class AtomicFile {
   /**
    * Reads what {@link #writeValue} wrote; empty if the file was never written.
    *
-   * @throws DataDirectoryException if it is damaged, or written by a newer version
+   * @throws DataDirectoryException if it is damaged, or in another format
    */
   <T> Optional<T> read(Class<T> type) throws IOException {
     Optional<byte[]> content = read();
@@ -174,7 +175,7 @@ final class AtomicFile {
       throw new MalformedException("not a file of Aitta");
     }
     int format = in.getByte();
-    if (format != FORMAT) {
+    if (format > FORMAT) {
       throw new DataDirectoryException(
           path()
               + " has format "
@@ -186,6 +187,14 @@ final class AtomicFile {
     byte[] checked = Arrays.copyOf(bytes, bytes.length - Long.BYTES);
     if (new Input(bytes, checked.length, Long.BYTES).getLong() != checksum(checked)) {
       throw new MalformedException("its checksum is wrong");
+    }
+    if (format < FORMAT) { // after the checksum, so that damage is not mistaken for an old format
+      throw new DataDirectoryException(
+          String.format(
+              "the data in %s has format %d, but this version reads only format %d. Start the build"
+                  + " that wrote it and run 'aitta export' for each bucket, then run 'aitta import'"
+                  + " on a new cluster of this version",
+              folder, format, FORMAT));
     }
     String written = in.getString();
     if (!written.equals(name)) {

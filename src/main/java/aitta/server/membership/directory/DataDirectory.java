@@ -38,6 +38,7 @@ public final class DataDirectory implements Closeable {
   public record KeptLostLogs(String directory, Set<Integer> ranges, long loss) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+  private static final String IDENTITY = "identity";
 
   private final Path path;
   private final DirectoryLock lock;
@@ -62,7 +63,7 @@ public final class DataDirectory implements Closeable {
     this.path = path;
     this.lock = lock;
     this.orphaned = new OrphanedDataMover(path);
-    this.identityFile = new AtomicFile(path, "identity");
+    this.identityFile = new AtomicFile(path, IDENTITY);
     this.ringFile = new AtomicFile(path, "ring");
     this.claimsFile = new AtomicFile(path, "claims");
     this.secretsFile = new AtomicFile(path, "secrets");
@@ -80,10 +81,12 @@ public final class DataDirectory implements Closeable {
    * Locks the folder for this process. Creates it if it does not exist.
    *
    * @throws DataDirectoryException if another process uses it, it belongs to another node or
-   *     cluster, needs a newer version of Aitta, or a file in it is damaged
+   *     cluster, is in the format of another version of Aitta, or a file in it is damaged
    */
   public static DataDirectory open(Path folder, NodeId node, String cluster) throws IOException {
     Path path = folder.toAbsolutePath().normalize();
+    // Refuses another format before the permissions or the lock file are changed.
+    new AtomicFile(path, IDENTITY).read();
     Folders.create(path);
     if (!Folders.close(path)) {
       LOG.warn(

@@ -67,7 +67,11 @@ public final class OrphanedFolders {
     }
   }
 
-  /** Ring of the orphaned data; empty if its node was in none. */
+  /**
+   * Returns the ring of the orphaned data, or empty if its node was in no ring.
+   *
+   * @throws DataDirectoryException if the file is damaged or the folder is in another format
+   */
   public static Optional<Ring> ring(Path folder) throws IOException {
     return new AtomicFile(folder, "ring").read(Ring.class);
   }
