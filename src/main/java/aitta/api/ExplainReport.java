@@ -23,7 +23,7 @@ public record ExplainReport(String key, int range, List<Replica> replicas) {
   public record Replica(
       String node, String role, boolean answered, boolean catchingUp, List<HeldVersion> versions) {
     public Replica {
-      versions = versions == null ? List.of() : List.copyOf(versions);
+      versions = List.copyOf(versions);
     }
   }
 

@@ -3,6 +3,7 @@ package aitta.cli;
 import static aitta.cli.output.Report.row;
 
 import aitta.api.ClusterReport;
+import aitta.api.ProblemType;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.output.ProgressBar;
@@ -11,6 +12,7 @@ import aitta.cli.transfer.Selection;
 import aitta.client.AittaClient;
 import aitta.client.ListedKey;
 import aitta.client.error.AittaException;
+import aitta.client.error.RefusedException;
 import aitta.server.backup.SavedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -176,9 +178,7 @@ final class RestoreCommand extends ClientVerb {
           });
     } catch (AittaException | IOException e) {
       bar.breakOff();
-      say(
-          "aitta: the restore is incomplete; repeat the same command with --merge --from-range "
-              + next[0]);
+      say("aitta: " + incomplete(e, restorer.written(), next[0]));
       throw e;
     }
     bar.end(restorer.keys());
@@ -200,5 +200,19 @@ final class RestoreCommand extends ClientVerb {
                 restorer.buckets())),
         document);
     return ExitCodes.OK;
+  }
+
+  /** Says how much a failed restore has written, and how to complete it. */
+  private static String incomplete(Exception failure, long written, int nextRange) {
+    boolean needsStrongBucket =
+        failure instanceof RefusedException refused
+            && refused.type().orElse(null) == ProblemType.STRONG_BUCKET_REQUIRED;
+    return needsStrongBucket
+        ? ("the restore is incomplete: %d keys were written before the first field, list or stream;"
+                + " use --bucket and --as to restore that bucket under a new name")
+            .formatted(written)
+        : ("the restore is incomplete: at least %d keys were written; repeat the same command with"
+                + " --merge --from-range %d")
+            .formatted(written, nextRange);
   }
 }

@@ -13,7 +13,6 @@ import aitta.client.ReadResult;
 import aitta.client.StoredVersion;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
-import aitta.client.WriteResult;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.io.IOException;
@@ -42,7 +41,6 @@ class BackupIT {
   private static final Key VISITS = Key.of("sums", "visits");
   private static final Key TODAY = Key.of("sums", "today");
   private static final Key ANN = Key.of("sums", "scores").inRanking("ann");
-  private static final Key CART = Key.of("sums", "cart");
   private static final WriteOptions PATIENT = // an addition is not repeated
       WriteOptions.DEFAULT.timeout(Duration.ofSeconds(20));
   private static final BigDecimal LARGE = new BigDecimal("9".repeat(40));
@@ -51,8 +49,6 @@ class BackupIT {
   private Path folder;
   private final AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
   private String seenTwo;
-  private String seenLock;
-  private String seenEnd;
   private final int[] before = new int[WRITERS];
 
   private static AittaClient clientOf(TestCluster cluster) {
@@ -123,10 +119,6 @@ class BackupIT {
       assertThat(aitta.out().lines()).hasSize(4);
       assertThat(aitta.run("backup monday")).isEqualTo(1);
       assertThat(aitta.err()).contains("already");
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> client.get(CART) instanceof ReadResult.Missing);
-      seenEnd = client.get(CART).context();
       CommandLineRun noon = new CommandLineRun(urls(cluster));
       assertThat(noon.run("backup noon --no-wait")).isZero();
       await()
@@ -154,13 +146,17 @@ class BackupIT {
   }
 
   private static void fillNumbers(AittaClient client) {
-    client.add(CART.inMap("old"), BigDecimal.ONE, PATIENT.ttl(Duration.ofSeconds(1)));
+    makeStrong(client, "sums");
     WriteOptions days = PATIENT.ttl(Duration.ofDays(9));
     for (int i = 0; i < 3; i++) {
       add(client, VISITS, 2);
       client.add(TODAY, new BigDecimal("0.5"), days);
       client.add(ANN, LARGE, days);
     }
+  }
+
+  private static void makeStrong(AittaClient client, String bucket) {
+    client.buckets().change(bucket, BucketChange.nothing().with("consistency", "strong"));
   }
 
   private static BigDecimal add(AittaClient client, Key key, int number) {
@@ -180,7 +176,7 @@ class BackupIT {
         new Key("odd", new byte[] {0, '/', -1}),
         new Value(large, "image/png", "br"),
         WriteOptions.DEFAULT.ttl(Duration.ofDays(9)));
-    client.buckets().change("seats", BucketChange.nothing().with("consistency", "strong"));
+    makeStrong(client, "seats");
     client.put(Key.of("seats", "1a"), Value.text("anna"));
     append(client, 0, "ben");
     client.buckets().change("redis-1", BucketChange.nothing().ttl(Duration.ofDays(1)));
@@ -189,16 +185,6 @@ class BackupIT {
     for (int i = 0; i < 5; i++) {
       client.put(Key.of("clock", "time"), Value.text("tick " + i));
     }
-    WriteResult lock =
-        client.put(Key.of("locks", "gate"), Value.text("mine"), WriteOptions.DEFAULT.ifAbsent());
-    for (int i = 0; i < 20; i++) { // more turns than a new cluster has had
-      lock =
-          client.put(
-              Key.of("locks", "gate"),
-              Value.text("mine " + i),
-              WriteOptions.DEFAULT.ifMatch(lock.etag()));
-    }
-    seenLock = lock.context();
   }
 
   private void restoreInto(TestCluster cluster) throws IOException {
@@ -227,19 +213,15 @@ class BackupIT {
           .isZero();
       assertThat(((ReadResult.Fields) client.get(QUEUE)).fields()).hasSize(1);
       restorePart(aitta, monday, client);
+      restoreStrongIntoEventual(aitta, monday, client);
     }
   }
 
-  /** The import replaces what was added since the export; an old context ends nothing of it. */
+  /** The import replaces what was added since the export. */
   private void exportAndImportNumbers(CommandLineRun aitta, AittaClient client, Path file) {
-    add(client, CART.inMap("new"), 4);
-    client.delete(CART, WriteOptions.DEFAULT.after(seenEnd));
     assertThat(aitta.run("export sums " + file)).as(aitta.err()).isZero();
-    List.of(VISITS, TODAY, ANN, CART.inMap("new")).forEach(key -> add(client, key, 100));
+    List.of(VISITS, TODAY, ANN).forEach(key -> add(client, key, 100));
     assertThat(aitta.run("import sums " + file + " --verify")).as(aitta.err()).isZero();
-    client.delete(CART, WriteOptions.DEFAULT.after(seenEnd));
-    assertThat(client.fields(CART).toList()).hasSize(1);
-    assertThat(add(client, CART.inMap("new"), 1)).isEqualByComparingTo("5");
     assertThat(add(client, VISITS, 1)).isEqualByComparingTo("7");
     assertThat(add(client, TODAY, 1)).isEqualByComparingTo("2.5");
     assertThat(add(client, ANN, 3)).isEqualByComparingTo("3e40");
@@ -266,6 +248,23 @@ class BackupIT {
     assertThat(client.buckets().keys("odd-monday").toList()).hasSize(1);
   }
 
+  private static void restoreStrongIntoEventual(
+      CommandLineRun aitta, String backup, AittaClient client) {
+    Key seat = Key.of("plain", "1a");
+    Key queue = Key.of("plain", "queue");
+    client.put(seat, Value.text("dora"));
+    client.put(queue, Value.text("kept"));
+    String merge = "restore " + backup + " --no-verify --merge --as plain --bucket ";
+    assertThat(aitta.run(merge + "seats")).as(aitta.err()).isZero();
+    assertThat(text(client, seat)).containsExactly("anna", "dora");
+    client.put(seat, Value.text("eve"));
+    assertThat(aitta.run(merge + "seats")).as(aitta.err()).isZero();
+    assertThat(text(client, seat)).containsExactly("eve");
+    assertThat(aitta.run(merge + "redis-0")).isOne();
+    assertThat(aitta.err()).contains("needs a strong bucket", "0 keys were written");
+    assertThat(text(client, queue)).containsExactly("kept");
+  }
+
   private static List<String> text(AittaClient client, Key key) {
     return client.get(key).values().stream().map(Value::asText).sorted().toList();
   }
@@ -289,14 +288,13 @@ class BackupIT {
     assertThat(version.expires()).isAfter(Instant.now().plus(Duration.ofDays(8)));
     assertThat(client.get(Key.of("odd", "gone"))).isInstanceOf(ReadResult.Missing.class);
     assertThat(text(client, Key.of("clock", "time"))).containsExactly("tick 4");
-    assertThat(text(client, Key.of("locks", "gate"))).containsExactly("mine 19");
     assertThat(text(client, Key.of("seats", "1a"))).containsExactly("anna");
     assertThat(client.buckets().properties("clock").get(BucketProperty.CONFLICTS))
         .isEqualTo("latest");
     assertThat(client.buckets().properties("clock").get(BucketProperty.W)).isEqualTo("all");
     assertThat(client.buckets().properties("reset").get(BucketProperty.STRICT)).isEqualTo(false);
     assertThat(new TreeSet<>(client.buckets().list(null).toList()))
-        .contains("clock", "locks", "many", "odd", "seats");
+        .contains("clock", "many", "odd", "seats", "sums");
   }
 
   /** With what was seen before, and without: each supersedes what it covers, and none is lost. */
@@ -304,15 +302,10 @@ class BackupIT {
     Key two = Key.of("odd", "two");
     client.put(two, Value.text("both"), WriteOptions.DEFAULT.after(seenTwo));
     assertThat(text(client, two)).containsExactly("both");
-    Key lock = Key.of("locks", "gate");
-    client.put(lock, Value.text("seen"), WriteOptions.DEFAULT.after(seenLock));
-    assertThat(text(client, lock)).containsExactly("seen");
-    String etag = ((ReadResult.Found) client.get(lock)).version().etag();
-    for (int i = 0; i < 3; i++) {
-      Value value = Value.text("yours " + i);
-      etag = client.put(lock, value, WriteOptions.DEFAULT.ifMatch(etag)).etag();
-      assertThat(text(client, lock)).containsExactly("yours " + i);
-    }
+    Key seat = Key.of("seats", "1a");
+    String etag = ((ReadResult.Found) client.get(seat)).version().etag();
+    client.put(seat, Value.text("ben"), WriteOptions.DEFAULT.ifMatch(etag));
+    assertThat(text(client, seat)).containsExactly("ben");
     client.put(Key.of("clock", "time"), Value.text("tock"));
     assertThat(text(client, Key.of("clock", "time"))).containsExactly("tock");
     client.put(numbered(0), Value.text("plain"));

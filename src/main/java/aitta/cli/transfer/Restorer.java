@@ -1,14 +1,18 @@
 package aitta.cli.transfer;
 
+import aitta.api.BucketProperty;
+import aitta.api.Problem;
+import aitta.api.ProblemType;
 import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
 import aitta.client.BatchResult;
 import aitta.client.BucketChange;
 import aitta.client.error.AittaException;
+import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.version.ContextTransplant;
+import aitta.core.quorum.Outcome;
 import aitta.server.backup.RestoreBatch;
 import aitta.server.backup.SavedCluster;
 import aitta.server.settings.BucketProperties;
@@ -43,17 +47,21 @@ public final class Restorer {
   private final SavedCluster backup;
   private final Selection selection;
   private final List<byte[]> secrets;
-  private final ContextTransplant transplant;
   private final Consumer<String> warnings;
   private List<RestoreBatch.Entry> group = new ArrayList<>();
   private long groupBytes;
   private final long nowMillis = System.currentTimeMillis();
   private final Set<String> buckets = new HashSet<>();
+
+  /** Eventual buckets into which a strong bucket is restored. */
+  private final Set<String> eventualTargets = new HashSet<>();
+
   private long keys;
+  private long written;
   private long bytes;
 
   /**
-   * @param warnings receives a line for each skipped part
+   * @param warnings receives a line for each part of the backup that is skipped
    */
   public Restorer(
       AittaClient client, SavedCluster backup, Selection selection, Consumer<String> warnings) {
@@ -61,13 +69,17 @@ public final class Restorer {
     this.backup = backup;
     this.selection = selection;
     this.secrets = backup.secrets();
-    this.transplant = ContextTransplant.from(secrets.get(0));
     this.warnings = warnings;
   }
 
   /** Number of keys sent; keys that also occur among the hints count twice. */
   public long keys() {
     return keys;
+  }
+
+  /** Number of keys that the cluster has acknowledged. */
+  public long written() {
+    return written;
   }
 
   /** Size of the values sent. */
@@ -91,13 +103,29 @@ public final class Restorer {
     all.forEach(
         (bucket, properties) -> {
           if (selection.hasBucket(bucket)) {
-            client
-                .buckets()
-                .change(
-                    selection.target(bucket),
-                    change(BucketProperties.of(bucket, properties), replicas));
+            setProperties(
+                selection.target(bucket),
+                change(BucketProperties.of(bucket, properties), replicas));
           }
         });
+  }
+
+  /** An eventual bucket that has keys cannot become strong, so it keeps its own properties. */
+  private void setProperties(String target, BucketChange change) {
+    try {
+      client.buckets().change(target, change);
+    } catch (RefusedException e) {
+      if (e.type().orElse(null) != ProblemType.BUCKET_NOT_EMPTY
+          || client.buckets().properties(target).get(BucketProperty.CONSISTENCY).equals("strong")) {
+        throw e;
+      }
+      eventualTargets.add(target);
+      warnings.accept(
+          "bucket '"
+              + target
+              + "' is not empty, so it stays eventual and keeps its properties; only plain values"
+              + " can be restored into it");
+    }
   }
 
   /** Drops quorums above the new cluster's number of replicas to that number. */
@@ -116,11 +144,11 @@ public final class Restorer {
   /**
    * Restores all ranges from one on, then the hints of unreachable nodes.
    *
-   * @throws AittaException if the cluster refuses a part; {@code watcher} knows the range to
-   *     continue from
+   * @throws AittaException if the cluster refuses a batch, or at the first field, list or stream
+   *     for an eventual bucket; {@code watcher} knows the range to continue from
    */
   public void run(int fromRange, Watcher watcher) throws IOException {
-    InOrder<Integer> underWay = new InOrder<>(MOST_UNDER_WAY, sent -> {});
+    InOrder<Integer> underWay = new InOrder<>(MOST_UNDER_WAY, count -> written += count);
     for (int range = fromRange; range < backup.ranges(); range++) {
       backup.visit(range, warnings, entry -> add(entry, underWay));
       send(underWay);
@@ -137,11 +165,14 @@ public final class Restorer {
     if (key == null) {
       return;
     }
-    // A copy's conditional writes are numbered anew: none may meet one of the original.
-    RestoreBatch.Entry entry =
-        key.equals(saved.key())
-            ? saved
-            : new RestoreBatch.Entry(key, transplant.of(saved.siblings()));
+    if (key.isPart() && eventualTargets.contains(key.bucket())) {
+      // The node would refuse it too, but only with its whole batch and after deleteLists().
+      send(underWay);
+      underWay.drain();
+      String detail = new Outcome.StrongBucketRequired(key.bucket()).detail();
+      throw new RefusedException(Problem.of(ProblemType.STRONG_BUCKET_REQUIRED, detail), false);
+    }
+    RestoreBatch.Entry entry = new RestoreBatch.Entry(key, saved.siblings());
     int size = entry.sizeBound();
     if (group.size() == MOST_ENTRIES || !group.isEmpty() && groupBytes + size > MOST_BYTES) {
       send(underWay);

@@ -3,7 +3,6 @@ package aitta.server.backup;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.server.backup.IncrementHeader.Section;
-import aitta.server.replica.RowNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -141,7 +140,7 @@ final class IncrementChain implements AutoCloseable {
           return null;
         }
         Found found = new Found(row, merged.siblings());
-        if (!RowNames.keyOf(row).isPart()) {
+        if (!StrongRowNames.keyOf(row).isPart()) {
           lastChange = SavedObjects.lastChange(found.siblings);
           object = found.siblings.versions().isEmpty() ? found : null;
           shown = object == null ? found : null;

@@ -20,7 +20,6 @@ final class IncrementShare implements NodeShare {
   private final List<Increment> path;
   private final Instant savedUntil;
   private final IncrementChain chain;
-  private final IncrementChain second; // open from the start, as the node may fold the files
 
   private IncrementShare(IncrementFolder folder, List<Increment> path, Instant savedUntil)
       throws IOException {
@@ -28,12 +27,6 @@ final class IncrementShare implements NodeShare {
     this.path = path;
     this.savedUntil = savedUntil;
     this.chain = new IncrementChain(folder.path(), path);
-    try {
-      this.second = new IncrementChain(folder.path(), path);
-    } catch (IOException | RuntimeException e) {
-      chain.close();
-      throw e;
-    }
   }
 
   /**
@@ -113,11 +106,6 @@ final class IncrementShare implements NodeShare {
   }
 
   @Override
-  public List<? extends SavedReplica> replicasAgain(int part) throws IOException {
-    return Stream.ofNullable(second.replica(part)).toList();
-  }
-
-  @Override
   public List<SavedLog> logs() {
     return List.of();
   }
@@ -138,7 +126,6 @@ final class IncrementShare implements NodeShare {
   @Override
   public void close() throws IOException {
     chain.close();
-    second.close();
   }
 
   @Override

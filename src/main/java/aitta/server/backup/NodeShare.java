@@ -21,11 +21,6 @@ interface NodeShare extends AutoCloseable {
    */
   List<? extends SavedReplica> replicas(int part) throws IOException;
 
-  /** Returns the same once more, to be read beside them. */
-  default List<? extends SavedReplica> replicasAgain(int part) throws IOException {
-    return replicas(part);
-  }
-
   /** Logs of all ranges, with the objects of strong buckets. */
   List<SavedLog> logs();
 

@@ -3,7 +3,6 @@ package aitta.server.backup;
 import aitta.api.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.model.PartKind;
 import aitta.core.ring.Route;
 import aitta.core.version.ContextTransplant;
 import aitta.core.version.Siblings;
@@ -41,14 +40,31 @@ public record RestoreIntake(
 
   private static final int TIMEOUT_MILLIS = 10_000;
 
-  /**
-   * Result of a batch.
-   *
-   * @param problem null on success
-   * @param required owners that had to store a key; 0 if none was asked
-   */
-  public record Outcome(String problem, int required, int received) {
-    static final Outcome DONE = new Outcome(null, 0, 0);
+  /** Result of a batch. */
+  public sealed interface Outcome {
+    /** Every key of the batch is on disk. */
+    enum Done implements Outcome {
+      INSTANCE
+    }
+
+    /** The batch is not completely restored. */
+    sealed interface Failed extends Outcome {
+      String detail();
+    }
+
+    /** The cluster cannot accept the batch at the moment. */
+    record NotReady(String detail) implements Failed {}
+
+    /** Only {@code received} of the {@code required} owners have stored one of the keys. */
+    record QuorumNotMet(String detail, int required, int received) implements Failed {}
+
+    /** The batch has a field, list or stream for an eventual bucket; nothing was written. */
+    record StrongBucketRequired(String bucket) implements Failed {
+      @Override
+      public String detail() {
+        return new aitta.core.quorum.Outcome.StrongBucketRequired(bucket).detail();
+      }
+    }
   }
 
   /** JSON document of {@link #SECRETS}. */
@@ -65,6 +81,12 @@ public record RestoreIntake(
   }
 
   public CompletionStage<Outcome> restore(RestoreBatch batch) {
+    for (RestoreBatch.Entry entry : batch.entries()) {
+      if (entry.key().isPart() && !strong.isFor(entry)) {
+        return CompletableFuture.completedFuture(
+            new Outcome.StrongBucketRequired(entry.key().bucket()));
+      }
+    }
     List<byte[]> unknown =
         batch.secrets().stream().filter(secret -> !isAmong(secret, secrets.get())).toList();
     CompletionStage<String> sent =
@@ -73,7 +95,7 @@ public record RestoreIntake(
         problem ->
             problem == null
                 ? store(batch)
-                : CompletableFuture.completedFuture(new Outcome(problem, 0, 0)));
+                : CompletableFuture.completedFuture(new Outcome.NotReady(problem)));
   }
 
   private static boolean isAmong(byte[] secret, List<byte[]> all) {
@@ -108,22 +130,15 @@ public record RestoreIntake(
   }
 
   private CompletionStage<Outcome> store(RestoreBatch batch) {
-    byte[] signer = batch.secrets().get(0);
-    boolean isOwn = Arrays.equals(signer, secrets.get().get(0));
-    ContextTransplant transplant = ContextTransplant.from(signer);
+    // Values from a strong bucket share one writer id, which must not enter an eventual bucket.
+    ContextTransplant transplant = ContextTransplant.from(batch.secrets().get(0));
     List<CompletableFuture<Outcome>> stored = new ArrayList<>(batch.entries().size());
     List<RestoreBatch.Entry> toLeaders = new ArrayList<>();
     for (RestoreBatch.Entry entry : batch.entries()) {
       if (strong.isFor(entry)) {
         toLeaders.add(entry);
-      } else if (entry.key().kind() == PartKind.LIST || entry.key().kind() == PartKind.STREAM) {
-        String kind = entry.key().kind().label();
-        String problem =
-            "key " + entry.key().object() + " is a " + kind + ", which needs a strong bucket";
-        return CompletableFuture.completedFuture(new Outcome(problem, 0, 0));
       } else {
-        Siblings siblings = isOwn ? entry.siblings() : transplant.of(entry.siblings());
-        stored.add(store(entry.key(), siblings));
+        stored.add(store(entry.key(), transplant.of(entry.siblings())));
       }
     }
     stored.add(strong.write(toLeaders, System.currentTimeMillis()).toCompletableFuture());
@@ -135,7 +150,10 @@ public record RestoreIntake(
     return Stages.all(outcomes)
         .thenApply(
             all ->
-                all.stream().filter(one -> one.problem() != null).findFirst().orElse(Outcome.DONE));
+                all.stream()
+                    .filter(Outcome.Failed.class::isInstance)
+                    .findFirst()
+                    .orElse(Outcome.Done.INSTANCE));
   }
 
   private CompletableFuture<Outcome> store(Key key, Siblings siblings) {
@@ -164,8 +182,8 @@ public record RestoreIntake(
         .thenApply(
             done ->
                 done
-                    ? Outcome.DONE
-                    : new Outcome(
+                    ? Outcome.Done.INSTANCE
+                    : new Outcome.QuorumNotMet(
                         "key " + key + " is not on disk at enough of its owners " + all,
                         required,
                         storedBy.size()));

@@ -2,6 +2,7 @@ package aitta.server.backup;
 
 import aitta.core.codec.MalformedException;
 import aitta.server.log.SavedLog;
+import aitta.server.replica.RowNames;
 import aitta.server.settings.BucketProperties;
 import aitta.server.settings.BucketSnapshot;
 import java.io.IOException;
@@ -183,21 +184,18 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   /**
-   * Visits each key of a range once: with the merged siblings of all its replicas, or, in strong
-   * buckets, as the newest log of the range has it. Fields of eventual buckets come with the row of
-   * their object.
+   * Visits each key of a range once. A key of an eventual bucket has the merged siblings of all its
+   * replicas. A key of a strong bucket has its state in the newest Raft log of the range.
    */
   public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
-    int part = IncrementHeader.part(range, false);
-    try (ObjectsOfFields objects = new ObjectsOfFields(shares, part)) {
-      new SavedRange(replicas(part), warnings).visit(entry -> visitor.visit(objects.with(entry)));
-    }
+    new SavedRange(replicas(IncrementHeader.part(range, false)), warnings)
+        .visit(RowNames::keyOf, visitor);
     List<SavedReplica> newest =
         replicas(IncrementHeader.part(range, true)).stream()
             .sorted(Comparator.comparingLong(SavedReplica::collections).reversed())
             .limit(1)
             .toList();
-    new SavedRange(newest, warnings).visit(visitor);
+    new SavedRange(newest, warnings).visit(StrongRowNames::keyOf, visitor);
     visitLog(range, warnings, visitor);
   }
 

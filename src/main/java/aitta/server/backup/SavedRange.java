@@ -1,12 +1,13 @@
 package aitta.server.backup;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.Key;
 import aitta.core.version.Siblings;
-import aitta.server.replica.RowNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Merges all saved replicas of one range: each key once, with the siblings of all.
@@ -34,13 +35,17 @@ final class SavedRange {
     }
   }
 
-  /** Visits all keys in order, with one key in memory at a time. */
-  void visit(SavedCluster.Visitor visitor) throws IOException {
+  /**
+   * Visits all keys in order, with one key in memory at a time.
+   *
+   * @param keyOfRow decodes the name of a row
+   */
+  void visit(Function<byte[], Key> keyOfRow, SavedCluster.Visitor visitor) throws IOException {
     try (SavedRows rows = rows()) {
       for (byte[] row = rows.next(); row != null; row = rows.next()) {
         Siblings joined = rows.siblings();
         if (!joined.versions().isEmpty()) {
-          visitor.visit(new RestoreBatch.Entry(RowNames.keyOf(row), joined));
+          visitor.visit(new RestoreBatch.Entry(keyOfRow.apply(row), joined));
         }
       }
     } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
@@ -48,8 +53,7 @@ final class SavedRange {
     }
   }
 
-  /** Opens the merged rows. */
-  SavedRows rows() throws IOException {
+  private SavedRows rows() throws IOException {
     List<SavedRows> sources = new ArrayList<>();
     try {
       for (SavedReplica replica : replicas) {

@@ -33,7 +33,7 @@ public record StrongIntake(
   /** Writes some at a time, and stops at the first that fails. */
   CompletionStage<RestoreIntake.Outcome> write(List<RestoreBatch.Entry> entries, long nowMillis) {
     if (entries.isEmpty()) {
-      return CompletableFuture.completedStage(RestoreIntake.Outcome.DONE);
+      return CompletableFuture.completedStage(RestoreIntake.Outcome.Done.INSTANCE);
     }
     int count = Math.min(MAX_TOGETHER, entries.size());
     List<CompletableFuture<RestoreIntake.Outcome>> written =
@@ -41,14 +41,15 @@ public record StrongIntake(
     return RestoreIntake.all(written)
         .thenCompose(
             outcome ->
-                outcome.problem() == null
+                outcome instanceof RestoreIntake.Outcome.Done
                     ? write(entries.subList(count, entries.size()), nowMillis)
                     : CompletableFuture.completedStage(outcome));
   }
 
   private CompletableFuture<RestoreIntake.Outcome> write(RestoreBatch.Entry entry, long nowMillis) {
     if (!(ClientView.of(entry.siblings(), true, nowMillis) instanceof ClientView.One one)) {
-      return CompletableFuture.completedFuture(RestoreIntake.Outcome.DONE); // deleted, or over
+      return CompletableFuture.completedFuture(
+          RestoreIntake.Outcome.Done.INSTANCE); // deleted, or over
     }
     Version version = one.version();
     Request.Content content =
@@ -75,18 +76,16 @@ public record StrongIntake(
 
   private static RestoreIntake.Outcome outcomeOf(RestoreBatch.Entry entry, Outcome outcome) {
     if (outcome instanceof Outcome.WriteDone) {
-      return RestoreIntake.Outcome.DONE;
+      return RestoreIntake.Outcome.Done.INSTANCE;
     }
     String key = "key " + entry.key() + " of a strong bucket ";
     if (outcome instanceof Outcome.QuorumNotMet not) {
-      return new RestoreIntake.Outcome(
+      return new RestoreIntake.Outcome.QuorumNotMet(
           key + "was not written: " + not.detail(), not.required(), not.received());
     }
-    return new RestoreIntake.Outcome(
+    return new RestoreIntake.Outcome.NotReady(
         outcome instanceof Outcome.WrongKind kind
             ? key + "is " + kind.detail() + " in this cluster; delete it there first"
-            : key + "was not written: " + outcome,
-        0,
-        0);
+            : key + "was not written: " + outcome);
   }
 }

@@ -4,7 +4,6 @@ import aitta.core.model.Key;
 import aitta.server.backup.IncrementHeader.SavedPlace;
 import aitta.server.log.TableObjects;
 import aitta.server.peer.RangeMessage.DeadKey;
-import aitta.server.replica.RowNames;
 import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
 import aitta.server.storage.TableMark;
@@ -54,18 +53,14 @@ final class StrongReplica implements LiveReplica {
         saved.next() > place.next() ? null : objects.changedSince(saved.next(), MAX_NAMES);
     return keys == null
         ? null
-        : keys.stream()
-            .map(key -> RowNames.parts(key, null))
-            .sorted(Arrays::compareUnsigned)
-            .toList();
+        : keys.stream().map(StrongRowNames::of).sorted(Arrays::compareUnsigned).toList();
   }
 
   @Override
   public void visit(List<byte[]> names, Visitor visitor) throws IOException {
     objects.<IOException>visit(
-        names == null ? null : names.stream().map(RowNames::keyOf).toList(),
-        (key, siblings) ->
-            visitor.visit(key.isPart() ? RowNames.of(key) : RowNames.parts(key, null), siblings));
+        names == null ? null : names.stream().map(StrongRowNames::keyOf).toList(),
+        (key, siblings) -> visitor.visit(StrongRowNames.of(key), siblings));
   }
 
   @Override

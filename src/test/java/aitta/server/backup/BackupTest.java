@@ -439,24 +439,4 @@ class BackupTest {
   private static Siblings dead() {
     return siblings(ONE).write(siblings(ONE).context(), Version.tombstone(TWO, 1L << 41, false));
   }
-
-  @Test
-  void fieldsComeWithTheRowsOfTheirObjects() throws IOException {
-    Siblings deleted = Siblings.of(Version.tombstone(TWO, 1L << 41, false));
-    Map<Key, Siblings> expected = new TreeMap<>();
-    for (int i = 0; i < 40; i++) { // several in each range, and names that begin others
-      Key object = new Key("barn", Arrays.copyOf(new byte[] {(byte) (i / 4)}, 1 + i % 4));
-      boolean hasRow = i % 3 > 0;
-      if (hasRow) {
-        n2.put(object, deleted);
-        expected.put(object, deleted);
-      }
-      for (Key field : List.of(object.inMap("x"), object.inMap("y"))) {
-        n1.put(field, siblings(ONE));
-        expected.put(field, hasRow ? siblings(ONE).withObject(deleted) : siblings(ONE));
-      }
-    }
-    save("monday");
-    assertThat(read("monday")).isEqualTo(expected);
-  }
 }

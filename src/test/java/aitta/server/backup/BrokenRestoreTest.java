@@ -58,7 +58,8 @@ class BrokenRestoreTest {
     assertThat(aitta.run(command)).isNotZero();
     assertThat(copied()).isEqualTo(JOBS.subList(0, 500));
     // Without --bucket and --as it would replace what clients use, and leave the copy as it is.
-    assertThat(aitta.err()).contains("the same command with --merge --from-range 5");
+    assertThat(aitta.err())
+        .contains("at least 500 keys were written", "the same command with --merge --from-range 5");
 
     isBroken = false;
     assertThat(aitta.run(command + " --merge --from-range 5")).as(aitta.err()).isZero();

@@ -16,9 +16,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -190,19 +188,5 @@ class IncrementFilesTest {
     }
     assertThatThrownBy(() -> SavedCluster.open(List.of(home.resolve("b/monday")), START))
         .hasMessageContainingAll("monday/n1", "one time only");
-  }
-
-  @Test
-  void aFieldComesWithTheRowOfItsObjectFromAnotherFile() throws IOException {
-    Key object = Key.of("barn", "key-1");
-    Siblings field = Siblings.of(Version.tombstone(new Dot(-6, 1), 2, false));
-    owner.join(object.inMap("x"), field);
-    save(null);
-    Map<Key, Siblings> found = new HashMap<>();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home), null)) {
-      cluster.visit(SavedOwner.RANGE, text -> {}, one -> found.put(one.key(), one.siblings()));
-    }
-    assertThat(found).hasSize(4);
-    assertThat(found.get(object.inMap("x"))).isEqualTo(field.withObject(found.get(object)));
   }
 }

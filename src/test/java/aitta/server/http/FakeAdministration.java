@@ -23,7 +23,7 @@ public final class FakeAdministration implements Administration {
       new ConcurrentHashMap<>(Map.of("repair.rate", "16MiB", "repair.concurrency", "2"));
   public final Queue<RestoreBatch> restored = new ConcurrentLinkedQueue<>();
   public volatile RuntimeException changesFail;
-  public volatile RestoreIntake.Outcome restore = new RestoreIntake.Outcome(null, 0, 0);
+  public volatile RestoreIntake.Outcome restore = RestoreIntake.Outcome.Done.INSTANCE;
   public volatile Function<RestoreBatch, CompletionStage<RestoreIntake.Outcome>> intake;
 
   @Override

@@ -114,9 +114,7 @@ final class Reimport {
         Key key = RowNames.keyOf(scan.row());
         int leaf = MerkleTree.leafOf(key.token(), ranges, ours.length);
         if (theirs.length != ours.length || ours[leaf] != theirs[leaf]) {
-          Siblings held = SiblingsFormat.decode(scan.value());
-          byte[] object = key.isPart() ? state.get(replica, RowNames.of(key.object())) : null;
-          take(key, object == null ? held : held.withObject(SiblingsFormat.decode(object)));
+          take(key, SiblingsFormat.decode(scan.value()));
         }
       }
     }
@@ -182,10 +180,9 @@ final class Reimport {
 
   /** Has the owners join siblings. Returns when a quorum has them on disk. */
   private void join(List<RestoreBatch.Entry> entries) throws InterruptedException {
-    RestoreIntake.Outcome outcome = await(setup.intake().restoreOwn(entries));
-    while (outcome.problem() != null) {
-      pause(outcome.problem());
-      outcome = await(setup.intake().restoreOwn(entries));
+    while (await(setup.intake().restoreOwn(entries))
+        instanceof RestoreIntake.Outcome.Failed failed) {
+      pause(failed.detail());
     }
     joined += entries.size();
   }

@@ -2,8 +2,6 @@ package aitta.server.handoff.orphan;
 
 import aitta.api.Json;
 import aitta.core.model.Key;
-import aitta.core.model.PartKind;
-import aitta.core.version.ClientView;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.storage.Folders;
@@ -13,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -97,15 +94,6 @@ final class UnclaimedData {
 
   private static ObjectNode line(Key key, Siblings siblings) {
     ObjectNode line = Json.MAPPER.createObjectNode().put("key", key.encodedName());
-    if (key.isPart()) {
-      line.put(key.kind().label(), key.encodedPart());
-    }
-    if (key.kind() == PartKind.SET) {
-      return line;
-    }
-    if (siblings.isNumber() && ClientView.of(siblings, true, 0) instanceof ClientView.One sum) {
-      return line.put("number", new String(sum.version().value(), StandardCharsets.US_ASCII));
-    }
     List<Version> values = siblings.versions().stream().filter(one -> !one.deleted()).toList();
     if (values.size() == 1) {
       put(line, values.get(0));

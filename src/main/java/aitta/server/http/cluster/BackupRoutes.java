@@ -146,16 +146,16 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
   }
 
   private static HttpResponse restored(RestoreIntake.Outcome outcome) {
-    if (outcome.problem() == null) {
-      return AnswerBuilder.empty(204);
+    if (outcome instanceof RestoreIntake.Outcome.StrongBucketRequired refused) {
+      return Problems.answer(ProblemType.STRONG_BUCKET_REQUIRED, refused.detail());
     }
-    return Problems.answer(
-        outcome.required() == 0
-            ? Problems.notReady(outcome.problem())
-            : new Refusal(
-                Problem.quorumNotMet(
-                    outcome.required(),
-                    outcome.received(),
-                    outcome.problem() + "; send it again")));
+    if (outcome instanceof RestoreIntake.Outcome.QuorumNotMet failed) {
+      String detail = failed.detail() + "; send it again";
+      return Problems.answer(
+          new Refusal(Problem.quorumNotMet(failed.required(), failed.received(), detail)));
+    }
+    return outcome instanceof RestoreIntake.Outcome.Failed failed
+        ? Problems.answer(Problems.notReady(failed.detail()))
+        : AnswerBuilder.empty(204);
   }
 }

@@ -3,7 +3,6 @@ package aitta.server.handoff.orphan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
-import aitta.core.model.PartKind;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
@@ -44,22 +43,6 @@ class UnclaimedDataTest {
         .startsWith("{\"key\":\"k%2F1\",")
         .contains("{\"key\":\"k2\",\"siblings\":[{")
         .contains("\"expires\":\"1970-01-01T00:00:01Z\",\"value\":\"Yg==\"}");
-  }
-
-  /** As whole values they would replace all fields of an object. */
-  @Test
-  void fieldsAreNamedAsSuch() throws IOException {
-    Path folder = directory.resolve("not-offered");
-    UnclaimedData unclaimed = UnclaimedData.begin(folder);
-    Siblings one = Siblings.EMPTY.write(Context.EMPTY, value(new Dot(1, 1), "a", 0));
-    Key cart = Key.of("barn", "cart");
-    unclaimed.add(Map.of(cart.part(PartKind.MAP, new byte[] {'p'}), one));
-    unclaimed.add(Map.of(cart.part(PartKind.SET, new byte[] {'q'}), one));
-    assertThat(unclaimed.count()).isEqualTo(2);
-    assertThat(Files.readAllLines(folder.resolve("barn.ndjson")))
-        .containsExactly(
-            "{\"key\":\"cart\",\"map\":\"p\",\"contentType\":\"text/plain\",\"value\":\"YQ==\"}",
-            "{\"key\":\"cart\",\"set\":\"q\"}");
   }
 
   @Test

@@ -23,7 +23,7 @@ class BackupRoutesTest {
   void forget() {
     edge.backend.administration.backups.clear();
     edge.backend.administration.restored.clear();
-    edge.backend.administration.restore = new RestoreIntake.Outcome(null, 0, 0);
+    edge.backend.administration.restore = RestoreIntake.Outcome.Done.INSTANCE;
   }
 
   private static RawConnection.Answer begin(String body) throws Exception {
