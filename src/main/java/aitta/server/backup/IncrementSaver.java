@@ -82,7 +82,7 @@ final class IncrementSaver {
     List<Increment> path = folder.path(all, Instant.MAX);
     number = all.stream().mapToLong(Increment::to).max().orElse(0);
     if (!path.isEmpty() && path.get(path.size() - 1).to() == number) {
-      goOnAfter(path.get(path.size() - 1));
+      continueAfter(path.get(path.size() - 1));
     }
     for (Increment one : folder.list()) {
       if (one.isMark() && mark == null) {
@@ -123,7 +123,7 @@ final class IncrementSaver {
     }
   }
 
-  private void goOnAfter(Increment last) throws IOException {
+  private void continueAfter(Increment last) throws IOException {
     try (IncrementReader reader = new IncrementReader(folder.file(last))) {
       places = byPart(reader.header().places());
       savedUntil = last.until();
