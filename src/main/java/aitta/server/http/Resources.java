@@ -20,7 +20,6 @@ import aitta.server.http.message.EdgeSettings;
 import aitta.server.http.object.BatchRoutes;
 import aitta.server.http.object.FieldRoutes;
 import aitta.server.http.object.ObjectRoutes;
-import aitta.server.http.object.TouchRoutes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -58,11 +57,10 @@ final class Resources {
   }
 
   private void objects() {
-    FieldRoutes fields = new FieldRoutes(backend, settings, backendCall, clock);
+    FieldRoutes fields = new FieldRoutes(backend, settings, backendCall);
     ObjectRoutes objects = new ObjectRoutes(backend, settings, bodies, backendCall, fields, clock);
     whenReady(ALL, OBJECT, call -> objects.answer(call, null));
-    TouchRoutes touch = new TouchRoutes(backend, settings, backendCall, fields, clock);
-    whenReady("POST", OBJECT + "/touch", touch::answer);
+    whenReady("POST", OBJECT + "/touch", objects::touch);
     whenReady("POST", OBJECT + "/add", call -> objects.add(call, null));
     for (PartKind kind : PartKind.values()) {
       String path = OBJECT + "/" + kind.label();

@@ -8,7 +8,6 @@ import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.FeedPart;
 import aitta.core.feed.Place;
 import aitta.core.model.Key;
-import aitta.core.model.PartKind;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest;
 import aitta.core.version.Dot;
@@ -29,7 +28,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -147,11 +145,7 @@ class FeedTest {
 
   @Test
   void changesAreLinesWithACursorBehindThem() throws Exception {
-    Key field = Key.of("b", "cart").part(PartKind.MAP, "a b".getBytes(StandardCharsets.UTF_8));
-    serve(
-        edge,
-        news(false, null, value("k/1", 3)),
-        news(true, CURSOR, deleted(Key.of("b", "k2")), deleted(field)));
+    serve(edge, news(false, null, value("k/1", 3)), news(true, CURSOR, deleted(Key.of("b", "k2"))));
     HttpResponse<String> answer = get("");
     assertThat(answer.headers().firstValue("content-type")).hasValue("application/x-ndjson");
     List<String> lines = answer.body().lines().toList();
@@ -160,9 +154,7 @@ class FeedTest {
         .containsExactly("key", "etag", "lastModified", "size");
     assertThat(lines.get(0)).startsWith("{\"key\":\"k%2F1\"");
     assertThat(lines.get(1)).isEqualTo("{\"key\":\"k2\",\"deleted\":true}");
-    assertThat(lines.get(2))
-        .isEqualTo("{\"key\":\"cart\",\"kind\":\"map\",\"field\":\"a%20b\",\"deleted\":true}");
-    String cursor = Json.MAPPER.readTree(lines.get(3)).get("cursor").asText();
+    String cursor = Json.MAPPER.readTree(lines.get(2)).get("cursor").asText();
     assertThat(edge.backend.feedCursors().decode("b", cursor)).isEqualTo(CURSOR);
   }
 

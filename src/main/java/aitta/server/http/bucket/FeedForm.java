@@ -9,7 +9,6 @@ import aitta.core.quorum.ListRequest;
 import aitta.server.http.message.AnswerBuilder;
 import aitta.server.http.message.MediaRanges;
 import aitta.server.http.message.Refusal;
-import aitta.server.http.object.PartText;
 import aitta.server.peer.RangeMessage.Changed;
 import java.util.Objects;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -85,17 +84,15 @@ enum FeedForm {
    */
   static FeedLine line(Changed change, boolean whole, long nowMillis) {
     Key key = change.key();
-    String field = key.isPart() ? PartText.name(key) : null;
-    String kind = key.isPart() ? key.kind().label() : null;
     if (change.isDeleted()) {
-      return FeedLine.ofDeleted(key.encodedName(), kind, field);
+      return FeedLine.ofDeleted(key.encodedName(), null, null);
     }
     ListRequest.Show show = whole ? ListRequest.Show.VALUES : ListRequest.Show.META;
     KeyPage.Entry entry = ListAnswers.entry(change.entry(), show, nowMillis);
     return new FeedLine(
         key.encodedName(),
-        kind == null ? entry.kind() : kind,
-        field,
+        entry.kind(),
+        null,
         null,
         entry.etag(),
         entry.siblings() == null ? entry.lastModified() : newest(entry),

@@ -35,9 +35,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Runs a batch: many operations at a time, those of one range together and those of one key in
- * order. Concurrent writes of one key would leave siblings. Fields are keys of their own, unless
- * the batch also names their object.
+ * Runs a batch: many operations at a time, sorted by range so that they share messages and disk
+ * writes. Operations on the same key run in the order of the batch. Different fields of an object
+ * run concurrently, unless the batch also has an operation on the whole object.
  */
 final class BatchRun {
   /** Operations run at a time on a busy node. */
@@ -243,7 +243,7 @@ final class BatchRun {
     size += size(result.siblings());
     if (result.fields() != null) {
       for (FieldPage.Field field : result.fields()) {
-        size += FRAME + length(field.field()) + base64(field.value()) + size(field.siblings());
+        size += FRAME + length(field.field()) + base64(field.value());
         size += length(field.contentType()) + length(field.contentEncoding());
       }
     }

@@ -6,7 +6,6 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
-import aitta.core.version.ClientContext;
 import aitta.core.version.Numbers;
 import aitta.server.coordinator.Caller;
 import aitta.server.http.backend.Backend;
@@ -26,22 +25,20 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.DoubleFunction;
-import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * {@code /v1/buckets/{bucket}/keys/{key}/map}, and {@code set} and {@code ranking}: reads pages of
- * an object's fields.
- *
- * @param clock wall clock, ms since 1970
+ * an object's fields in a strong bucket.
  */
-public record FieldRoutes(
-    Backend backend, EdgeSettings settings, BackendCall backendCall, LongSupplier clock) {
+public record FieldRoutes(Backend backend, EdgeSettings settings, BackendCall backendCall) {
   private static final List<String> PARAMETERS =
       List.of("after", "cursor", "limit", "r", "strict", "timeout");
   private static final List<String> OF_RANKING =
       List.of("order", "min", "max", "after", "cursor", "limit", "r", "strict", "timeout");
   private static final int DEFAULT_LIMIT = 1000;
+  private static final PartRange FIRST_PAGE =
+      new PartRange(PartOrder.NAME, new byte[0], new byte[0], DEFAULT_LIMIT);
 
   /** Answers a request for a page. */
   public CompletionStage<HttpResponse> answer(ApiCall call, PartKind kind) throws Refusal {
@@ -57,10 +54,10 @@ public record FieldRoutes(
     StrongBuckets.check(read, properties);
     return backendCall.run(
         read.timeout(),
-        () -> read(read, call.beginTrace()),
+        () -> backend.submit(read, call.beginTrace()),
         outcome ->
             outcome instanceof Outcome.PartsRead parts
-                ? FieldAnswers.page(parts, kind, properties.latest(), expiryMillis(key))
+                ? FieldAnswers.page(parts, kind)
                 : Problems.answer(OutcomeAnswers.refusal(outcome)));
   }
 
@@ -116,72 +113,38 @@ public record FieldRoutes(
   }
 
   /**
-   * Reads the value of a key, or the first page of its fields if it has these instead. An owner may
-   * say so that lacks the newest value: if nothing is left of the fields, the value is read again.
+   * Reads the value of a key or, if the object has fields, the first page of them. That page is
+   * never empty: if the object was deleted or replaced between the two requests, the read starts
+   * again.
    */
   CompletionStage<Outcome> readObject(Request.Read read, Caller caller) {
-    long end = System.nanoTime() + read.timeout().toNanos();
+    long deadlineNanos = System.nanoTime() + read.timeout().toNanos();
     return backend
         .submit(read, caller)
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.ReadDone done && done.hasFields()
-                    ? readFields(read, done.siblings().seen(clock.getAsLong()), end, caller)
+                    ? readFirstPage(read, deadlineNanos, caller)
                     : CompletableFuture.completedFuture(outcome));
   }
 
-  /**
-   * @param object what was seen of the object itself
-   */
-  private CompletionStage<Outcome> readFields(
-      Request.Read read, ClientContext object, long endNanos, Caller caller) {
-    return firstFields(read, DEFAULT_LIMIT, until(endNanos), caller)
-        .thenCompose(
-            found -> {
-              if (!(found instanceof Outcome.PartsRead parts)) {
-                return CompletableFuture.completedFuture(found);
-              }
-              return parts.page().hasLive(expiryMillis(read.key()))
-                  ? CompletableFuture.completedFuture(
-                      new Outcome.PartsRead(
-                          parts.page(), parts.answered(), parts.n(), object.join(parts.object())))
-                  : backend.submit(
-                      new Request.Read(read.key(), read.r(), read.strict(), until(endNanos)),
-                      caller);
-            });
-  }
-
-  /** Reads the first page of an object that has a live field, or else its last page. */
-  CompletionStage<Outcome> firstFields(
-      Request.Read read, int limit, Duration timeout, Caller caller) {
-    PartRange range = new PartRange(PartOrder.NAME, new byte[0], new byte[0], limit);
-    return read(new Request.ReadParts(read.key(), range, read.r(), read.strict(), timeout), caller);
-  }
-
-  private long expiryMillis(Key key) {
-    return backend.properties(key.bucket()).expiryMillis(clock.getAsLong());
-  }
-
-  private static Duration until(long endNanos) {
-    return Duration.ofNanos(Math.max(1_000_000, endNanos - System.nanoTime()));
-  }
-
-  /** Reads on while there are only deleted fields. */
-  private CompletionStage<Outcome> read(Request.ReadParts read, Caller caller) {
-    long end = System.nanoTime() + read.timeout().toNanos();
+  private CompletionStage<Outcome> readFirstPage(
+      Request.Read read, long deadlineNanos, Caller caller) {
+    Key key = read.key();
     return backend
-        .submit(read, caller)
+        .submit(
+            new Request.ReadParts(key, FIRST_PAGE, read.r(), read.strict(), until(deadlineNanos)),
+            caller)
         .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.PartsRead parts)
-                  || !parts.page().hasMore()
-                  || parts.page().hasLive(expiryMillis(read.key()))) {
-                return CompletableFuture.completedFuture(outcome);
-              }
-              PartRange range = read.range().from(PartOrder.next(parts.page().last()));
-              return read(
-                  new Request.ReadParts(read.key(), range, read.r(), read.strict(), until(end)),
-                  caller);
-            });
+            outcome ->
+                outcome instanceof Outcome.PartsRead first && first.page().parts().isEmpty()
+                    ? readObject(
+                        new Request.Read(key, read.r(), read.strict(), until(deadlineNanos)),
+                        caller)
+                    : CompletableFuture.completedFuture(outcome));
+  }
+
+  private static Duration until(long deadlineNanos) {
+    return Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
   }
 }

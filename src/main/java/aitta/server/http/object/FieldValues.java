@@ -13,7 +13,7 @@ final class FieldValues {
   /** Scores beyond decimal numbers, as sorted sets of Redis have them. */
   private static final Pattern EXTREME = Pattern.compile("-?(inf|\\d\\.\\d{1,17}E-?\\d{1,3})");
 
-  /** Scores that additions can make: a sum may be longer than each of its numbers. */
+  /** Scores that increments can produce: a sum may be longer than each of its terms. */
   private static final Pattern SUM = Pattern.compile("-?\\d{1,60}(\\.\\d{1,38})?");
 
   private FieldValues() {}

@@ -43,7 +43,7 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     }
     long now = clock.getAsLong();
     ClientView view = view(done.siblings());
-    ClientContext seen = done.siblings().seen(now);
+    ClientContext seen = done.siblings().seen();
     String quorum = quorum(done.answered(), done.n());
     if (view == ClientView.Nothing.INSTANCE) {
       return nothing(done.siblings(), quorum);
@@ -74,23 +74,6 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     return ClientView.of(siblings, bucket.latest(), bucket.expiryMillis(clock.getAsLong()));
   }
 
-  /**
-   * View for the client of a write. If its version has expired by now, as it was just before: an
-   * addition is told a sum that has it.
-   */
-  private ClientView viewAfter(Outcome.WriteDone done) {
-    Version written = done.siblings().shown(0).find(done.dot());
-    long now = bucket.expiryMillis(clock.getAsLong());
-    if (written == null || written.deleted() || written.isLive(now)) {
-      return ClientView.of(done.siblings(), bucket.latest(), now);
-    }
-    ClientView last =
-        ClientView.of(done.siblings(), bucket.latest(), written.expiresAtMillis() - 1);
-    return last == ClientView.Nothing.INSTANCE // it came so late that it was never live
-        ? new ClientView.One(done.siblings().find(done.dot()))
-        : last;
-  }
-
   private static Version find(ClientView view, String etag) {
     List<Version> versions =
         view instanceof ClientView.One one
@@ -112,8 +95,8 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     String quorum = quorum(done.answered(), done.n());
     if (wantsBody) {
       long now = clock.getAsLong();
-      ClientView view = viewAfter(done);
-      if (view != ClientView.Nothing.INSTANCE) { // else it has already been superseded
+      ClientView view = view(done.siblings());
+      if (view != ClientView.Nothing.INSTANCE) { // otherwise it is superseded or expired
         return shown(view, done.siblings().seen(), quorum, () -> SiblingsForm.orJson(accept), now);
       }
     }
@@ -122,15 +105,11 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     return AnswerBuilder.empty(204, headers);
   }
 
-  /**
-   * Answers a touch of a key without a live version.
-   *
-   * @param outcome a read, or a write whose condition did not hold
-   */
-  HttpResponse toTouchOfNothing(Outcome outcome, Siblings found) {
-    String quorum =
-        outcome instanceof Outcome.ReadDone done ? quorum(done.answered(), done.n()) : null;
-    return nothing(found, quorum);
+  /** Answers a touch. Its precondition fails only if the key does not exist. */
+  HttpResponse toTouch(Outcome outcome) {
+    return outcome instanceof Outcome.PreconditionFailed failed
+        ? nothing(failed.current(), null)
+        : toWrite(outcome, false, null);
   }
 
   HttpResponse toDelete(Outcome outcome) {
@@ -148,16 +127,14 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
    */
   BatchAnswer.Result toOperation(Outcome outcome, BatchItem.Kind kind) {
     if (outcome instanceof Outcome.ReadDone done) {
-      return read(done.siblings(), view(done.siblings()));
+      return read(done.siblings());
     }
     if (outcome instanceof Outcome.PartsRead fields) {
-      return FieldAnswers.toOperation(fields, this);
+      return FieldAnswers.toOperation(fields, token(fields.object()));
     }
     if (outcome instanceof Outcome.WriteDone done) {
-      BatchAnswer.Result sum =
-          kind == BatchItem.Kind.ADD ? read(done.siblings(), viewAfter(done)) : null;
-      if (sum != null && sum.status() == 200) { // else it has already been superseded
-        return sum;
+      if (kind == BatchItem.Kind.ADD) {
+        return read(done.siblings());
       }
       String etag = kind == BatchItem.Kind.DELETE ? null : done.dot().etag();
       return BatchAnswer.Result.of(204, etag, token(done.seen()));
@@ -165,15 +142,15 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     if (outcome instanceof Outcome.PreconditionFailed failed) {
       ClientView view = view(failed.current());
       Problem problem = preconditionFailed(view);
-      return BatchAnswer.Result.of(
-          problem, view.currentEtag(), token(failed.current().seen(clock.getAsLong())));
+      return BatchAnswer.Result.of(problem, view.currentEtag(), token(failed.current().seen()));
     }
     return BatchAnswer.Result.of(OutcomeAnswers.refusal(outcome).problem());
   }
 
-  private BatchAnswer.Result read(Siblings siblings, ClientView view) {
+  private BatchAnswer.Result read(Siblings siblings) {
     long now = clock.getAsLong();
-    ClientContext seen = siblings.seen(now);
+    ClientView view = view(siblings);
+    ClientContext seen = siblings.seen();
     if (view == ClientView.Nothing.INSTANCE) {
       return BatchAnswer.Result.of(404, null, siblings.isEmpty() ? null : token(seen));
     }
@@ -204,10 +181,7 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
   }
 
   private HttpResponse nothing(Siblings siblings, String quorum) {
-    return absent(
-        siblings.seen(clock.getAsLong()),
-        quorum,
-        "key " + key.encodedName() + " has no live version");
+    return absent(siblings.seen(), quorum, "key " + key.encodedName() + " has no live version");
   }
 
   /**
@@ -226,7 +200,7 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
 
   private HttpResponse other(Outcome outcome) {
     if (outcome instanceof Outcome.PreconditionFailed failed) {
-      return failed(failed.current().seen(clock.getAsLong()), view(failed.current()));
+      return failed(failed.current().seen(), view(failed.current()));
     }
     return Problems.answer(OutcomeAnswers.refusal(outcome));
   }
@@ -246,17 +220,11 @@ record ObjectAnswers(Key key, BucketProperties bucket, ContextTokens tokens, Lon
     return Problem.of(
         ProblemType.PRECONDITION_FAILED,
         etag == null
-            ? "the key has no live value, but it may have fields; nothing was done"
+            ? "the key has no live version; nothing was done"
             : "the key's present ETag is \"" + etag + "\"; nothing was done");
   }
 
-  /** Token for a context; null if it is longer than what is accepted. */
-  String tokenIfAccepted(ClientContext seen) {
-    String token = token(seen);
-    return tokens.accepts(token) ? token : null;
-  }
-
-  private String token(ClientContext seen) {
+  String token(ClientContext seen) {
     return tokens.encode(key, seen);
   }
 

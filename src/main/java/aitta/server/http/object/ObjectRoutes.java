@@ -24,9 +24,9 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code /v1/buckets/{bucket}/keys/{key}}: reads, writes and deletes one key; below it, {@code
- * map/{field}}, {@code set/{field}} and {@code ranking/{field}} do so with one field, and {@code
- * add} adds to a number.
+ * {@code /v1/buckets/{bucket}/keys/{key}}: reads, writes and deletes one key. In a strong bucket,
+ * {@code map/{field}}, {@code set/{field}} and {@code ranking/{field}} below the key do the same
+ * with one field, {@code add} increments a counter, and {@code touch} sets a new time to live.
  *
  * @param clock wall clock, ms since 1970
  */
@@ -43,6 +43,7 @@ public record ObjectRoutes(
   private static final List<String> OF_WRITE = List.of("w", "timeout", "strict", "return", "ttl");
   private static final List<String> OF_ADDITION =
       List.of("number", "w", "timeout", "strict", "ttl");
+  private static final List<String> OF_TOUCH = List.of("ttl", "timeout");
   private static final List<String> OF_DELETE = List.of("w", "timeout", "strict");
 
   /** Answers a request on a field of this kind; with null, on the object itself. */
@@ -97,6 +98,31 @@ public record ObjectRoutes(
         outcome -> answers.toWrite(outcome, true, call.accept()));
   }
 
+  /** Sets a new time to live on an existing object, without changing its contents. */
+  public CompletionStage<HttpResponse> touch(ApiCall call) throws Refusal {
+    Key key = call.key();
+    Query query = call.query(OF_TOUCH);
+    BucketProperties bucket = backend.properties(key.bucket());
+    StrongBuckets.require(key, bucket);
+    Duration ttl =
+        query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
+    if (ttl == null) {
+      query.required("ttl"); // reports it missing: the bucket has no default either
+    }
+    if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
+      throw Refusal.invalid("a touch takes neither a context nor a precondition");
+    }
+    BodyReader.expectNone(call);
+    Duration timeout = query.timeout(settings.defaultTimeout());
+    Request.Content content = Request.Content.present(0).lasting(ttl, clock.getAsLong());
+    Request.Write write =
+        RequestOptions.of(query, settings.replicas())
+            .write(key, bucket, WriteConditions.TOUCH, content, call.idempotencyKey(), timeout);
+    ObjectAnswers answers = new ObjectAnswers(key, bucket, backend.tokens(), clock);
+    return backendCall.run(
+        timeout, () -> backend.submit(write, call.beginTrace()), answers::toTouch);
+  }
+
   private CompletionStage<HttpResponse> read(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_READ);
     if (query.flag("explain", false)) {
@@ -114,7 +140,7 @@ public record ObjectRoutes(
         () -> fields.readObject(read, call.beginTrace()),
         outcome ->
             outcome instanceof Outcome.PartsRead fields
-                ? FieldAnswers.ofObject(fields, answers, conditions)
+                ? FieldAnswers.ofObject(fields, answers.token(fields.object()), conditions)
                 : answers.toRead(outcome, sibling, conditions, call.accept()));
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * does: {@code sacks=12&kind=rye}. What a stream knows beside its entries has an empty name, and
  * the fields {@code last}, {@code deleted} and {@code added}.
  */
-public final class PartText {
+final class PartText {
   private static final String FORM = "application/x-www-form-urlencoded";
 
   private PartText() {}
@@ -29,7 +29,7 @@ public final class PartText {
   }
 
   /** Shows the name of a part, percent-encoded. */
-  public static String name(Key part) {
+  static String name(Key part) {
     if (part.kind() == PartKind.LIST) {
       return Long.toString(ByteBuffer.wrap(part.part()).getLong());
     }

@@ -15,8 +15,12 @@ import aitta.server.http.message.Refusal;
  * @param precondition null for none
  */
 record WriteConditions(Supersedes supersedes, Precondition precondition) {
-  /** Of an addition, which takes no others. */
+  /** Conditions of an increment, which takes neither a context nor a precondition. */
   static final WriteConditions ADDITION = new WriteConditions(Supersedes.OwnTotal.INSTANCE, null);
+
+  /** Conditions of a touch: the object must exist. */
+  static final WriteConditions TOUCH =
+      new WriteConditions(Supersedes.AllKnown.INSTANCE, Precondition.SomethingLive.INSTANCE);
 
   private static final WriteConditions NONE =
       new WriteConditions(Supersedes.AllKnown.INSTANCE, null);
