@@ -20,6 +20,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract of strong buckets, at several nodes at once. */
 @AcceptanceTest
@@ -210,17 +212,20 @@ class ContractStrongIT {
     }
   }
 
-  @Test
-  void documentationShowsHowASeatIsTakenAndCounted() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"/buckets/locks", "/buckets/stock", "atomic=true"})
+  void documentedExamplePrintsWhatThePageShows(String marker) throws Exception {
     ShellBlock block =
         ShellBlock.of(Path.of("src/site/markdown/http-api.md")).stream()
-            .filter(one -> one.commands().contains("atomic=true"))
+            .filter(one -> one.commands().contains(marker))
             .findFirst()
             .orElseThrow();
     String commands =
         block
             .commands()
             .replace("http://127.0.0.1:8080", cluster.node(0).url())
+            .replace("http://127.0.0.1:8081", cluster.node(1).url())
+            .replace("/buckets/", "/buckets/" + bucket + "-")
             .replace("\"seats\"", '"' + bucket + '"');
     PastedBlock pasted =
         PastedBlock.start(PastedBlock.Shell.BASH, cluster.home(), Map.of(), commands);
