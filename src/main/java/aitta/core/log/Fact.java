@@ -45,8 +45,6 @@ public sealed interface Fact {
     TICK,
     /** The leader has not answered a request in time. */
     LEADER_SILENT,
-    /** Where this node leads, it needs a new term: it has numbered all that it may in this one. */
-    BEGIN_TERM,
     /** This node cannot write, or is about to stop, and should not lead. */
     HAND_OVER,
     /** This node can write again. */

@@ -140,17 +140,6 @@ public final class RangeLog {
     return members.hasMajority(remaining) && !Election.canWin(this, remaining);
   }
 
-  /**
-   * Whether this owner serves the leader of this term, and no earlier one ever again: the term is
-   * on its disk. After a start it may have forgotten a later one, until others say that it has not.
-   */
-  public boolean serves(int epoch, long term) {
-    return !(phase instanceof Recalling)
-        && state.epoch() == epoch
-        && state.term() == term
-        && entries.at(disk.safe()).term() == term;
-  }
-
   /** Whether another node is known to have all that is decided. */
   public boolean isReplicated() {
     return phase instanceof Leader leader ? leader.isReplicated(this) : leader().isPresent();
@@ -218,10 +207,6 @@ public final class RangeLog {
       }
     } else if (signal == Fact.Signal.LOSS_ACCEPTED) {
       Recalling.lossAccepted(this);
-    } else if (signal == Fact.Signal.BEGIN_TERM) {
-      if (phase instanceof Leader) {
-        Election.begin(this);
-      }
     } else {
       isReluctant = signal == Fact.Signal.HAND_OVER;
       if (isReluctant && phase instanceof Leader leader) {

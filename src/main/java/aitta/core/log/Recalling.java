@@ -33,7 +33,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
     implements Phase {
   /**
    * Bits of a term below the number of accepted losses. So an owner that was away, and has what is
-   * lost, follows all the same. Few, as the numbers of conditional writes begin with the term.
+   * lost, follows all the same.
    */
   private static final int TERM_BITS = 21;
 

@@ -1,11 +1,6 @@
 package aitta.core.quorum;
 
 import aitta.core.model.Key;
-import aitta.core.version.ClientView;
-import aitta.core.version.Numbers;
-import aitta.core.version.Siblings;
-import aitta.core.version.Version;
-import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -21,28 +16,6 @@ public enum PartOrder {
   HIGHEST;
 
   private static final byte[] NOTHING = new byte[0];
-
-  /** Position of a field; null if it has no place in this order, as it is deleted. */
-  public byte[] of(Key part, Siblings siblings) {
-    if (this == NAME) {
-      return ofName(part);
-    }
-    // Whether it has expired is for the reader to find out.
-    Version shown =
-        ClientView.of(siblings, true, Long.MIN_VALUE) instanceof ClientView.One one
-            ? one.version()
-            : besideDelete(siblings);
-    BigDecimal number = shown == null ? null : Numbers.parse(shown.value());
-    return number == null ? null : of(number.doubleValue(), part.part());
-  }
-
-  /** Finds the newest value that a later delete has not seen, and so leaves; null for none. */
-  private static Version besideDelete(Siblings siblings) {
-    return siblings.shown(Long.MIN_VALUE).versions().stream()
-        .filter(version -> !version.deleted() && !siblings.isNumber())
-        .reduce((one, other) -> other.isNewerThan(one) ? other : one)
-        .orElse(null);
-  }
 
   /** Position of a name; no field with a lower one is before it. */
   public static byte[] ofName(Key part) {

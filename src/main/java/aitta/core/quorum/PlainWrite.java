@@ -48,7 +48,6 @@ public final class PlainWrite {
   Route route; // of the owners that the newest version is for
   private WritePhase phase;
   boolean isSlow; // whether owners have had their usual time
-  boolean hasReadObject; // whether a quorum has told of the object's row
   int rereads; // of the context, since the first version
   private long wakeAt;
   private long now;
@@ -196,28 +195,10 @@ public final class PlainWrite {
   }
 
   /**
-   * Whether this owner may have missed a write or delete of the object that matters to a field or
-   * an addition. A and B delete an object that was to live for an hour, and C has not heard of
-   * that.
-   *
-   * <ul>
-   *   <li>C takes a field for a minute. It sets no time to live, as the object has a longer one,
-   *       and the field would never end.
-   *   <li>The clock of C is behind, so its field seems older than the delete. It would end once
-   *       somebody writes down the expiry that the delete has cut short.
-   * </ul>
-   */
-  boolean mayLackObject() {
-    return (request.key().isPart() || request.adds()) && route.isOwner(self) && !hasReadObject;
-  }
-
-  /**
-   * Whether it is an overwrite that mostly has nothing to learn from other owners: in a {@code
-   * latest} bucket its timestamp replaces values. Not so fields and totals, of which owners tell
-   * when they store it. A delete of an object counts on fields.
+   * Whether this is an overwrite in a {@code latest} bucket, which replaces other versions by its
+   * timestamp and so does not have to know their dots.
    */
   boolean isReplacingByTime() {
-    boolean deletesFields = request.content() == null && !request.key().isPart();
-    return request.replacesAll() && request.latest() && !deletesFields && made.context().isEmpty();
+    return request.replacesAll() && request.latest() && made.context().isEmpty();
   }
 }

@@ -3,7 +3,6 @@ package aitta.core.quorum;
 import aitta.core.model.NodeId;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;
-import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,13 +28,6 @@ public final class ReadRound {
    * @param repairs owners with stale data, to be sent {@code merged} afterwards
    */
   public record Answer(Siblings merged, int answered, List<NodeId> repairs) implements Step {}
-
-  /**
-   * Have the leader of the range decide first: a strict read found a conditional write that too few
-   * owners have. Its coordinator may have died, and the next one may not see it, so it must not be
-   * shown yet.
-   */
-  public record Decide(int answered) implements Step {}
 
   /**
    * Too few replicas can answer.
@@ -177,10 +169,7 @@ public final class ReadRound {
       } else {
         boolean ownerAnswered = merged.hasLive(nowMillis) || ownersAnswered(all) > 0;
         if (ownerAnswered) {
-          List<NodeId> repairs = repairs(merged);
-          return isUndecided(merged, answered - repairs.size())
-              ? new Decide(answered)
-              : new Answer(merged, answered, repairs);
+          return new Answer(merged, answered, repairs(merged));
         }
         askMore(answered, plan.r() + 1 + slow, asks);
       }
@@ -191,17 +180,6 @@ public final class ReadRound {
         asks.isEmpty()
             && slots.values().stream().noneMatch(s -> s.waiting && !(s.away && slow > 0));
     return late || hopeless ? new GiveUp(plan.r(), answered, catchingUp()) : new Asking(asks);
-  }
-
-  /**
-   * @param having owners that have all of {@code merged}
-   */
-  private boolean isUndecided(Siblings merged, int having) {
-    int half = (plan.reachable().size() + plan.unreachable().size()) / 2;
-    return plan.strict()
-        && plan.r() > half
-        && having <= half
-        && merged.versions().stream().anyMatch(v -> v.dot().writer() == Dot.CONDITIONAL);
   }
 
   /**
@@ -278,14 +256,13 @@ public final class ReadRound {
    */
   private boolean fetchesMissing(Siblings merged, boolean all, List<Ask> asks) {
     boolean missing = false;
-    Digest own = merged.digest();
+
     Context known = merged.context();
     for (Map.Entry<NodeId, Slot> entry : slots.entrySet()) {
       Slot slot = entry.getValue();
       if (slot.full == null
           && isHeard(slot, all)
-          && (!slot.digest.dots().stream().allMatch(known::covers)
-              || own.lacksObjectOf(slot.digest))) {
+          && !slot.digest.dots().stream().allMatch(known::covers)) {
         missing = true;
         known = slow > 0 ? known : known.join(slot.digest.context());
         if (!slot.waiting) {

@@ -1,12 +1,10 @@
 package aitta.core.quorum;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
-import aitta.core.version.ObjectLife;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -25,21 +23,17 @@ final class Replicating extends WritePhase {
 
   private final AssignedVersion version;
   private final OverwriteCheck check;
-  private AssignedVersion answer; // that version as its client is told of it
   private OverwriteCheck nextCheck = OverwriteCheck.passed(); // of the version after this one
   private NewerVersions newer = new NewerVersions();
   private WriteRound round;
   private int epoch; // of the owners in that round
   private Next next = Next.NOTHING;
   private long newerTimestamp; // of the key, which the next version has to exceed; 0 for none
-  private boolean lacksObject; // as an owner says: then the object's row is read first
-  private ClientContext object = ClientContext.NOTHING; // that row, once it is read
-  private boolean needsNoLaterTime; // see notNeeded
 
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
     super(write);
     this.version = version;
-    this.answer = version;
+
     this.check = check;
     this.round = write.round();
     this.epoch = write.route.epoch();
@@ -63,23 +57,18 @@ final class Replicating extends WritePhase {
     if (!reply.from().equals(write.self)) {
       check.replied(reply);
     }
-    boolean isOutdated =
-        (write.request.latest() || write.request.adds())
-            && !needsNoLaterTime
-            && reply instanceof WriteRound.Stored stored
-            && newer.isAt(stored, version.timestamp());
-    if (isOutdated) { // kept until the check has passed: this owner is considered only once
-      newerTimestamp = Math.max(newerTimestamp, ((WriteRound.Stored) reply).newestTimestamp());
+    boolean isOutdated = false;
+    if (write.request.latest()
+        && reply instanceof WriteRound.Stored stored
+        && newer.isAt(stored, version.timestamp())) {
+      isOutdated = true;
+      // Kept until the check has passed, because each owner is considered only once.
+      newerTimestamp = Math.max(newerTimestamp, stored.newestTimestamp());
     }
-    if (next == Next.VERSION || lacksObject) {
+    if (next == Next.VERSION) {
       return;
     }
-    if (reply instanceof WriteRound.Stored stored
-        && stored.lacksObject()
-        && write.mayLackObject()) {
-      lacksObject = true;
-      readContext();
-    } else if (!check.isPassed()) {
+    if (!check.isPassed()) {
       if (next == Next.NOTHING && (isOutdated || check.isFailed())) {
         readContext();
       }
@@ -93,39 +82,17 @@ final class Replicating extends WritePhase {
   private void readContext() {
     next = Next.CONTEXT;
     write.rereads++;
-    write.add(
-        isReadingObject()
-            ? new WriteStep.ReadRow(write.request.key().object())
-            : WriteStep.ReadContext.INSTANCE);
-  }
-
-  private boolean isReadingObject() {
-    return lacksObject && !write.hasReadObject;
+    write.add(WriteStep.ReadContext.INSTANCE);
   }
 
   @Override
   public void contextRead(ClientContext context, boolean isQuorum) {
-    if (next != Next.CONTEXT) {
-      return;
-    }
-    boolean isOfObject = isReadingObject();
-    write.hasReadObject |= isOfObject;
-    object = isOfObject ? context : object;
-    if (isOfObject && write.request.replacesAll()) {
-      write.add(WriteStep.ReadContext.INSTANCE); // what it replaces is in the row of the field
-    } else if (isOfObject && !write.request.key().isPart() && newerTimestamp == 0) {
-      lacksObject = false; // this total ends rightly as it is; the next one needed the row
-      write.wakeAfterPatience();
-      if (!round.isMet()) {
-        waitsForOwners(); // they may have changed while it was read
-      }
-      answerIfDecided();
-    } else {
+    if (next == Next.CONTEXT) {
       nextCheck =
           !isQuorum && write.mayReadAgain()
               ? OverwriteCheck.ofLatecomers()
               : OverwriteCheck.passed();
-      assignAnother(write.request.replacesAll() ? context : ClientContext.NOTHING);
+      assignAnother(context);
     }
   }
 
@@ -134,7 +101,7 @@ final class Replicating extends WritePhase {
     if (write.mayAssign()) {
       nextCheck = check.ofSameContext();
       assignAnother(ClientContext.NOTHING);
-    } else if (write.isStrictQuorum() || write.request.adds()) {
+    } else if (write.isStrictQuorum()) {
       fail();
     } else {
       answerIfDecided();
@@ -143,60 +110,18 @@ final class Replicating extends WritePhase {
 
   private void assignAnother(ClientContext read) {
     next = Next.VERSION;
-    long above = Math.max(newerTimestamp, object.timestamp());
-    write.assign(read.join(new ClientContext(Context.ofDot(version.lastChange()), above)));
+
+    write.assign(read.join(new ClientContext(Context.ofDot(version.dot()), newerTimestamp)));
   }
 
   @Override
   public void assigned(AssignedVersion another, boolean isStored) {
-    Replicating phase = write.become(new Replicating(write, another, nextCheck));
-    if (another.dot().equals(version.dot())) { // it has only got its time to live
-      phase.newer = newer; // what is newer by now is concurrent
-      phase.answer = answer; // the value may have replaced it, yet an addition is told its sum
-    }
-    phase.begin(isStored);
+    write.become(new Replicating(write, another, nextCheck)).begin(isStored);
   }
 
   @Override
   public void notAssigned() {
     fail();
-  }
-
-  /**
-   * The write that this field has missed is a later value: they have begun at once, and both stay.
-   * The value is shown, and the time to live that came with the field is not for it. A field that
-   * does not stay is not acknowledged: one from before an expiry that the value follows, or one
-   * that has lost to a newer version of itself.
-   *
-   * <p>The field may have set no time to live, since the object had a longer one, which the value
-   * has replaced. So it sets one now, and is sent again with that.
-   */
-  @Override
-  public boolean isOfOtherKind(Key present) {
-    boolean stays = lacksObject && newerTimestamp == 0 && !ObjectLife.hasEnded(version, object);
-    if (stays && write.request.prolongsObject()) {
-      lacksObject = false;
-      nextCheck = check;
-      write.add(new WriteStep.SetTimeToLive(version));
-      write.wakeAfterPatience();
-    } else if (stays) {
-      goOn();
-    }
-    return stays;
-  }
-
-  @Override
-  public void notNeeded() {
-    newerTimestamp = 0;
-    needsNoLaterTime = true;
-    goOn();
-  }
-
-  /** Goes on with this version after all. */
-  private void goOn() {
-    next = Next.NOTHING;
-    lacksObject = false;
-    answerIfDecided();
   }
 
   @Override
@@ -232,7 +157,7 @@ final class Replicating extends WritePhase {
    */
   private void sendAgain(Route present) {
     write.route = present;
-    if (lacksObject || !check.isPassed()) {
+    if (!check.isPassed()) {
       readContext();
       return;
     }
@@ -253,14 +178,14 @@ final class Replicating extends WritePhase {
    * replaced what it had to. It fails as soon as w can no longer be reached.
    */
   private void answerIfDecided() {
-    if (next == Next.VERSION || lacksObject || !check.isPassed()) {
+    if (next == Next.VERSION || !check.isPassed()) {
       return; // this version may not be the last one
     }
     if (next == Next.CONTEXT) {
       next = Next.NOTHING;
     }
     if (round.isMet()) {
-      write.add(new WriteStep.Succeed(answer, round.count()));
+      write.add(new WriteStep.Succeed(version, round.count()));
       write.become(new Answered(write, round)).settle();
     } else if (next == Next.NOTHING && !round.catchingUp().isEmpty() && write.isTimeForOwners()) {
       next = Next.OWNERS;

@@ -2,9 +2,7 @@ package aitta.core.quorum;
 
 import aitta.core.model.Key;
 import aitta.core.version.ClientContext;
-import aitta.core.version.ClientView;
 import aitta.core.version.Precondition;
-import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -160,8 +158,8 @@ public sealed interface Request {
    * Reads fields of an object.
    *
    * @param key of the object
-   * @param r owners that must answer, or as many as can be reached
-   * @param strict whether fewer than r make it fail
+   * @param r has no effect, because fields exist only in strong buckets
+   * @param strict has no effect either
    */
   record ReadParts(Key key, PartRange range, ConsistencyLevel r, boolean strict, Duration timeout)
       implements Request {}
@@ -174,7 +172,7 @@ public sealed interface Request {
    * @param precondition null for an ordinary write
    * @param w replicas that must have it durably
    * @param strict whether only owners count
-   * @param latest whether the bucket's conflict policy is {@code latest}; never of an addition
+   * @param latest whether the bucket's conflict policy is {@code latest}
    * @param id by which a strong bucket recognizes the write when it is repeated; empty for none
    */
   record Write(
@@ -191,12 +189,6 @@ public sealed interface Request {
     /** Characters of an id. */
     public static final int MAX_ID = 128;
 
-    public Write {
-      // A coordinator assigns a latest version anew where another one is newer: that would add
-      // twice.
-      latest = latest && supersedes != Supersedes.OwnTotal.INSTANCE;
-    }
-
     public Write(
         Key key,
         Content content,
@@ -209,24 +201,9 @@ public sealed interface Request {
       this(key, content, supersedes, precondition, w, strict, latest, timeout, "");
     }
 
-    /** Whether it replaces all versions that owners know, with those of an object's fields. */
+    /** Whether it replaces all versions that owners know. */
     public boolean replacesAll() {
       return supersedes == Supersedes.AllKnown.INSTANCE;
-    }
-
-    /** When what it writes ends, ms since 1970; 0 for never. */
-    public long untilMillis() {
-      return content == null ? 0 : content.expiresAtMillis();
-    }
-
-    /** Whether it is of a field, and gives the object a time to live. */
-    public boolean prolongsObject() {
-      return key.isPart() && untilMillis() != 0;
-    }
-
-    /** Whether a plain write only says when the fields of an object end. */
-    public boolean givesTimeToLive() {
-      return content != null && content.isPresent();
     }
 
     /** Whether it adds to a number: done twice, it would count twice. */
@@ -234,26 +211,25 @@ public sealed interface Request {
       return supersedes == Supersedes.OwnTotal.INSTANCE;
     }
 
-    /**
-     * Returns the write with the present value, if its content stands for that.
-     *
-     * @param present siblings that it replaces
-     */
-    public Write over(Siblings present, long nowMillis) {
-      if (content == null || !content.isPresent()) {
-        return this;
-      }
-      Content next = null; // what has just ended stays so
-      if (ClientView.of(present, true, nowMillis) instanceof ClientView.One one) {
-        Version version = one.version();
-        next =
-            new Content(
-                version.value(),
-                version.contentType(),
-                version.contentEncoding(),
-                content.expiresAtMillis());
-      }
-      return new Write(key, next, supersedes, precondition, w, strict, latest, timeout, id);
+    /** The context that the client has sent; empty if it has sent none. */
+    public ClientContext seen() {
+      return supersedes instanceof Supersedes.Exactly exactly
+          ? exactly.seen()
+          : ClientContext.NOTHING;
+    }
+
+    /** Copies the request with another context. */
+    public Write superseding(ClientContext other) {
+      return new Write(
+          key,
+          content,
+          new Supersedes.Exactly(other),
+          precondition,
+          w,
+          strict,
+          latest,
+          timeout,
+          id);
     }
 
     /** Copies the request with an id. */
@@ -344,8 +320,8 @@ public sealed interface Request {
     record Exactly(ClientContext seen) implements Supersedes {}
 
     /**
-     * The writer's own running total: the content is a number to add, and its expiry is that of an
-     * object which begins with it. Such a write is not {@code latest}.
+     * The present number, in a strong bucket: the content is added to it. The expiry of the content
+     * applies if the number does not exist yet.
      */
     enum OwnTotal implements Supersedes {
       INSTANCE

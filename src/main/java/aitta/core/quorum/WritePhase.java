@@ -1,6 +1,5 @@
 package aitta.core.quorum;
 
-import aitta.core.model.Key;
 import aitta.core.quorum.Replicating.OverwriteCheck;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
@@ -15,7 +14,7 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
   }
 
   /**
-   * Takes what {@link WriteStep.ReadContext} has found, or that {@link WriteStep.ReadRow} is done.
+   * Takes what {@link WriteStep.ReadContext} has found.
    *
    * @param isQuorum whether it comes from a quorum, the coordinator included
    */
@@ -30,29 +29,8 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
     write.become(new Replicating(write, version, OverwriteCheck.passed())).begin(isStored);
   }
 
-  /**
-   * Takes the word of this node alone that the object is of another kind.
-   *
-   * @param present row that says so; a delete of it may have been missed here
-   * @return whether the write goes on; else it is refused
-   */
-  public boolean isOfOtherKind(Key present) {
-    return false;
-  }
-
-  /** What other owners have said of the object's expiry, for the next version. */
-  public ExpiryCheck expiryCheck() {
-    return ExpiryCheck.UNCONFIRMED;
-  }
-
-  /** Takes the word of this node alone that the object has expired, while its check is open. */
-  public void confirmExpiry() {}
-
   /** Takes the refusal to assign another version than the first. */
   public void notAssigned() {}
-
-  /** Takes the word that no other version is needed: a write has replaced the one that was sent. */
-  public void notNeeded() {}
 
   /** Takes the word of a node about the version that was sent last. */
   public void replied(WriteRound.Reply reply) {}

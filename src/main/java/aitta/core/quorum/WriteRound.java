@@ -66,11 +66,9 @@ public final class WriteRound {
    * An owner has it on disk.
    *
    * @param concurrent whether it has other versions beside it
-   * @param lacksObject whether the writer of a field or an addition has missed how its object ends
    * @param newestTimestamp highest timestamp of the key there
    */
-  public record Stored(
-      NodeId from, boolean caughtUp, boolean concurrent, boolean lacksObject, long newestTimestamp)
+  public record Stored(NodeId from, boolean caughtUp, boolean concurrent, long newestTimestamp)
       implements Reply {}
 
   /** A node has a hint for {@code targets} on disk. */

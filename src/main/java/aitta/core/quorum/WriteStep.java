@@ -1,6 +1,5 @@
 package aitta.core.quorum;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
@@ -10,9 +9,7 @@ import java.util.Set;
 public sealed interface WriteStep
     permits WriteRound.Send,
         WriteStep.ReadContext,
-        WriteStep.ReadRow,
         WriteStep.Assign,
-        WriteStep.SetTimeToLive,
         WriteStep.Replicate,
         WriteStep.Succeed,
         WriteStep.Fail,
@@ -23,20 +20,11 @@ public sealed interface WriteStep
   }
 
   /**
-   * Reads a row of the key's object from a quorum of owners, and brings it to this node; a field
-   * comes with what has ended its object.
-   */
-  record ReadRow(Key row) implements WriteStep {}
-
-  /**
    * Has a version assigned by this node.
    *
    * @param replaced what it replaces and is newer than, beside what this node knows
    */
   record Assign(ClientContext replaced) implements WriteStep {}
-
-  /** Has this node set the time to live of a field that was sent, as of that field's time. */
-  record SetTimeToLive(AssignedVersion field) implements WriteStep {}
 
   /**
    * Begins to send a version. Replies about an earlier one are outdated.

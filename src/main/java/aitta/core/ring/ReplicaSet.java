@@ -40,7 +40,7 @@ public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId>
     this(range, epoch, owners, List.of());
   }
 
-  /** First owner: asked first, and the coordinator of conditional writes. */
+  /** The first owner, which is asked first. */
   public NodeId primary() {
     return owners.get(0);
   }

@@ -1,59 +1,38 @@
 package aitta.core.version;
 
-import aitta.core.version.ObjectEnd.Ended;
-import java.util.List;
-
 /**
- * Versions of a key that a client has seen, or a coordinator for it; the content of a context
- * token.
+ * The versions of a key that a client has seen: the content of a context token.
  *
- * @param context the versions
- * @param timestamp newest hybrid logical time among them; a write that supersedes them is newer
- * @param totals what the client has seen of a number's running totals, which grow under new dots
- * @param ended last expiry of the object that those versions tell of. An owner that has missed them
- *     would replace them unread, and so bring back the fields that they have ended
+ * <p>A stored context gains an entry for each writer id, and replicas draw new ids at every start.
+ * To keep tokens small, a long context is <em>abbreviated</em>: it names only the versions that the
+ * client was shown. Before a write with such a context, the coordinator asks the owners for the
+ * history of these versions, see {@link aitta.core.quorum.HistoryRound}.
+ *
+ * @param context dots of the versions
+ * @param timestamp highest hybrid logical time among them; a write that supersedes them is newer
+ * @param abbreviated whether {@code context} leaves out what these versions have superseded
  */
-public record ClientContext(
-    Context context, long timestamp, List<Additions.ReplacedTotal> totals, Ended ended) {
+public record ClientContext(Context context, long timestamp, boolean abbreviated) {
   public static final ClientContext NOTHING = new ClientContext(Context.EMPTY, 0);
 
-  public ClientContext {
-    totals = List.copyOf(totals);
-    ended = ended == null ? Ended.NOTHING : ended; // earlier builds send none
-  }
+  /** Number of entries above which a context is abbreviated. An entry takes 9 to 17 bytes. */
+  public static final int MAX_ENTRIES = 16;
 
+  /** Creates a context that is not abbreviated. */
   public ClientContext(Context context, long timestamp) {
-    this(context, timestamp, List.of(), Ended.NOTHING);
+    this(context, timestamp, false);
   }
 
-  /** Context of some dots, with nothing known of their versions. */
+  /** Creates the context of some dots whose timestamps are unknown. */
   public static ClientContext of(Context context) {
     return new ClientContext(context, 0);
   }
 
-  /**
-   * Adds the totals in those of some versions that this context covers, and those that these have
-   * replaced. Say b1 is a total of 5, and a1 sets the number to 0, and so has noted b1 = 5. If c1
-   * replaces a1, it has to note that too: B may not have heard of either, and go on with b2 = 6.
-   */
-  public ClientContext withTotalsOf(List<Version> versions) {
-    Additions.Replaced all = Numbers.replacedBy(versions, context, totals);
-    return all == null ? this : new ClientContext(context, timestamp, all.totals(), ended);
-  }
-
-  /** Adds an end of the object, unless it has a later one. */
-  public ClientContext after(Ended end) {
-    return end.millis() > ended.millis()
-        ? new ClientContext(context, timestamp, totals, end)
-        : this;
-  }
-
-  /** Adds what another context covers. */
+  /** Returns a context that covers both. */
   public ClientContext join(ClientContext other) {
     return new ClientContext(
         context.join(other.context),
         Math.max(timestamp, other.timestamp),
-        Numbers.joined(totals, other.totals),
-        ended.orLater(other.ended));
+        abbreviated || other.abbreviated);
   }
 }

@@ -11,17 +11,11 @@ import java.util.List;
  *
  * <p>Under the conflict policy {@code siblings}: nothing if no version is live, the version if it
  * is the only one, else all of them, tombstones and expired ones as deleted. Under {@code latest}:
- * the newest version, whatever policy it was written under. A number that was added to: the sum,
- * under both. An object that is judged with its fields, and has live ones: {@link Fields}.
+ * the newest version, whatever policy it was written under.
  */
 public sealed interface ClientView {
   /** No version is live. */
   enum Nothing implements ClientView {
-    INSTANCE
-  }
-
-  /** An object with live fields. It has no entity tag: none would change with each of them. */
-  enum Fields implements ClientView {
     INSTANCE
   }
 
@@ -55,17 +49,7 @@ public sealed interface ClientView {
    * @param nowMillis wall clock, only for times to live
    */
   static ClientView of(Siblings siblings, boolean latest, long nowMillis) {
-    if (isOfFields(siblings, nowMillis)) {
-      return Fields.INSTANCE;
-    }
-    List<Version> versions = siblings.shown(nowMillis).versions();
-    if (Numbers.hasTotals(versions)) {
-      Version sum = Numbers.sum(versions, nowMillis);
-      return sum == null ? Nothing.INSTANCE : new One(sum);
-    }
-    if (versions.size() > 1) {
-      versions = ObjectValues.ofClients(versions);
-    }
+    List<Version> versions = siblings.versions();
     if (latest && versions.size() > 1) {
       Version winner = versions.get(0);
       for (Version version : versions) {
@@ -81,29 +65,7 @@ public sealed interface ClientView {
         : new Several(versions.stream().map(version -> version.at(nowMillis)).toList());
   }
 
-  /** Whether an object has live fields, and no live value that is newer. */
-  private static boolean isOfFields(Siblings object, long nowMillis) {
-    Newest newest = object.related().newest();
-    if (newest.isNone()) {
-      return false;
-    }
-    Version fields =
-        new Version(
-            newest.dot(),
-            newest.timestamp(),
-            false,
-            false,
-            0,
-            Version.DEFAULT_TYPE,
-            "",
-            Version.NOTHING);
-    boolean isOlder =
-        object.shown(nowMillis).versions().stream()
-            .anyMatch(one -> one.isLive(nowMillis) && one.isNewerThan(fields));
-    return !isOlder && !ObjectEnd.of(object).hasEnded(fields, nowMillis);
-  }
-
-  /** Entity tag, without quotes; null if there is nothing, or only fields. */
+  /** Entity tag, without quotes; null if there is nothing. */
   default String currentEtag() {
     if (this instanceof One one) {
       return one.version().etag();

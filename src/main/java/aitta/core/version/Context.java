@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Causal context: a set of dots, as a version vector and single dots. The entry {@code i:n} of the
@@ -173,20 +171,6 @@ public final class Context {
   }
 
   /**
-   * Leaves out the dots of markers, see {@link Dot#ofDerived}. These do not end with their object,
-   * so its context need not have one more entry for each writer that has added to a field.
-   */
-  public Context withoutMarkers() {
-    Set<Long> derived =
-        Arrays.stream(writers).mapToObj(Dot::derivedFrom).collect(Collectors.toSet());
-    long[] kept = Arrays.stream(writers).filter(writer -> !derived.contains(writer)).toArray();
-    return new Context(
-        kept,
-        Arrays.stream(kept).map(this::counterOf).toArray(),
-        dots.stream().filter(dot -> !derived.contains(dot.writer())).toList());
-  }
-
-  /**
    * Changes the writer id of some dots.
    *
    * @param to a writer without dots in this context
@@ -209,11 +193,17 @@ public final class Context {
 
   /** Index of {@code writer} in the vector; negative if it is not there. */
   int indexOf(long writer) {
-    for (int i = 0;
-        i < writers.length;
-        i++) { // a handful of entries: faster than a search by halves
-      if (writers[i] == writer) {
-        return i;
+    int low = 0;
+    int high = writers.length - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int order = Long.compareUnsigned(writers[middle], writer);
+      if (order == 0) {
+        return middle;
+      } else if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
       }
     }
     return -1;
@@ -236,45 +226,6 @@ public final class Context {
       out.putLong(writers[i]).putVarint(counters[i]);
     }
     Dot.writeAll(dots, out);
-  }
-
-  /** Writes the same in fewer bytes where there are many single dots. */
-  void writeShortTo(Output out) {
-    new Context(writers, counters, List.of()).writeTo(out);
-    for (int i = 0; i < dots.size(); ) {
-      long writer = dots.get(i).writer();
-      int end = i;
-      while (end < dots.size() && dots.get(end).writer() == writer) {
-        end++;
-      }
-      out.putVarint(end - i).putLong(writer);
-      long before = 0;
-      for (; i < end; i++) {
-        out.putVarint(dots.get(i).counter() - before);
-        before = dots.get(i).counter();
-      }
-    }
-    out.putVarint(0);
-  }
-
-  /**
-   * @throws MalformedException unless the bytes are what {@link #writeShortTo} makes
-   */
-  static Context readShortFrom(Input in) {
-    Context vector = readFrom(in);
-    List<Dot> dots = new ArrayList<>();
-    for (int count = in.getCount(1); count > 0; count = in.getCount(1)) {
-      long writer = in.getLong();
-      long counter = 0;
-      for (int i = 0; i < count; i++) {
-        counter += in.getVarint();
-        if (counter < 1) {
-          throw new MalformedException("a dot with counter " + counter);
-        }
-        dots.add(new Dot(writer, counter));
-      }
-    }
-    return vector.withDots(dots, List.of());
   }
 
   /**

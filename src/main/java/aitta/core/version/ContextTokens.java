@@ -20,16 +20,10 @@ public final class ContextTokens {
   /** Default length limit of a token, in characters. */
   public static final int USUAL_MAX = 8192;
 
-  private static final int FORMAT = 1;
-
-  /** Format for contexts with many single dots, as those of an object with fields have. */
-  private static final int SHORT_FORMAT = 2;
-
-  private static final int FEW = 16;
+  private static final int FORMAT = 3;
 
   private final int maxCharacters;
   private final List<KeyedChecksum> secrets; // the first one signs, all check
-  private final List<ContextTransplant> transplants; // one for each secret
 
   /**
    * @param secrets each of at least 16 bytes. The first one signs; the others belong to clusters
@@ -48,26 +42,13 @@ public final class ContextTokens {
     }
     this.maxCharacters = maxCharacters;
     this.secrets = secrets.stream().map(KeyedChecksum::new).toList();
-    this.transplants = secrets.stream().map(ContextTransplant::from).toList();
   }
 
   /** Creates a token: URL-safe base64 without padding. */
   public String encode(Key key, ClientContext seen) {
     Output out = new Output(32 + seen.context().encodedSizeBound());
-    boolean isShort = seen.context().size() > FEW;
-    out.putByte(isShort ? SHORT_FORMAT : FORMAT).putLong(seen.timestamp());
-    if (isShort) {
-      seen.context().writeShortTo(out);
-    } else {
-      seen.context().writeTo(out);
-    }
-    ObjectEnd.Ended ended = seen.ended();
-    if (!seen.totals().isEmpty() || ended.millis() != 0) {
-      Additions.writeTotals(seen.totals(), out);
-    }
-    if (ended.millis() != 0) {
-      out.putVarint(ended.millis()).putVarint(ended.sinceMillis());
-    }
+    out.putByte(FORMAT).putByte(seen.abbreviated() ? 1 : 0).putLong(seen.timestamp());
+    seen.context().writeTo(out);
     byte[] content = out.toBytes();
     out.putRaw(checksum(secrets.get(0), key, content));
     return text(out.toBytes());
@@ -104,16 +85,9 @@ public final class ContextTokens {
     }
     byte[] content = Arrays.copyOf(bytes, contentLength);
     byte[] checksum = Arrays.copyOfRange(bytes, contentLength, bytes.length);
-    for (int i = 0; i < secrets.size(); i++) {
-      if (KeyedChecksum.areEqual(checksum(secrets.get(i), key, content), checksum)) {
-        ClientContext seen = read(content);
-        return i == 0
-            ? seen
-            : new ClientContext(
-                transplants.get(i).of(seen.context()),
-                seen.timestamp(),
-                seen.totals(),
-                seen.ended());
+    for (KeyedChecksum secret : secrets) {
+      if (KeyedChecksum.areEqual(checksum(secret, key, content), checksum)) {
+        return read(content);
       }
     }
     throw new InvalidContextException("was damaged, or made for another key or another store");
@@ -125,17 +99,10 @@ public final class ContextTokens {
 
   private static ClientContext read(byte[] content) throws InvalidContextException {
     try {
-      Input in = new Input(content);
-      int format = in.getByte();
-      if (format != FORMAT && format != SHORT_FORMAT) {
-        throw new InvalidContextException(
-            "has format " + format + "; this build reads up to " + SHORT_FORMAT);
-      }
+      Input in = new Input(content).expectFormat(FORMAT, "a context");
+      boolean abbreviated = in.getByte() == 1;
       long timestamp = in.getLong();
-      Context context = format == FORMAT ? Context.readFrom(in) : Context.readShortFrom(in);
-      List<Additions.ReplacedTotal> totals = Additions.readTotals(in.optional());
-      ObjectEnd.Ended ended = new ObjectEnd.Ended(in.getVarint(), in.getVarint());
-      return new ClientContext(context, timestamp, totals, ended);
+      return new ClientContext(Context.readFrom(in), timestamp, abbreviated);
     } catch (MalformedException e) {
       throw new InvalidContextException("cannot be read: " + e.getMessage());
     }

@@ -12,30 +12,17 @@ import java.util.List;
  * @param context all dots that the siblings have seen
  * @param dots dots of the present versions, ascending
  * @param newest newest {@code latest} version ever seen
- * @param object of a field on its way: digest of its object; null for none
  */
-public record Digest(Context context, List<Dot> dots, Newest newest, Digest object) {
+public record Digest(Context context, List<Dot> dots, Newest newest) {
   public static final Digest EMPTY = new Digest(Context.EMPTY, List.of(), Newest.NONE);
 
   public Digest {
     dots = List.copyOf(dots);
   }
 
-  /** Creates the digest of what is stored. */
-  public Digest(Context context, List<Dot> dots, Newest newest) {
-    this(context, dots, newest, null);
-  }
-
-  /** Copies the digest with that of the object. */
-  public Digest withObject(Digest other) {
-    return new Digest(context, dots, newest, other);
-  }
-
   /** Whether joining the siblings of {@code other} would change nothing. */
   public boolean includes(Digest other) {
-    if (!newest.isAtLeast(other.newest)
-        || !context.covers(other.context)
-        || other.object != null && (object == null || !object.includes(other.object))) {
+    if (!newest.isAtLeast(other.newest) || !context.covers(other.context)) {
       return false;
     }
     for (Dot dot : dots) {
@@ -56,15 +43,9 @@ public record Digest(Context context, List<Dot> dots, Newest newest, Digest obje
         return true;
       }
     }
-    return lacksObjectOf(other);
+    return false;
   }
 
-  /** Whether {@code other} knows of something that ended the object, and this side does not. */
-  public boolean lacksObjectOf(Digest other) {
-    return other.object != null && (object == null ? EMPTY : object).lacksVersionOf(other.object);
-  }
-
-  /** Writes the digest without that of the object. */
   public void writeTo(Output out) {
     context.writeTo(out);
     newest.writeTo(out);

@@ -12,15 +12,10 @@ import java.util.random.RandomGenerator;
  * those of one key have gaps. Never reused, since each start of a replica draws a new writer id.
  * Preguiça et al., <em>Dotted Version Vectors</em>, 2012, section 4.
  *
- * @param writer 64 random bits, {@link #CONDITIONAL} or {@link #DECIDED}
+ * @param writer 64 random bits, or {@link #DECIDED}
  * @param counter from 1 on
  */
 public record Dot(long writer, long counter) implements Comparable<Dot> {
-  /**
-   * Writer id of all conditional writes; the leader of the range numbers them. Below {@link
-   * #FIRST_RANDOM}.
-   */
-  public static final long CONDITIONAL = 1;
 
   /** Writer id of all changes in strong buckets; their counters are ids of these changes. */
   public static final long DECIDED = 2;
@@ -56,19 +51,6 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
 
   Dot renamed(long from, long to) {
     return writer == from ? new Dot(to, counter) : this;
-  }
-
-  /**
-   * Dot of a version that every replica derives from the one with this dot. All that are derived
-   * from one writer's have one writer, too, so that the last replaces the others.
-   */
-  public Dot ofDerived() {
-    return new Dot(derivedFrom(writer), counter);
-  }
-
-  static long derivedFrom(long writer) {
-    long bits = writer * 0xbf58476d1ce4e5b9L;
-    return bits ^ bits >>> 31 | Long.MIN_VALUE;
   }
 
   public void writeTo(Output out) {

@@ -15,11 +15,6 @@ public final class HybridTime {
     return millis << LOGICAL_BITS;
   }
 
-  /** Last timestamp of a millisecond. */
-  static long lastOf(long millis) {
-    return ofMillis(millis + 1) - 1;
-  }
-
   public static long millis(long timestamp) {
     return timestamp >>> LOGICAL_BITS;
   }

@@ -24,14 +24,6 @@ public record Newest(long timestamp, Dot dot) {
     return dot == null;
   }
 
-  /** Returns this, or a newer version that a conditional write has made of a field. */
-  public Newest orConditionalOf(Siblings field) {
-    return field.versions().stream()
-        .filter(version -> version.dot().writer() == Dot.CONDITIONAL)
-        .map(Newest::of)
-        .reduce(this, Newest::max);
-  }
-
   boolean isAtLeast(Newest other) {
     return other.isNone() || !isNone() && max(other) == this;
   }

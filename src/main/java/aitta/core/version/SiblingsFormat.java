@@ -7,31 +7,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encoding of {@link Siblings}, for rows on disk, events of the journal, and messages.
+ * Encodes {@link Siblings} for rows on disk, journal events and messages.
  *
- * <p>Format 1: version byte, context, newest, number of versions; each version as index of its
- * writer in the context's vector, distance of its counter from that entry, flags, counter of its
- * first dot if another, timestamp, expiry if any, content type if not the default, content encoding
- * if any, what it knows of additions if anything, value with its length, what later versions of
- * Aitta add with its length.
+ * <p>Format 3 consists of the format byte, the context, the newest {@code latest} version, the
+ * number of versions, and the versions. Each version has the index of its writer in the context's
+ * vector, the distance of its counter from that entry, flags and a timestamp; then, where the flags
+ * say so, an expiry, a content type and a content encoding; and last the value with its length.
  *
- * <p>Format 2, for messages and hints: the same, then what is {@link Siblings#related()}.
- *
- * <p>What they add is kept and written again, as an older node may be the one from which others get
- * the version. Siblings themselves only grow by a new format: an older node could not join the
- * rest.
+ * <p>This format cannot grow by appending, because a node that joins siblings would drop what it
+ * does not understand. A change needs a new format number and a new {@link
+ * aitta.core.codec.FeatureLevel}.
  */
 public final class SiblingsFormat {
-  private static final int FORMAT = 1;
-  private static final int RELATED = 2;
+  private static final int FORMAT = 3;
   private static final int DELETED = 1;
   private static final int LATEST = 2;
   private static final int EXPIRES = 4;
   private static final int TYPED = 8;
   private static final int ENCODED = 16;
-  private static final int RENEWED = 32;
-  private static final int ADDITIONS = 64;
-  private static final int ALL_FLAGS = 127;
+  private static final int ALL_FLAGS = 31;
 
   private SiblingsFormat() {}
 
@@ -46,24 +40,17 @@ public final class SiblingsFormat {
     for (Version v : siblings.versions()) {
       size +=
           64L + v.value().length + 3L * (v.contentType().length() + v.contentEncoding().length());
-      size += v.more().length;
-      size += v.additions() == null ? 0 : v.additions().sizeBound();
     }
-    size += siblings.related() == Related.NOTHING ? 0 : siblings.related().sizeBound();
     return Math.toIntExact(size);
   }
 
   public static void write(Siblings siblings, Output out) {
-    boolean isRelated = siblings.related() != Related.NOTHING;
-    out.putByte(isRelated ? RELATED : FORMAT);
+    out.putByte(FORMAT);
     siblings.context().writeTo(out);
     siblings.newest().writeTo(out);
     out.putVarint(siblings.versions().size());
     for (Version version : siblings.versions()) {
       write(version, siblings.context(), out);
-    }
-    if (isRelated) {
-      siblings.related().writeTo(out);
     }
   }
 
@@ -72,18 +59,13 @@ public final class SiblingsFormat {
     out.putVarint(entry).putVarint(context.entryAt(entry).counter() - version.dot().counter());
     boolean typed = !version.contentType().equals(Version.DEFAULT_TYPE);
     boolean encoded = !version.contentEncoding().isEmpty();
-    boolean renewed = !version.firstDot().equals(version.dot());
+
     out.putByte(
         (version.deleted() ? DELETED : 0)
             | (version.latest() ? LATEST : 0)
             | (version.expiresAtMillis() != 0 ? EXPIRES : 0)
             | (typed ? TYPED : 0)
-            | (encoded ? ENCODED : 0)
-            | (renewed ? RENEWED : 0)
-            | (version.additions() != null ? ADDITIONS : 0));
-    if (renewed) {
-      out.putVarint(version.firstDot().counter());
-    }
+            | (encoded ? ENCODED : 0));
     out.putLong(version.timestamp());
     if (version.expiresAtMillis() != 0) {
       out.putVarint(version.expiresAtMillis());
@@ -94,10 +76,7 @@ public final class SiblingsFormat {
     if (encoded) {
       out.putString(version.contentEncoding());
     }
-    if (version.additions() != null) {
-      version.additions().writeTo(out);
-    }
-    out.putBytes(version.value()).putBytes(version.more());
+    out.putBytes(version.value());
   }
 
   /**
@@ -107,29 +86,21 @@ public final class SiblingsFormat {
     return read(new Input(bytes));
   }
 
-  /** Reads the context alone. */
-  public static Context contextOf(byte[] bytes) {
-    return Context.readFrom(new Input(bytes).expectFormat(FORMAT, "versions"));
-  }
-
   /**
    * @throws MalformedException if the next bytes are no valid encoding
    */
   public static Siblings read(Input in) {
-    int format = in.getByte();
-    if (format != FORMAT && format != RELATED) {
-      throw new MalformedException("format " + format + " of versions; this version reads 1 and 2");
-    }
+    in.expectFormat(FORMAT, "versions");
     Context context = Context.readFrom(in);
     Newest newest = Newest.readFrom(in);
-    int count = in.getCount(13);
+    int count = in.getCount(12);
     List<Version> versions = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       versions.add(readVersion(in, context));
     }
     Siblings siblings = new Siblings(context, versions, newest);
     requireLawful(siblings);
-    return format == RELATED ? siblings.with(Related.readFrom(in)) : siblings;
+    return siblings;
   }
 
   /** Checks the invariants on which {@link Siblings#join} relies. */
@@ -161,28 +132,16 @@ public final class SiblingsFormat {
       throw new MalformedException("unknown flags " + flags);
     }
     Dot dot = new Dot(entry.writer(), counter);
-    Dot first = (flags & RENEWED) != 0 ? firstOf(dot, in.getVarint()) : dot;
     long timestamp = in.getLong();
     long expires = (flags & EXPIRES) != 0 ? in.getVarint() : 0;
     String type = (flags & TYPED) != 0 ? in.getString() : Version.DEFAULT_TYPE;
     String encoding = (flags & ENCODED) != 0 ? in.getString() : "";
     boolean deleted = (flags & DELETED) != 0;
     boolean latest = (flags & LATEST) != 0;
-    Additions additions = (flags & ADDITIONS) != 0 ? Additions.readFrom(in) : null;
     byte[] value = in.getBytes();
-    int added = in.getCount(1);
-    byte[] more = added == 0 ? Version.NOTHING : in.getRaw(added);
     if (deleted && value.length > 0 || expires < 0) {
       throw new MalformedException("a tombstone with a value, or a time before 1970");
     }
-    return new Version(
-        dot, first, timestamp, latest, deleted, expires, type, encoding, additions, value, more);
-  }
-
-  private static Dot firstOf(Dot dot, long counter) {
-    if (dot.writer() != Dot.CONDITIONAL || counter < 1 || counter >= dot.counter()) {
-      throw new MalformedException("a version that cannot have had the number " + counter);
-    }
-    return new Dot(dot.writer(), counter);
+    return new Version(dot, timestamp, latest, deleted, expires, type, encoding, value);
   }
 }

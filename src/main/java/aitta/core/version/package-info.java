@@ -17,6 +17,8 @@
  *       that a second owner got, which replace what the first may have made. Client contexts keep
  *       only the latest of them: this may show a superseded version again for a moment, but never
  *       loses one.
+ *   <li>A stored context is never truncated. Only the token of a client is bounded, see {@link
+ *       aitta.core.version.ClientContext}.
  *   <li>A version has a higher timestamp than all that it supersedes. Otherwise a {@code latest}
  *       version could lose to one that it replaced, and both would be gone.
  *   <li>A version is dropped only if a context covers it, or if both it and a newer one belong to

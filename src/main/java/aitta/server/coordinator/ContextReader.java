@@ -3,14 +3,9 @@ package aitta.server.coordinator;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ContextRound;
-import aitta.core.quorum.PartPage;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.PlainWrite;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
-import aitta.core.version.Digest;
-import aitta.core.version.Related;
-import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 final class ContextReader {
   private final CoordinatorContext shared;
   private final Key key;
-  private final boolean fetchesSiblings;
   private final int range;
   private final int epoch;
   private final RunningRequest running;
@@ -43,7 +37,6 @@ final class ContextReader {
   /**
    * @param write with a strict quorum it waits for owners that are starting or catching up, and
    *     asks them again: one of them may be the only reachable owner with the newest version
-   * @param fetchesSiblings whether to bring the siblings of {@code key} to this node, too
    * @param latestNanos when the version must be assigned
    * @param slow told once answers are overdue
    */
@@ -51,14 +44,13 @@ final class ContextReader {
       CoordinatorContext shared,
       PlainWrite write,
       Key key,
-      boolean fetchesSiblings,
       RunningRequest running,
       long latestNanos,
       Runnable slow) {
     Route route = write.route();
     this.shared = shared;
     this.key = key;
-    this.fetchesSiblings = fetchesSiblings;
+
     this.range = route.range();
     this.epoch = route.epoch();
     this.running = running;
@@ -93,16 +85,8 @@ final class ContextReader {
 
   private void ask(NodeId node) {
     askedNanos.put(node, shared.clock().nanos());
-    PeerMessage.Question question =
-        fetchesSiblings
-            ? new PeerMessage.FetchParts(id, key.object(), PartRange.NONE, rows(), epoch)
-            : new PeerMessage.FetchContext(id, key, epoch, false);
+    PeerMessage.Question question = new PeerMessage.FetchContext(id, key, epoch);
     shared.peers().ask(node, question, shared.budgetMillis(running.deadlineNanos()));
-  }
-
-  /** A field is of no use without its object's row, which comes first. */
-  private List<Key> rows() {
-    return key.isPart() ? List.of(key.object(), key) : List.of(key);
   }
 
   void replied(NodeId from, PeerMessage.Reply reply) {
@@ -113,40 +97,12 @@ final class ContextReader {
     if (asked != null) {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
-    if (reply instanceof PeerMessage.PartsReply rows) {
-      take(from, bring(rows), rows.caughtUp());
-    } else if (reply instanceof PeerMessage.DataReply data) {
-      take(from, data.siblings(), data.caughtUp());
-    } else if (reply instanceof PeerMessage.DigestReply digested) {
-      Digest digest = digested.digest();
-      ClientContext seen = new ClientContext(digest.context(), digest.newest().timestamp());
-      round.replied(from, seen, digested.caughtUp());
+    if (reply instanceof PeerMessage.ContextReply found) {
+      round.replied(from, found.context(), found.caughtUp());
     } else {
       round.failed(from);
     }
     round.asks().forEach(this::ask);
-  }
-
-  /** Has this node store the row that was asked for, and returns it. */
-  private Siblings bring(PeerMessage.PartsReply reply) {
-    List<PartPage.Part> rows = reply.page().parts();
-    Siblings object = rows.get(0).siblings();
-    Siblings row = key.isPart() ? rows.get(1).siblings().withObject(object) : object;
-    if (reply.caughtUp()) { // an old disk may have what was deleted and collected
-      PeerMessage.Question store = new PeerMessage.Store(0, key, row, epoch);
-      shared.peers().ask(shared.self(), store, shared.budgetMillis(running.deadlineNanos()));
-    }
-    return row;
-  }
-
-  private void take(NodeId from, Siblings siblings, boolean caughtUp) {
-    Related fields = siblings.related();
-    long newest = Math.max(siblings.modifiedAt(), fields.newest().timestamp());
-    ClientContext seen = new ClientContext(siblings.context().join(fields.fields()), newest);
-    if (fetchesSiblings) {
-      seen = seen.after(siblings.seen().ended());
-    }
-    round.replied(from, seen.withTotalsOf(siblings.versions()), caughtUp);
   }
 
   /**

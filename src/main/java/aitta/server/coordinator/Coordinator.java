@@ -1,6 +1,7 @@
 package aitta.server.coordinator;
 
 import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
 import aitta.server.peer.PeerMessage;
@@ -46,16 +47,21 @@ interface Coordinator {
 
   /** Starts the coordinator that a client's request needs. */
   static Coordinator of(CoordinatorContext shared, Request request, RunningRequest running) {
-    boolean isConditional = request instanceof Request.Write write && write.precondition() != null;
-    if (isConditional || shared.buckets().isStrong(request.key().bucket())) {
-      return LeaderCoordinator.create(shared, request, running);
+    String bucket = request.key().bucket();
+    if (shared.buckets().isStrong(bucket)) {
+      return new LeaderCoordinator(shared, request, running);
+    }
+    if (request.needsStrongBucket()) { // the bucket has changed since the front end checked it
+      running.answer(new Outcome.StrongBucketRequired(bucket));
+      return ENDED;
     }
     if (request instanceof Request.Read read) {
       return ReadCoordinator.create(shared, read, running);
     }
-    return request instanceof Request.ReadParts parts
-        ? PartsCoordinator.create(shared, parts, running)
-        : RoutedWrite.start(shared, (Request.Write) request, ClientContext.NOTHING, running);
+    Request.Write write = (Request.Write) request;
+    return write.seen().abbreviated()
+        ? HistoryCoordinator.create(shared, write, running)
+        : RoutedWrite.start(shared, write, ClientContext.NOTHING, running);
   }
 
   /**

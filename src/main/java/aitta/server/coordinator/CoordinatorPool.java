@@ -14,9 +14,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
 /**
- * Coordinator actors of a node. Each part of the ring belongs to one of them, so that conditional
- * writes of one key meet, operations of a batch on one range stay together, and others run in
- * parallel.
+ * Coordinator actors of a node. Each part of the ring belongs to one of them, so that operations of
+ * a batch on one range stay together, and others run in parallel.
  */
 public record CoordinatorPool(List<Inbox<Coordinators.Command>> members) {
   /** More than there are threads, so that one long step delays few requests. */
@@ -52,10 +51,6 @@ public record CoordinatorPool(List<Inbox<Coordinators.Command>> members) {
 
   public void tell(Coordinators.Accept message) {
     tell(message.forward().write().key(), message);
-  }
-
-  public void tell(Coordinators.Lead message) {
-    tell(message.key(), message);
   }
 
   /** Completes once all requests are answered that run now, see {@link ServedBuckets#isClosed}. */

@@ -1,12 +1,9 @@
 package aitta.server.coordinator;
 
-import aitta.core.model.Key;
-import aitta.core.quorum.LeaderTurn;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.server.coordinator.CoordinatorPool.Admission;
-import aitta.server.log.LogRequest;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.PeerMessage;
 import java.time.Duration;
@@ -18,8 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -30,9 +25,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Actor that runs requests: has a {@link Coordinator} for each, wakes them in time, and gives
- * {@link KeyTurns turns} to conditional writes. Each member of a {@link CoordinatorPool} has its
- * share of the keys.
+ * Actor that runs requests: has a {@link Coordinator} for each, and wakes them in time. Each member
+ * of a {@link CoordinatorPool} has its share of the keys.
  */
 public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   public sealed interface Command {}
@@ -54,27 +48,6 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
       implements Command {}
 
   /**
-   * Carries out a conditional write, as this node leads its range.
-   *
-   * @param sinceNanos when the leader took it up, on the monotonic clock
-   */
-  public record Lead(LogRequest request, LeaderTurn turn, long sinceNanos) implements Command {
-    Key key() {
-      return request.request().key();
-    }
-
-    /**
-     * Whether the write came from another node with hardly any time left. That node may have more
-     * time than it seems: for a moment after a pause of its process, its messages look late. So the
-     * write goes back to it, rather than fail, when the time is over and nothing was done.
-     */
-    boolean cameLate() {
-      long leftNanos = request.deadlineNanos() - sinceNanos;
-      return request.from() != null && leftNanos < request.request().timeout().toNanos() / 8;
-    }
-  }
-
-  /**
    * Runs {@code then} once all requests are answered that run now. Later ones see which buckets are
    * closed by now.
    */
@@ -86,8 +59,6 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   private enum Sweep implements Command {
     INSTANCE
   }
-
-  private record TurnEnded(Lead turn) implements Command {}
 
   private record ForRequest(RunningRequest running, Coordinator.Event event) implements Command {}
 
@@ -108,7 +79,6 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   private final CoordinatorContext shared;
   private final Admission admission;
   private final Set<RunningRequest> running = new LinkedHashSet<>();
-  private final KeyTurns turns = new KeyTurns();
   private final Map<Settle, List<RunningRequest>> settling = new HashMap<>(); // not answered then
   private int lingering;
   private long sweepAtNanos; // if the timer is active
@@ -147,10 +117,8 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
     return newReceiveBuilder()
         .onMessage(Submit.class, this::onSubmit)
         .onMessage(Accept.class, this::onAccept)
-        .onMessage(Lead.class, this::onLead)
         .onMessage(Settle.class, this::onSettle)
         .onMessage(Arrived.class, this::onArrived)
-        .onMessage(TurnEnded.class, this::onTurnEnded)
         .onMessage(Sweep.class, message -> onSweep())
         .onSignal(PreRestart.class, signal -> onEnd())
         .onSignal(PostStop.class, signal -> onEnd())
@@ -183,9 +151,7 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   private Behavior<Command> handle(Command one) {
     return one instanceof ForRequest event
         ? onEvent(event)
-        : one instanceof Submit submit
-            ? onSubmit(submit)
-            : one instanceof Lead lead ? onLead(lead) : onAccept((Accept) one);
+        : one instanceof Submit submit ? onSubmit(submit) : onAccept((Accept) one);
   }
 
   private void logHotKey(HotKeys.Hot hot) {
@@ -226,63 +192,6 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
     message
         .reply()
         .accept(new PeerMessage.Refused(message.forward().id(), reason, "node " + shared.self()));
-  }
-
-  private Behavior<Command> onLead(Lead message) {
-    if (!admission.enter()) {
-      message.request().answer(overloaded());
-    } else {
-      turns.add(message).forEach(this::begin);
-    }
-    return this;
-  }
-
-  /** Begins a conditional write, unless the range has got other owners since it was numbered. */
-  private void begin(Lead turn) {
-    ActorRef<Command> self = getContext().getSelf();
-    Consumer<Outcome> done =
-        outcome -> {
-          self.tell(new TurnEnded(turn));
-          if (outcome == ConditionalCoordinator.FOR_NEXT_LEADER) {
-            turn.request().refer(null);
-          } else {
-            turn.request().answer(outcome);
-          }
-        };
-    Route route = shared.routes().of(turn.key());
-    if (route.epoch() != turn.turn().epoch() || !route.isOwner(shared.self())) {
-      admission.leave(1);
-      done.accept(ConditionalCoordinator.FOR_NEXT_LEADER);
-      return;
-    }
-    start(
-        Caller.THIS_NODE,
-        turn.request().deadlineNanos(),
-        done,
-        running -> ConditionalCoordinator.create(shared, turn, route, running));
-  }
-
-  private Behavior<Command> onTurnEnded(TurnEnded message) {
-    turns.ended(message.turn()).forEach(this::begin);
-    return this;
-  }
-
-  /**
-   * Answers queued writes that get no turn; nothing was done for them.
-   *
-   * @return whether there were any
-   */
-  private boolean answerTurns(Predicate<Lead> isOver) {
-    List<Lead> taken = turns.take(isOver);
-    for (Lead turn : taken) {
-      admission.leave(1);
-      if (turn.cameLate()) {
-        turn.request().refer(null);
-      } else {
-        turn.request().answer(WriteOutcomes.turnNotCome(shared.routes().of(turn.key())));
-      }
-    }
-    return !taken.isEmpty();
   }
 
   private Behavior<Command> onSettle(Settle message) {
@@ -378,12 +287,9 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
     for (RunningRequest one : due) {
       run(one, () -> one.on(Coordinator.Wake.INSTANCE));
     }
-    if (answerTurns(turn -> turn.request().isLate(now))) {
-      turns.next().forEach(this::begin);
-    }
     settle();
-    if (!running.isEmpty()) { // a queued write always waits for a running one
-      sweepAfter(turns.waiting() > 0 || !settling.isEmpty() ? SWEEP_NANOS : nanosToNextAlarm());
+    if (!running.isEmpty()) {
+      sweepAfter(settling.isEmpty() ? nanosToNextAlarm() : SWEEP_NANOS);
     }
     return this;
   }
@@ -400,7 +306,7 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   }
 
   private Behavior<Command> onEnd() {
-    answerTurns(all -> true);
+
     running.forEach(this::abort);
     settle();
     admission.leave(running.size() - lingering);

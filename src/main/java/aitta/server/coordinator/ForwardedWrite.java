@@ -5,6 +5,7 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.server.peer.PeerMessage;
+import aitta.server.replica.RangeReplica;
 import aitta.server.replica.WaitingWrite;
 import java.util.concurrent.TimeUnit;
 
@@ -60,22 +61,15 @@ final class ForwardedWrite extends WriteCoordinator {
   /** Has a version prepared. If this node is no owner any more, its replica refuses that. */
   @Override
   void assign(ClientContext replaced) {
-    if (request.adds() && !replaced.context().isEmpty()) { // it is done, and only has to be newer
-      assignAsOwner(replaced, null, true);
-      return;
-    }
     approved = null;
-    assignAsOwner(replaced, null, false);
+    assignAsOwner(replaced, RangeReplica.Mode.Prepare.INSTANCE);
   }
 
-  /**
-   * Asks the forwarding node to approve each new version. An addition needs approval only once, as
-   * it adds the same whatever the number is by now.
-   */
+  /** Asks the forwarding node to approve each new version. */
   @Override
   Coordinator assigned(AssignedVersion version) {
-    if (approved != null && (request.adds() || approved.dot().equals(version.dot()))) {
-      return assigned(version, !request.replacesAll());
+    if (approved != null && approved.dot().equals(version.dot())) {
+      return assigned(version, true);
     }
     prepared = version;
     Context made = Context.ofDot(version.dot());
@@ -87,12 +81,11 @@ final class ForwardedWrite extends WriteCoordinator {
 
   /**
    * A node that is no owner any more hands the write back: the forwarding node knows the versions
-   * made here, and the next owner's version replaces them. Not so an addition, which would count
-   * twice.
+   * made here, and the next owner's version replaces them.
    */
   @Override
   boolean mayHandBack(WaitingWrite.Refused refused) {
-    return refused.reason() == PeerMessage.Reason.NOT_OWNER && !request.adds();
+    return refused.reason() == PeerMessage.Reason.NOT_OWNER;
   }
 
   @Override
@@ -108,15 +101,12 @@ final class ForwardedWrite extends WriteCoordinator {
     if (now() - assignUntil >= 0) {
       return refuse(PeerMessage.Reason.LATE);
     }
-    if (request.replacesAll() && !request.prolongsObject() || !isOwner()) {
+    if (request.replacesAll() || !isOwner()) {
       return assigned(approved, false);
     }
     // If the key has changed, the replica prepares another version, which is asked for again.
-    if (request.adds()) {
-      assignAsOwner(ClientContext.NOTHING, null, true);
-    } else {
-      assignAsOwner(ClientContext.of(approved.superseded()), approved, !request.replacesAll());
-    }
+    assignAsOwner(
+        ClientContext.of(approved.superseded()), new RangeReplica.Mode.StorePrepared(approved));
     return this;
   }
 

@@ -10,11 +10,9 @@ import aitta.server.peer.PeerMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
- * Has a request on a strong bucket, or a conditional write, answered by the leader of its range,
- * whichever owner that is.
+ * Has a request on a strong bucket answered by the leader of its range, whichever owner that is.
  *
  * <pre>
  * Asking ── refused ──▶ Pausing ── its time is over ──▶ Asking
@@ -23,8 +21,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>A write goes to another owner only if the last one has surely not done it: one whose answer is
  * lost may be decided, and would be done twice. What only reads may ask anybody again, and so may
- * commands, which have a {@link Request.Place} by which the next leader knows them. In eventual
- * buckets a leader asks back before it writes, and does nothing without an answer.
+ * commands, which have a {@link Request.Place} by which the next leader knows them.
  */
 final class LeaderCoordinator implements Coordinator {
   /** Time without an answer after which the others are told that the leader may be gone. */
@@ -48,20 +45,14 @@ final class LeaderCoordinator implements Coordinator {
   private final boolean hasPlace; // by which leaders recognize a repetition, see Request.Place
   private final RequestTrace trace;
   private final RunningRequest running;
-  private final UnaryOperator<Outcome> translate;
   private final Search search = new Search();
   private Phase phase;
   private long id; // of the last question, or a repeated refusal would pass for one of the next
   private long deadlineNanos;
   private boolean isRepeated; // as the first question, or its answer, may be lost
-  private boolean mayBeDone; // by the owner that is asked
   private boolean isClosed;
 
-  private LeaderCoordinator(
-      CoordinatorContext shared,
-      Request request,
-      RunningRequest running,
-      UnaryOperator<Outcome> translate) {
+  LeaderCoordinator(CoordinatorContext shared, Request request, RunningRequest running) {
     this.shared = shared;
     this.isChange = request instanceof Request.RunCommands && !request.isRead();
     this.hasPlace = isChange && ((Request.RunCommands) request).waiter() == null;
@@ -70,24 +61,7 @@ final class LeaderCoordinator implements Coordinator {
     this.deadlineNanos = running.deadlineNanos();
     this.trace = running.caller().trace();
     this.running = running;
-    this.translate = translate;
-    this.mayBeDone = !request.mayRepeat() && shared.buckets().isStrong(request.key().bucket());
     ask(null);
-  }
-
-  static Coordinator create(CoordinatorContext shared, Request request, RunningRequest running) {
-    return create(shared, request, running, outcome -> outcome);
-  }
-
-  /**
-   * @param translate makes the client's outcome of the leader's
-   */
-  static Coordinator create(
-      CoordinatorContext shared,
-      Request request,
-      RunningRequest running,
-      UnaryOperator<Outcome> translate) {
-    return new LeaderCoordinator(shared, request, running, translate);
   }
 
   /**
@@ -134,7 +108,7 @@ final class LeaderCoordinator implements Coordinator {
 
   /** Whether nothing is done twice if another owner is asked, too. */
   private boolean mayAskAnother() {
-    return hasPlace || !mayBeDone;
+    return request.mayRepeat();
   }
 
   private void wakeAfter(long time) {
@@ -149,16 +123,13 @@ final class LeaderCoordinator implements Coordinator {
     trace.add("answer of", from);
     shared.health().answeredAsLeader(from, shared.clock().nanos());
     if (reply.id() != id) {
-      onEarlierLeader(from, reply); // it came while another owner was asked
-    } else if (reply instanceof PeerMessage.Forwarded answer) {
+      return this; // a late reply of an owner that was asked before
+    }
+    if (reply instanceof PeerMessage.Forwarded answer) {
       shared.leaders().learn(phase.route.range(), from);
       end(isRepeatedChange() ? unlessRefused(answer.outcome()) : answer.outcome());
-    } else if (reply instanceof PeerMessage.Underway underway) {
-      if (underway.back() == 0) {
-        extendDeadline();
-      } else {
-        confirmWanted(from, underway);
-      }
+    } else if (reply instanceof PeerMessage.Underway) {
+      extendDeadline();
     } else {
       shared.peers().close(id); // a question that this refusal has overtaken is void
       id = 0;
@@ -182,32 +153,11 @@ final class LeaderCoordinator implements Coordinator {
     return notMet("were asked twice, and refused it the second time" + whatWasDone(true));
   }
 
-  /** Keeps an earlier leader from doing what the next one was asked for. */
-  private void onEarlierLeader(NodeId from, PeerMessage.Reply reply) {
-    if (reply instanceof PeerMessage.Underway underway) {
-      shared.peers().tell(from, underway.unwanted());
-    }
-  }
-
   /** Waits for longer, as the leader says that the request takes it long. */
   private void extendDeadline() {
     deadlineNanos = shared.clock().nanos() + Judge.LONGEST.plus(request.timeout()).toNanos();
     if (phase instanceof Asking asking) {
       asking.suspectAtNanos = deadlineNanos;
-    }
-  }
-
-  private void confirmWanted(NodeId by, PeerMessage.Underway underway) {
-    if (running.isWanted()) {
-      mayBeDone = true;
-      shared.peers().tell(by, new PeerMessage.GoOn(underway.back()));
-      if (phase instanceof Pausing) { // else it is asked for again, and done twice
-        phase = new Asking(shared.routes().of(request.key()), by);
-        wakeAfter(CHECK_INTERVAL.toNanos());
-      }
-    } else {
-      shared.peers().tell(by, underway.unwanted());
-      end(mayBeDone ? notMet("were led by " + by + whatWasDone(true)) : WriteOutcomes.UNWANTED);
     }
   }
 
@@ -285,7 +235,7 @@ final class LeaderCoordinator implements Coordinator {
                 "were led by "
                     + asked
                     + ", which does not answer"
-                    + whatWasDone(isChange || mayBeDone)));
+                    + whatWasDone(isChange || !request.mayRepeat())));
       } else {
         wakeAfter(CHECK_INTERVAL.toNanos());
       }
@@ -336,7 +286,7 @@ final class LeaderCoordinator implements Coordinator {
 
   private void end(Outcome outcome) {
     close();
-    running.answer(translate.apply(outcome));
+    running.answer(outcome);
   }
 
   @Override

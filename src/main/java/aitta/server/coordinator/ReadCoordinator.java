@@ -1,14 +1,10 @@
 package aitta.server.coordinator;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.ReadRound;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
-import aitta.core.version.ClientView;
-import aitta.core.version.Precondition;
-import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import java.util.ArrayList;
@@ -16,7 +12,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -39,7 +34,6 @@ final class ReadCoordinator implements Coordinator {
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
   private final ReadMemory memory;
   private final List<ReadRound.Ask> waiting = new ArrayList<>(); // for memory
-  private boolean hasFields; // as an owner says
 
   private ReadCoordinator(CoordinatorContext shared, Request.Read request, RunningRequest running) {
     this.shared = shared;
@@ -95,10 +89,10 @@ final class ReadCoordinator implements Coordinator {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
     if (message.reply() instanceof PeerMessage.DataReply data) {
-      hasFields |= data.isOther();
+
       round.replied(from, data.siblings(), data.caughtUp());
     } else if (message.reply() instanceof PeerMessage.DigestReply digested) {
-      hasFields |= digested.isOther();
+
       round.replied(from, digested.digest(), digested.caughtUp());
     } else if (ReadMemory.isTooLarge(message.reply())) {
       ask(new ReadRound.Ask(from, false, true));
@@ -181,13 +175,9 @@ final class ReadCoordinator implements Coordinator {
       asking.asks().forEach(this::ask);
       return this;
     }
-    if (step instanceof ReadRound.Decide decide) {
-      return decide(decide.answered());
-    }
     if (step instanceof ReadRound.Answer answer) {
       running.answer(
-          new Outcome.ReadDone(
-              answer.merged(), answer.answered(), route.owners().size(), hasFields));
+          new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
       if (shared.clock().nanos() - running.deadlineNanos() < 0) {
         // Otherwise the process may have been paused, and tombstones of what it read be collected
         // by now.
@@ -200,37 +190,6 @@ final class ReadCoordinator implements Coordinator {
     }
     close();
     return ENDED;
-  }
-
-  /** Reads by way of a conditional write whose precondition never holds. */
-  private Coordinator decide(int answered) {
-    close();
-    Request.Write never =
-        new Request.Write(
-            request.key(),
-            null,
-            Request.Supersedes.AllKnown.INSTANCE,
-            new Precondition.Matches(Set.of()),
-            ConsistencyLevel.QUORUM,
-            true,
-            false,
-            request.timeout());
-    return LeaderCoordinator.create(
-        shared,
-        never,
-        running,
-        outcome ->
-            outcome instanceof Outcome.PreconditionFailed failed
-                ? judged(failed.current(), answered)
-                : outcome);
-  }
-
-  /** The leader sums up the fields of an object; they may have come since the owners were asked. */
-  private Outcome judged(Siblings current, int answered) {
-    boolean showsFields =
-        ClientView.of(current, false, shared.clock().millis()) == ClientView.Fields.INSTANCE;
-    Siblings row = request.key().isPart() ? current : current.with(Related.NOTHING);
-    return new Outcome.ReadDone(row, answered, route.owners().size(), hasFields || showsFields);
   }
 
   private void ask(ReadRound.Ask ask) {

@@ -7,7 +7,7 @@ import aitta.core.quorum.WriteRound;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.server.peer.PeerMessage;
-import java.util.function.LongFunction;
+import aitta.server.peer.ReplicaStatus;
 
 /**
  * Version on its way: sends it to owners, and hints to fallback nodes, as a {@link WriteRound}
@@ -21,26 +21,22 @@ final class SentVersion {
   private final Route route;
   private final AssignedVersion version;
   private final RunningRequest running;
-  private final LongFunction<PeerMessage.Question> store;
+  private final ReplicaStatus own; // of this node, reported to the other owners
   private final long stores; // id of the questions to owners
   private final long hints; // id of those to fallback nodes
 
-  /**
-   * @param store makes the question to each owner, with this id
-   */
   SentVersion(
       CoordinatorContext shared,
       Request.Write write,
       Route route,
       AssignedVersion version,
-      RunningRequest running,
-      LongFunction<PeerMessage.Question> store) {
+      RunningRequest running) {
     this.shared = shared;
     this.write = write;
     this.route = route;
     this.version = version;
     this.running = running;
-    this.store = store;
+    this.own = shared.assigner().ownReplica(route.range());
     this.stores = running.open(shared);
     this.hints = running.open(shared);
   }
@@ -54,7 +50,15 @@ final class SentVersion {
       shared.peers().ask(hint.to(), question, HINT_BUDGET_MILLIS);
     } else {
       int budget = shared.budgetMillis(running.deadlineNanos());
-      shared.peers().ask(send.to(), store.apply(stores), budget);
+      PeerMessage.Store store =
+          new PeerMessage.Store(
+              stores,
+              write.key(),
+              version.siblings(),
+              own.incarnation(),
+              own.seqNr(),
+              route.epoch());
+      shared.peers().ask(send.to(), store, budget);
     }
   }
 
@@ -78,11 +82,7 @@ final class SentVersion {
       shared.clock().observe(stored.newestTimestamp());
       shared.assigner().recordPosition(route.range(), from, stored.incarnation(), stored.seqNr());
       return new WriteRound.Stored(
-          from,
-          stored.caughtUp(),
-          stored.concurrent(),
-          stored.lacksObject(),
-          stored.newestTimestamp());
+          from, stored.caughtUp(), stored.concurrent(), stored.newestTimestamp());
     }
     if (reply instanceof PeerMessage.HintStored hint) {
       return new WriteRound.HintStored(from, hint.targets());
@@ -93,14 +93,13 @@ final class SentVersion {
   /**
    * Outcome of a write that has succeeded.
    *
-   * @param shown the version as its client is told of it
    * @param count nodes that have it on disk
    */
-  Outcome.WriteDone done(AssignedVersion shown, int count) {
+  Outcome.WriteDone done(int count) {
     return new Outcome.WriteDone(
-        shown.siblings(),
-        shown.dot(),
-        shown.siblings().seenByWriterOf(shown.dot(), shown.superseded()),
+        version.siblings(),
+        version.dot(),
+        version.siblings().seenByWriterOf(version.dot(), version.superseded()),
         count,
         route.owners().size());
   }

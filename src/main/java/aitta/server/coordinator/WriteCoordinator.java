@@ -1,8 +1,6 @@
 package aitta.server.coordinator;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ExpiryCheck;
 import aitta.core.quorum.PlainWrite;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.WriteRound;
@@ -13,7 +11,6 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.NextVersion;
 import aitta.server.hint.HintStore;
 import aitta.server.peer.PeerMessage;
-import aitta.server.peer.ReplicaStatus;
 import aitta.server.replica.RangeReplica;
 import aitta.server.replica.WaitingWrite;
 import java.util.function.Function;
@@ -28,12 +25,6 @@ class WriteCoordinator implements Coordinator {
 
   /** This write, as the replica sees it that assigns its version. */
   private final class Waiting implements WaitingWrite {
-    private final ExpiryCheck expiryCheck = write.at(now()).expiryCheck();
-
-    @Override
-    public ExpiryCheck expiryCheck() {
-      return expiryCheck;
-    }
 
     /** The client may have written something newer elsewhere since it gave this one up. */
     @Override
@@ -116,10 +107,8 @@ class WriteCoordinator implements Coordinator {
         replicate(next.version());
       } else if (step instanceof WriteStep.Assign next) {
         assign(next.replaced());
-      } else if (step instanceof WriteStep.SetTimeToLive next) {
-        askReplica(ClientContext.NOTHING, null, false, next.field());
       } else if (step instanceof WriteStep.Succeed done) {
-        running.answer(sent.done(done.version(), done.count()));
+        running.answer(sent.done(done.count()));
       } else if (step instanceof WriteStep.Fail failed) {
         running.answer(
             WriteOutcomes.notMet(write.route(), request, failed.count(), failed.catchingUp()));
@@ -127,9 +116,7 @@ class WriteCoordinator implements Coordinator {
         close();
         return ENDED;
       } else {
-        return step instanceof WriteStep.ReadRow other
-            ? read(other.row(), true)
-            : read(request.key(), false);
+        return readContext();
       }
     }
     if (!isReading()) {
@@ -145,9 +132,9 @@ class WriteCoordinator implements Coordinator {
     return write.at(now()).isReading();
   }
 
-  private Coordinator read(Key key, boolean isWhole) {
+  private Coordinator readContext() {
     closeReader();
-    reader = new ContextReader(shared, write, key, isWhole, running, assignUntil, this::isSlow);
+    reader = new ContextReader(shared, write, request.key(), running, assignUntil, this::isSlow);
     return onceContextIsRead();
   }
 
@@ -179,7 +166,7 @@ class WriteCoordinator implements Coordinator {
 
   void assign(ClientContext replaced) {
     if (isOwner()) {
-      assignAsOwner(replaced, null, true);
+      assignAsOwner(replaced, RangeReplica.Mode.Store.INSTANCE);
     } else {
       waiting = new Waiting();
       shared
@@ -189,20 +176,14 @@ class WriteCoordinator implements Coordinator {
   }
 
   /** See {@link RangeReplica.AssignVersion}. */
-  final void assignAsOwner(ClientContext replaced, AssignedVersion prepared, boolean storeNow) {
-    askReplica(replaced, prepared, storeNow, null);
-  }
-
-  private void askReplica(
-      ClientContext replaced, AssignedVersion prepared, boolean storeNow, AssignedVersion field) {
+  final void assignAsOwner(ClientContext replaced, RangeReplica.Mode mode) {
     waiting = new Waiting();
     Route route = write.route();
     shared
         .assigner()
         .assign(
             route.range(),
-            new RangeReplica.AssignVersion(
-                route.epoch(), request, replaced, prepared, storeNow, field, waiting));
+            new RangeReplica.AssignVersion(route.epoch(), request, replaced, mode, waiting));
   }
 
   @Override
@@ -211,33 +192,18 @@ class WriteCoordinator implements Coordinator {
     if (message.reply() instanceof WaitingWrite.Refused refused) {
       return refused(refused);
     }
-    if (message.reply() instanceof WaitingWrite.TimeToLiveSet set) {
-      return assigned(set.field(), false);
-    }
     NextVersion outcome = ((WaitingWrite.Assigned) message.reply()).outcome();
     if (outcome instanceof AssignedVersion version) {
       return assigned(version);
-    }
-    if (outcome == NextVersion.Expired.INSTANCE) {
-      write.at(now()).confirmExpiry();
-      return follow();
-    }
-    if (outcome instanceof NextVersion.WrongKind wrong
-        && write.at(now()).isOfOtherKind(wrong.present())) {
-      return follow();
     }
     if (write.isPreparing()) {
       running.answer(
           task.mayBeStored()
               ? WriteOutcomes.notMet(write.route(), request, 0)
-              : WriteOutcomes.ofRejected(request.key(), outcome));
+              : WriteOutcomes.ofRejected(outcome));
       return end();
     }
-    if (outcome == NextVersion.NotNeeded.INSTANCE) {
-      write.at(now()).notNeeded();
-    } else {
-      write.at(now()).notAssigned();
-    }
+    write.at(now()).notAssigned();
     return follow();
   }
 
@@ -246,8 +212,8 @@ class WriteCoordinator implements Coordinator {
     return assigned(version, true);
   }
 
-  final Coordinator assigned(AssignedVersion version, boolean storeNow) {
-    write.at(now()).assigned(version, storeNow);
+  final Coordinator assigned(AssignedVersion version, boolean isStored) {
+    write.at(now()).assigned(version, isStored);
     return follow();
   }
 
@@ -283,23 +249,7 @@ class WriteCoordinator implements Coordinator {
 
   private void replicate(AssignedVersion version) {
     closeSent();
-    Route route = write.route();
-    ReplicaStatus own = shared.assigner().ownReplica(route.range());
-    sent =
-        new SentVersion(
-            shared,
-            request,
-            route,
-            version,
-            running,
-            id ->
-                new PeerMessage.Store(
-                    id,
-                    request.key(),
-                    version.siblings(),
-                    own.incarnation(),
-                    own.seqNr(),
-                    route.epoch()));
+    sent = new SentVersion(shared, request, write.route(), version, running);
   }
 
   @Override

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Forwards a write to an owner that coordinates it: the first that can be reached, then the next if
  * that one refuses or does not answer. If no owner is left, this node coordinates as a fallback
- * node. Conditional writes go to a leader, see {@link LeaderCoordinator}.
+ * node.
  */
 final class WriteForwarder implements Coordinator {
   /**
@@ -198,6 +198,9 @@ final class WriteForwarder implements Coordinator {
 
   @Override
   public Coordinator onReplied(Replied message) {
+    if (message.reply().id() != id) {
+      return this; // a late reply to an earlier step of the request
+    }
     trace.add("answer of", message.from());
     if (message.reply() instanceof PeerMessage.Underway underway) {
       return message.from().equals(asked.owner()) && settled == null ? letWork(underway) : this;
@@ -233,7 +236,8 @@ final class WriteForwarder implements Coordinator {
    * Accepts an outcome. If another owner was asked since, that one may still assign a version,
    * which would stay beside the client's next write; so the answer waits until its deadline. A
    * successful write stays successful, whatever the other owner answers. A refusal says nothing of
-   * what the other owner does: A is slow, B is told to go on and adds, then A finds no number.
+   * what the other owner does: A is slow, B is allowed to proceed and writes, and then A finds too
+   * many siblings.
    */
   private Coordinator settle(NodeId by, Outcome outcome) {
     boolean isDone = settled instanceof Outcome.WriteDone;
@@ -268,11 +272,7 @@ final class WriteForwarder implements Coordinator {
         return end(
             mayBeDone ? WriteOutcomes.unanswered(route, write, goesOn) : WriteOutcomes.UNWANTED);
       }
-      if (write.adds()) {
-        asked = asked.until(deadlineNanos); // another owner would add a second time
-      } else {
-        task = task.after(underway.made());
-      }
+      task = task.after(underway.made());
       goesOn = asked.owner();
       shared.peers().tell(asked.owner(), new PeerMessage.GoOn(underway.back()));
     }

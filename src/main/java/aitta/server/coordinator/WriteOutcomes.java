@@ -1,6 +1,5 @@
 package aitta.server.coordinator;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
@@ -23,14 +22,9 @@ final class WriteOutcomes {
 
   private WriteOutcomes() {}
 
-  static Outcome ofRejected(Key written, NextVersion outcome) {
+  static Outcome ofRejected(NextVersion outcome) {
     if (outcome instanceof NextVersion.TooMany many) {
       return new Outcome.TooManySiblings(many.count(), many.bytes());
-    }
-    if (outcome instanceof NextVersion.WrongKind wrong) {
-      Key present = wrong.present();
-      String kind = present.isPart() ? present.kind().label() : "value";
-      return new Outcome.WrongKind(present.equals(written) ? "no number" : "a " + kind);
     }
     NextVersion.NeverAssigned never = (NextVersion.NeverAssigned) outcome;
     return new Outcome.InvalidContext(
@@ -120,13 +114,5 @@ final class WriteOutcomes {
         + owners.size()
         + " more answered, but do not count until they have caught up: "
         + owners;
-  }
-
-  static Outcome turnNotCome(Route route) {
-    return new Outcome.QuorumNotMet(
-        route.owners().size() / 2 + 1,
-        0,
-        "conditional writes of one object take turns, and its turn did not come in time; nothing"
-            + " was done");
   }
 }

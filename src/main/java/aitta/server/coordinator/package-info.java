@@ -4,8 +4,8 @@
  *
  * <p>Rounds in {@link aitta.core.quorum} decide, coordinators send. An owner coordinates a write:
  * this node if it is one, else the first that can be reached and answers; if there is none, this
- * node coordinates as a fallback node. Conditional writes go to the leader of the range's {@link
- * aitta.server.log log}; there those of one object take turns.
+ * node coordinates as a fallback node. Requests on strong buckets go to {@link
+ * aitta.server.coordinator.LeaderCoordinator} instead.
  *
  * <p>Invariants: every request ends with one {@link aitta.core.quorum.Outcome} by its timeout;
  * requests in progress are bounded; a write stays in progress after its answer until every owner

@@ -28,11 +28,7 @@ public final class ChangeSignals {
     return listener != null;
   }
 
-  /**
-   * Reports that a change can be read.
-   *
-   * @param key an object, or a field of one
-   */
+  /** Reports that a change of a key can be read. */
   public void changed(int range, Key key) {
     Listener told = listener;
     if (told != null) {

@@ -5,7 +5,6 @@ import aitta.core.model.NodeId;
 import aitta.server.replica.RowNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 
 /** Name of a hint's row: target node and key. Hints of one target are adjacent. */
 record HintId(NodeId target, Key key) {
@@ -16,16 +15,9 @@ record HintId(NodeId target, Key key) {
     return joined(prefix(target), RowNames.of(key));
   }
 
-  /** Returns the common prefix of the rows for fields of an object. */
-  static byte[] fields(NodeId target, Key object) {
-    return joined(prefix(target), RowNames.parts(object, null));
-  }
-
-  /** Returns the common prefixes of the rows for a bucket's objects, and for their fields. */
-  static List<byte[]> ofBucket(NodeId target, String bucket) {
-    byte[] objects = (bucket + '\0').getBytes(StandardCharsets.US_ASCII);
-    return List.of(
-        joined(prefix(target), objects), joined(prefix(target), RowNames.partsFrom(objects)));
+  /** Returns the common prefix of the rows for the keys of a bucket. */
+  static byte[] ofBucket(NodeId target, String bucket) {
+    return joined(prefix(target), (bucket + '\0').getBytes(StandardCharsets.US_ASCII));
   }
 
   private static byte[] joined(byte[] prefix, byte[] rest) {

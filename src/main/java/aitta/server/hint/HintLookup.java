@@ -2,18 +2,14 @@ package aitta.server.hint;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.version.Context;
 import aitta.core.version.Siblings;
 import aitta.server.peer.RangeMessage;
 import aitta.server.replica.RowNames;
-import aitta.server.storage.RowScan;
 import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -36,42 +32,14 @@ record HintLookup(RowStore store, TableId table, HintState state) {
     return row == null ? null : Hint.decode(row);
   }
 
-  /** Joins a key's siblings from the hints for these owners; those of a field with its object's. */
+  /** Joins a key's siblings from the hints for these owners. */
   static Siblings joined(Key key, List<NodeId> owners, Function<HintId, Hint> hints) {
     Siblings known = Siblings.EMPTY;
     for (NodeId owner : owners) {
       Hint hint = hints.apply(new HintId(owner, key));
       known = hint == null ? known : known.join(hint.siblings());
     }
-    return key.isPart() ? known.joinObject(joined(key.object(), owners, hints)) : known;
-  }
-
-  /** Returns the context that ends all fields of an object in the hints for these owners. */
-  Context fieldsOf(Key object, List<NodeId> owners) {
-    Context context = Context.EMPTY;
-    for (NodeId owner : owners) {
-      for (HintId id : fieldsOf(owner, object)) {
-        Hint hint = newest(id);
-        context = hint == null ? context : context.join(hint.siblings().context());
-      }
-    }
-    return context.withoutMarkers();
-  }
-
-  private Set<HintId> fieldsOf(NodeId owner, Key object) {
-    Set<HintId> found = new HashSet<>();
-    for (HintId id : state.pendingFields(object)) {
-      if (id.target().equals(owner)) {
-        found.add(id);
-      }
-    }
-    byte[] from = HintId.fields(owner, object);
-    try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
-      while (scan.next()) {
-        found.add(HintId.ofRow(scan.row()));
-      }
-    }
-    return found;
+    return known;
   }
 
   /** Counts the hints on disk for each target. */
@@ -91,14 +59,11 @@ record HintLookup(RowStore store, TableId table, HintState state) {
   boolean hasLive(String bucket, HintRows rows, long nowMillis) {
     HintRows.Visitor untilLive = (id, hint, bytes) -> !hint.siblings().hasLive(nowMillis);
     return state.targets().stream()
-        .flatMap(target -> HintId.ofBucket(target, bucket).stream())
+        .map(target -> HintId.ofBucket(target, bucket))
         .anyMatch(from -> rows.walk(from, RowNames.endOf(from), untilLive) != null);
   }
 
-  /**
-   * Finds which of the keys have a hint, for any target. One of its object counts for a field: it
-   * may prolong the life with which the field seems to have ended.
-   */
+  /** Finds which of the keys have a hint, for any target. */
   RangeMessage.HeldHints about(RangeMessage.HintsAbout question) {
     Collection<NodeId> targets = state.targets();
     List<Key> keys = question.keys();
@@ -108,14 +73,7 @@ record HintLookup(RowStore store, TableId table, HintState state) {
   }
 
   private boolean isHeld(Key key, Collection<NodeId> targets) {
-    for (NodeId target : targets) {
-      if (isHeld(new HintId(target, key))
-          || key.isPart() && isHeld(new HintId(target, key.object()))
-          || !key.isPart() && !fieldsOf(target, key).isEmpty()) { // the object has ended them
-        return true;
-      }
-    }
-    return false;
+    return targets.stream().anyMatch(target -> isHeld(new HintId(target, key)));
   }
 
   /** A deleted hint counts until its deletion is on disk. */

@@ -2,7 +2,6 @@ package aitta.server.hint;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.replica.StagedRows;
@@ -28,7 +27,6 @@ final class HintState {
   private final Map<NodeId, Long> counts = new TreeMap<>();
   private final Set<NodeId> targets = new HashSet<>();
   private final HintWriters writers = new HintWriters();
-  private final HintWriters expiryWriters = new HintWriters();
   private final long maxBytes;
   private long bytes;
 
@@ -52,11 +50,6 @@ final class HintState {
     return staging.pending(id);
   }
 
-  /** Returns the hints for fields of an object that are not on disk yet. */
-  List<HintId> pendingFields(Key object) {
-    return staging.pendingKeys(id -> id.key().isPart() && id.key().object().equals(object));
-  }
-
   boolean isFull() {
     return bytes >= maxBytes;
   }
@@ -68,7 +61,7 @@ final class HintState {
    */
   void store(HintId id, Hint current, Siblings incoming, long nowMillis) {
     boolean fresh = current == null || current.isDeleted();
-    // A field that was never written comes with its object alone, and would pass for a deletion.
+
     if (fresh ? incoming.isEmpty() : current.siblings().includes(incoming)) {
       return;
     }
@@ -96,22 +89,13 @@ final class HintState {
     bytes -= current.sizeBound();
     counts.computeIfPresent(id.target(), (target, count) -> count > 1 ? count - 1 : null);
     writers.forget(id.key());
-    expiryWriters.forget(id.key());
+
     staging.stage(id, Hint.DELETED, 64);
     return true;
   }
 
-  /** Writer ids for values and deletes. */
   HintWriters writers() {
     return writers;
-  }
-
-  /**
-   * Writer ids for the expiries of objects. Under the id of a value they could not be sent with
-   * fields, see {@link aitta.core.version.Related#ends}.
-   */
-  HintWriters expiryWriters() {
-    return expiryWriters;
   }
 
   Batch nextBatch(long maxBatchBytes) {

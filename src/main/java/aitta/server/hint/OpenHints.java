@@ -5,11 +5,8 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
-import aitta.core.version.ClientContext;
-import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
-import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -19,7 +16,6 @@ import aitta.server.replica.VersionAssignment;
 import aitta.server.replica.WaitingWrite;
 import aitta.server.storage.StorageException;
 import aitta.server.storage.TableMark;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -151,22 +147,11 @@ final class OpenHints {
       waiting.assigned(new WaitingWrite.Refused(Reason.LATE, "hints"));
       return;
     }
-    boolean endsFields = !key.isPart() && write.replacesAll();
-    Context fields = endsFields ? lookup.fieldsOf(key, message.owners()) : Context.EMPTY;
-    ClientContext replaced = message.replaced().join(ClientContext.of(fields));
-    HintWriters writers = write.givesTimeToLive() ? state.expiryWriters() : state.writers();
+    HintWriters writers = state.writers();
+    long writer = writers.of(key, current, Dot.drawWriter(setup.random()));
     NextVersion outcome =
-        VersionAssignment.withExpiry(
-            write,
-            current,
-            write.untilMillis(),
-            now,
-            until -> updateExpiry(key.object(), message.owners(), until, above, now),
-            own -> {
-              long writer = writers.of(key, own, Dot.drawWriter(setup.random()));
-              return VersionAssignment.onFallback(
-                  writer, own, write, replaced, above, now, setup.limits().ofKey());
-            });
+        VersionAssignment.onFallback(
+            writer, current, write, message.replaced(), above, now, setup.limits().ofKey());
     waiting.assigned(new WaitingWrite.Assigned(outcome));
     if (outcome instanceof AssignedVersion assigned) {
       writers.assigned(key, assigned.dot());
@@ -174,21 +159,6 @@ final class OpenHints {
       PeerMessage.HintStored stored = new PeerMessage.HintStored(0, Set.copyOf(message.owners()));
       store(key, assigned.siblings(), stored, waiting::stored);
     }
-  }
-
-  /** Brings the expiry in the hints for an object up to date, and returns its siblings. */
-  private Siblings updateExpiry(Key object, List<NodeId> owners, long until, long above, long now) {
-    Siblings before = HintLookup.joined(object, owners, lookup::newest);
-    long writer = state.expiryWriters().of(object, before, Dot.drawWriter(setup.random()));
-    long[] last = {before.context().highestOf(writer)};
-    Siblings row =
-        ObjectLife.updated(before, before, () -> new Dot(writer, ++last[0]), until, above, now);
-    if (row != before) {
-      state.expiryWriters().assigned(object, new Dot(writer, last[0]));
-      PeerMessage.HintStored stored = new PeerMessage.HintStored(0, Set.copyOf(owners));
-      store(object, row, stored, reply -> {}); // it is also sent with the field
-    }
-    return row;
   }
 
   // Storing and deleting

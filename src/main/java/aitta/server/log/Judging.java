@@ -2,7 +2,6 @@ package aitta.server.log;
 
 import aitta.core.log.Position;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.LeaderTurn;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.EntryEffects;
@@ -51,15 +50,9 @@ final class Judging {
   /** Have this node confirmed as the leader. */
   record Confirm(long read) implements Step {}
 
-  /** Have this node elected again: it has numbered all conditional writes that it may. */
-  enum BeginTerm implements Step {
-    INSTANCE
-  }
-
   private final NodeId self;
   private final Judge judge;
   private final PendingAnswers pending;
-  private final ConditionalWrites conditions;
   private final AllOrNothing whole;
   private final AtMostOnce once;
   private final Cleaning cleaning;
@@ -68,12 +61,10 @@ final class Judging {
   private final NodeClock clock;
   private final LongSupplier terms;
   private final Consumer<LogReplica.Command> log;
-  private final Deque<LogRequest> conditional = new ArrayDeque<>(); // of eventual buckets
   private final Deque<LogRequest> waiting = new ArrayDeque<>();
   private final Deque<LogRequest> held = new ArrayDeque<>(); // behind those who came before
   private LogRequest slow; // which takes too long for this thread; null for none
   private LongRun aside; // null for none
-  private LeaderTurn lastTurn = new LeaderTurn(0, 0, 1); // of a conditional write
   private long termOfChanges; // the last in which this node has changed something
 
   /**
@@ -101,7 +92,7 @@ final class Judging {
     this.terms = terms;
     this.judge = shared.judge();
     this.pending = pending;
-    this.conditions = shared.conditions();
+
     this.waiters =
         new Waiters(
             shared.self(),
@@ -112,9 +103,7 @@ final class Judging {
   }
 
   void add(LogRequest request) {
-    if (conditions.has(request.request())) {
-      conditional.add(request);
-    } else if (aside == null || !aside.answers(request)) {
+    if (aside == null || !aside.answers(request)) {
       waiting.add(request);
     }
     if (request.from() != null) {
@@ -155,7 +144,7 @@ final class Judging {
   /** Whether there is something to run. */
   boolean isWaiting() {
     boolean isFree = aside == null && (!waiting.isEmpty() || cleaning.isDue() || waiters.isReady());
-    return isFree || !conditional.isEmpty() || aside != null && aside.hasEnded();
+    return isFree || aside != null && aside.hasEnded();
   }
 
   /** Whether a request runs in a thread of its own, so that others may have to be refused. */
@@ -218,7 +207,7 @@ final class Judging {
 
   /** Number of requests that are not answered yet. */
   int open() {
-    int open = conditional.size() + waiting.size() + held.size() + pending.count();
+    int open = waiting.size() + held.size() + pending.count();
     return aside == null ? open : open + 1;
   }
 
@@ -227,7 +216,7 @@ final class Judging {
    * still, a request can seem late that has just been sent, and is asked again.
    */
   void forget(long nowNanos) {
-    for (Deque<LogRequest> requests : List.of(conditional, waiting, held)) {
+    for (Deque<LogRequest> requests : List.of(waiting, held)) {
       requests.removeIf(
           request -> {
             boolean isLate = request.isLate(nowNanos);
@@ -249,9 +238,6 @@ final class Judging {
    * @return null if there is nothing to do
    */
   Step run(Position turn, DecidedRows rows, long millis) {
-    if (!begin(turn)) {
-      return BeginTerm.INSTANCE;
-    }
     if (aside == null && slow != null && slow == waiting.peek()) {
       aside = LongRun.begin(waiting.remove(), turn, rows.copy(), millis, judge, whole, log);
       slow = null;
@@ -345,24 +331,6 @@ final class Judging {
     waiters.serve(objects, (served, outcome) -> answers.add(answer(served, outcome, objects)));
   }
 
-  /**
-   * Begins the conditional writes of eventual buckets, which wait for no entry.
-   *
-   * @return false if too many were begun in this term
-   */
-  private boolean begin(Position turn) {
-    while (!conditional.isEmpty()) {
-      boolean isSameTerm = turn.term() == lastTurn.term();
-      if (isSameTerm && lastTurn.write() == LeaderTurn.MAX_WRITES) {
-        return false;
-      }
-      long write = isSameTerm ? lastTurn.write() + 1 : 1;
-      lastTurn = new LeaderTurn(turn.epoch(), turn.term(), write);
-      conditions.begin(conditional.remove(), lastTurn, clock.nanos());
-    }
-    return true;
-  }
-
   /** Deletes what has ended, as soon as there is a turn. */
   void clean() {
     cleaning.wake();
@@ -381,8 +349,6 @@ final class Judging {
 
   /** Sends all that waits to another leader. */
   void refer(NodeId leader) {
-    conditional.forEach(request -> request.refer(leader));
-    conditional.clear();
     waiting.forEach(request -> request.refer(leader));
     waiting.clear();
     held.forEach(request -> request.refer(leader));

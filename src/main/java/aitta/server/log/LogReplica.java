@@ -44,7 +44,6 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
           Reach,
           Doubt,
           Learn,
-          Guard,
           Serve,
           Apply,
           Follow,
@@ -68,14 +67,6 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
 
   /** Reports that the range has new owners. */
   public record Learn(Members members) implements Command {}
-
-  /**
-   * Asks whether this owner serves the leader of a term, and no earlier one ever again.
-   *
-   * @param isServed called on the log's thread: what it sends to the replica at once, the replica
-   *     has before this owner serves a later leader
-   */
-  public record Guard(int epoch, long term, Consumer<Boolean> isServed) implements Command {}
 
   /** A question for a part of the objects. */
   public record Serve(
@@ -252,8 +243,6 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       if (message instanceof LogRequest && !timers.isTimerActive(Due.REFUSE)) {
         timers.startSingleTimer(Due.REFUSE, REPLAY);
       }
-    } else if (message instanceof Guard guard) {
-      guard.isServed().accept(false);
     }
   }
 

@@ -31,14 +31,6 @@ public record LogRequest(
     reply.accept(new PeerMessage.Forwarded(id, outcome));
   }
 
-  /**
-   * Asks whether to go on: the answer to {@code back} is a {@link PeerMessage.GoOn}, or a refusal
-   * if nobody waits any more.
-   */
-  public void askBack(long back) {
-    reply.accept(new PeerMessage.Underway(id, back, ClientContext.NOTHING));
-  }
-
   /** Tells that it takes longer than others may: up to {@link Judge#LONGEST} from now on. */
   void announce() {
     reply.accept(new PeerMessage.Underway(id, 0, ClientContext.NOTHING));

@@ -20,7 +20,6 @@ import java.util.random.RandomGenerator;
  *
  * @param members owners of a range in its newest epoch that this node knows
  * @param judge runs requests where this node leads
- * @param conditions carries out conditional writes of eventual buckets where this node leads
  * @param lost logs that may have forgotten something
  * @param states told by each log how it is
  * @param room for entries, and on the disk
@@ -37,7 +36,6 @@ public record LogSetup(
     RandomGenerator random,
     IntFunction<Members> members,
     Judge judge,
-    ConditionalWrites conditions,
     LostLogs lost,
     LogStates states,
     LogRoom room,

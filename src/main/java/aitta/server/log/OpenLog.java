@@ -150,8 +150,6 @@ final class OpenLog {
       tell(Fact.Signal.TICK);
     } else if (message == LogReplica.Due.APPLY) {
       writes.apply();
-    } else if (message instanceof LogReplica.Guard guard) {
-      guard.isServed().accept(log.serves(guard.epoch(), guard.term()));
     } else if (message instanceof LogReplica.Learn learn) {
       tell(new Fact.Reconfigured(learn.members()));
     } else if (message instanceof LogReplica.Serve serve) {
@@ -313,8 +311,6 @@ final class OpenLog {
       tell(new Fact.Propose(decide.at(), new Change(decide.effects())));
     } else if (step instanceof Judging.Confirm confirm) {
       tell(new Fact.Read(confirm.read()));
-    } else if (step == Judging.BeginTerm.INSTANCE) {
-      tell(Fact.Signal.BEGIN_TERM);
     }
   }
 

@@ -117,11 +117,6 @@ public record RangeLogs(
     }
   }
 
-  /** Asks the log of a range, see {@link LogReplica.Guard}. */
-  public void guard(int range, int epoch, long term, Consumer<Boolean> isServed) {
-    tell(range, new LogReplica.Guard(epoch, term, isServed));
-  }
-
   /**
    * Finds out which ranges this node leads now, and has everything in their tables that was
    * acknowledged before.

@@ -7,9 +7,6 @@
  * leads, {@link aitta.server.log.Judging} runs all that waits, one after the other, and what they
  * change becomes one entry. The more there is to do, the cheaper each request.
  *
- * <p>A leader also carries out the conditional writes of eventual buckets. They are in no entry: it
- * reads and writes the replicas, and these take that from the leader of the newest term alone.
- *
  * <p>Invariants:
  *
  * <ul>

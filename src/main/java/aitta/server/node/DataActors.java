@@ -13,7 +13,6 @@ import aitta.server.config.Settings;
 import aitta.server.coordinator.Caller;
 import aitta.server.coordinator.CoordinatorContext.ServedBuckets;
 import aitta.server.coordinator.Explanation;
-import aitta.server.coordinator.LedWrites;
 import aitta.server.handoff.orphan.Reimporter;
 import aitta.server.http.backend.NodeReply;
 import aitta.server.log.LogStatistics;
@@ -118,15 +117,7 @@ final class DataActors {
     lostLogs = storage.lostLogs(owners);
     logs =
         LogPlane.start(
-            guardian,
-            node,
-            shared,
-            storage,
-            channels,
-            lostLogs,
-            logStatistics,
-            new LedWrites(this::isStrong, write -> coordination().pool().tell(write)),
-            local.signals());
+            guardian, node, shared, storage, channels, lostLogs, logStatistics, local.signals());
     replay = new StartupReplay(system, owners, local, logs, logTables);
     coordination =
         new Coordination(guardian, settings, shared, routes, local.router(), served(), throttling);

@@ -12,7 +12,6 @@ import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
 import aitta.server.replica.RangeReplica;
 import aitta.server.throttle.ServedTransfers;
-import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -78,19 +77,6 @@ public final class LocalAnswers implements LocalHandlers {
         parts.asked.run();
       }
       parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, reply));
-    } else if (question instanceof PeerMessage.OfLeader led) {
-      int range = led.question().key().range(parts.ranges);
-      parts.logs.guard(
-          range,
-          led.question().epoch(),
-          led.term(),
-          isServed -> {
-            if (isServed) {
-              parts.replicas.ask(range, new RangeReplica.Answer(from, led, deadlineNanos, reply));
-            } else {
-              reply.accept(new PeerMessage.LeaderIs(led.id(), List.of()));
-            }
-          });
     } else if (question instanceof PeerMessage.Forward forward) {
       parts.coordinators.accept(new Coordinators.Accept(forward, deadlineNanos, reply));
     } else if (parts.logs.answer(from, question, deadlineNanos, reply)) {

@@ -12,7 +12,6 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RequestJudge;
 import aitta.core.version.Dot;
 import aitta.server.feed.ChangeSignals;
-import aitta.server.log.ConditionalWrites;
 import aitta.server.log.Judge;
 import aitta.server.log.LogReplica;
 import aitta.server.log.LogRoom;
@@ -83,7 +82,6 @@ final class LogPlane {
       Channels channels,
       LostLogs lost,
       LogStatistics statistics,
-      ConditionalWrites conditions,
       ChangeSignals signals) {
     LogStates states = new LogStates();
     CommandJudge commands = new CommandJudge(shared.random(), new LuaScripts(), Judge.LONGEST);
@@ -96,7 +94,6 @@ final class LogPlane {
             shared.random(),
             range -> LogSetup.membersOf(shared.owners(), range),
             new ForAll(commands, channels),
-            conditions,
             lost,
             states,
             new LogRoom(

@@ -9,10 +9,8 @@ import aitta.core.quorum.Request;
 import aitta.core.ring.Acceptor;
 import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 import aitta.core.ring.ProposalNumber;
-import aitta.core.version.Additions;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;
-import aitta.core.version.ObjectEnd;
 import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
@@ -34,8 +32,6 @@ public final class ColdFormat {
           entry("leader-is", PeerMessage.LeaderIs.class),
           entry("fetch-objects", PeerMessage.FetchObjects.class),
           entry("objects", PeerMessage.Objects.class),
-          entry("fetch-parts", PeerMessage.FetchParts.class),
-          entry("parts", PeerMessage.PartsReply.class),
           entry("greet", PeerMessage.Greet.class),
           entry("greeted", PeerMessage.Greeted.class),
           entry("report", NodeReport.class),
@@ -139,7 +135,6 @@ public final class ColdFormat {
           .compact(Siblings.class, SiblingsFormat::write, SiblingsFormat::read)
           .compact(Digest.class, Digest::writeTo, Digest::readFrom)
           .compact(Context.class, Context::writeTo, Context::readFrom)
-          .compact(Additions.class, Additions::writeTo, Additions::readFrom)
           .compact(
               Duration.class,
               (time, out) -> out.putVarint(time.toMillis()),
@@ -149,8 +144,6 @@ public final class ColdFormat {
           .nullable(Precondition.class)
           .nullable(Request.Content.class)
           .nullable(ProposalNumber.class)
-          .nullable(Additions.class)
-          .nullable(ObjectEnd.Ended.class)
           .named(PeerMessage.class, MESSAGES)
           .named(Acceptor.Reply.class, VOTES)
           .named(Outcome.class, OUTCOMES)

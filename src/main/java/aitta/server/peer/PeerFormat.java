@@ -10,7 +10,6 @@ import aitta.core.quorum.Outcome;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;
-import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +21,7 @@ import java.util.Map;
  * Encodes {@link Envelope}s. Messages for reads and writes of objects have a compact format; all
  * others use {@link ColdFormat}.
  *
- * <p>Format 1: version byte, sender, start, sent time and budget as varints, kind byte, id,
+ * <p>Format 2: version byte, sender, start, sent time and budget as varints, kind byte, id,
  * components. Kinds from 64 on are replies. The components that a message cannot do without come
  * first; the others may be missing at the end, see {@link aitta.core.codec}.
  *
@@ -30,7 +29,7 @@ import java.util.Map;
  * refusal, and a reply becomes one.
  */
 public final class PeerFormat {
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
   private static final int COLD_QUESTION = 0;
   private static final int FIRST_REPLY = 64;
   private static final int COLD_REPLY = FIRST_REPLY;
@@ -82,9 +81,6 @@ public final class PeerFormat {
       out.putLong(store.incarnation()).putVarint(store.seqNr()).putVarint(store.epoch());
     } else if (message instanceof PeerMessage.FetchContext fetch) {
       writeKey(fetch.key(), start(out, 7, fetch)).putVarint(fetch.epoch());
-      out.putByte(fetch.whole() ? 1 : 0);
-    } else if (message instanceof PeerMessage.OfLeader led) {
-      writeQuestion(led.question(), start(out, 3, led).putVarint(led.term()));
     } else if (message instanceof PeerMessage.FetchHint fetch) {
       writeNodes(fetch.owners(), writeKey(fetch.key(), start(out, 5, fetch)));
       out.putByte(fetch.full() ? 1 : 0);
@@ -105,16 +101,15 @@ public final class PeerFormat {
       start(out, 74, forwarded).putBytes(done.reply());
     } else if (message instanceof PeerMessage.DataReply data) {
       SiblingsFormat.write(data.siblings(), start(out, 65, data));
-      out.putByte(flags(data.caughtUp(), data.isOther()));
+      out.putByte(data.caughtUp() ? 1 : 0);
     } else if (message instanceof PeerMessage.DigestReply reply) {
       reply.digest().writeTo(start(out, 66, reply));
-      out.putByte(flags(reply.caughtUp(), reply.isOther()));
-      if (reply.digest().object() != null) {
-        reply.digest().object().writeTo(out.putByte(1));
-      }
+      out.putByte(reply.caughtUp() ? 1 : 0);
+    } else if (message instanceof PeerMessage.ContextReply reply) {
+      writeContext(reply.context(), start(out, 69, reply)).putByte(reply.caughtUp() ? 1 : 0);
     } else if (message instanceof PeerMessage.Stored stored) {
       start(out, 67, stored).putLong(stored.newestTimestamp());
-      out.putByte(flags(stored.caughtUp(), stored.concurrent()) | (stored.lacksObject() ? 4 : 0))
+      out.putByte((stored.caughtUp() ? 1 : 0) | (stored.concurrent() ? 2 : 0))
           .putLong(stored.incarnation())
           .putVarint(stored.seqNr());
     } else if (message instanceof PeerMessage.HintStored stored) {
@@ -122,15 +117,20 @@ public final class PeerFormat {
     } else if (message instanceof PeerMessage.Refused refused) {
       start(out, 70, refused).putByte(refused.reason().ordinal()).putString(refused.detail());
     } else if (message instanceof PeerMessage.Underway underway) {
-      start(out, 72, underway).putVarint(underway.back()).putLong(underway.made().timestamp());
-      underway.made().context().writeTo(out);
+      writeContext(underway.made(), start(out, 72, underway).putVarint(underway.back()));
     } else {
       start(out, 71, message); // GoOn
     }
   }
 
-  private static int flags(boolean caughtUp, boolean other) {
-    return (caughtUp ? 1 : 0) | (other ? 2 : 0);
+  private static Output writeContext(ClientContext context, Output out) {
+    context.context().writeTo(out.putLong(context.timestamp()));
+    return out;
+  }
+
+  private static ClientContext readContext(Input in) {
+    long timestamp = in.getLong();
+    return new ClientContext(Context.readFrom(in), timestamp);
   }
 
   private static Output start(Output out, int kind, PeerMessage message) {
@@ -182,12 +182,6 @@ public final class PeerFormat {
             in.optional().getLong(),
             in.getVarint(),
             intOf(in));
-      case 3:
-        long term = in.getVarint();
-        if (readQuestion(in.getByte(), in.getVarint(), in) instanceof PeerMessage.OfReplica led) {
-          return new PeerMessage.OfLeader(term, led);
-        }
-        throw new MalformedException("a leader's question that is for no replica");
       case 5:
         return new PeerMessage.FetchHint(
             id, readKey(in), readNodes(in), in.optional().getByte() == 1);
@@ -195,8 +189,7 @@ public final class PeerFormat {
         return new PeerMessage.StoreHint(
             id, readKey(in), new HashSet<>(readNodes(in)), SiblingsFormat.read(in));
       case 7:
-        return new PeerMessage.FetchContext(
-            id, readKey(in), intOf(in.optional()), in.getByte() == 1);
+        return new PeerMessage.FetchContext(id, readKey(in), intOf(in.optional()));
       case 8:
         return new PeerMessage.AskLeader(id, intOf(in), RequestFormat.read(in));
       case 9:
@@ -209,32 +202,26 @@ public final class PeerFormat {
   private static PeerMessage readReply(int kind, long id, Input in) {
     switch (kind) {
       case 65:
-        Siblings siblings = SiblingsFormat.read(in);
-        int ofData = in.optional().getByte();
-        return new PeerMessage.DataReply(id, siblings, (ofData & 1) != 0, (ofData & 2) != 0);
+        return new PeerMessage.DataReply(id, SiblingsFormat.read(in), in.optional().getByte() == 1);
       case 66:
-        Digest digest = Digest.readFrom(in);
-        int ofDigest = in.optional().getByte();
-        Digest whole = in.getByte() == 1 ? digest.withObject(Digest.readFrom(in)) : digest;
-        return new PeerMessage.DigestReply(id, whole, (ofDigest & 1) != 0, (ofDigest & 2) != 0);
+        return new PeerMessage.DigestReply(id, Digest.readFrom(in), in.optional().getByte() == 1);
       case 67:
         long newest = in.getLong();
         int flags = in.getByte();
         long incarnation = in.getLong();
         long seqNr = in.getVarint();
         return new PeerMessage.Stored(
-            id, newest, (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0, incarnation, seqNr);
+            id, newest, (flags & 1) != 0, (flags & 2) != 0, incarnation, seqNr);
       case 68:
         return new PeerMessage.HintStored(id, new HashSet<>(readNodes(in)));
+      case 69:
+        return new PeerMessage.ContextReply(id, readContext(in), in.optional().getByte() == 1);
       case 70:
         return new PeerMessage.Refused(id, reason(in.getByte()), in.optional().getString());
       case 71:
         return new PeerMessage.GoOn(id);
       case 72:
-        long back = in.getVarint();
-        long timestamp = in.getLong();
-        ClientContext made = new ClientContext(Context.readFrom(in), timestamp);
-        return new PeerMessage.Underway(id, back, made);
+        return new PeerMessage.Underway(id, in.getVarint(), readContext(in));
       case 74:
         return new PeerMessage.Forwarded(id, new Outcome.CommandsDone(in.getBytes()));
       default:

@@ -3,8 +3,6 @@ package aitta.server.peer;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartPage;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Digest;
@@ -22,7 +20,6 @@ public sealed interface PeerMessage {
   /** Question or request of one node to another. */
   sealed interface Question extends PeerMessage
       permits OfReplica,
-          OfLeader,
           OfHints,
           Forward,
           OfLog,
@@ -43,7 +40,7 @@ public sealed interface PeerMessage {
   sealed interface Reply extends PeerMessage
       permits DataReply,
           DigestReply,
-          PartsReply,
+          ContextReply,
           Stored,
           HintStored,
           Underway,
@@ -118,37 +115,18 @@ public sealed interface PeerMessage {
      * @param caughtUp whether the replica has caught up
      */
     public Reply answer(Siblings stored, boolean caughtUp) {
-      return answer(stored, caughtUp, false);
-    }
-
-    /**
-     * @param isOther see {@link DataReply}
-     */
-    public Reply answer(Siblings stored, boolean caughtUp, boolean isOther) {
       return maxBytes > 0 && stored.valueBytes() <= maxBytes
-          ? new DataReply(id, stored, caughtUp, isOther)
-          : new DigestReply(id, stored.digest(), caughtUp, isOther);
+          ? new DataReply(id, stored, caughtUp)
+          : new DigestReply(id, stored.digest(), caughtUp);
     }
   }
 
-  /**
-   * Asks an owner for the context of a key with that of all its parts, which a plain overwrite
-   * replaces. The answer is a {@link DigestReply}.
-   *
-   * @param whole whether to send the siblings, too, to judge a condition on the object with its
-   *     fields: a {@link DataReply}
-   */
-  record FetchContext(long id, Key key, int epoch, boolean whole) implements OfReplica {}
-
-  /**
-   * Asks an owner for fields of an object.
-   *
-   * @param parts rows of fields, or of the object; empty for a page of {@code range}
-   */
-  record FetchParts(long id, Key key, PartRange range, List<Key> parts, int epoch)
-      implements OfReplica {
-    public FetchParts {
-      parts = List.copyOf(parts);
+  /** Asks an owner what a plain overwrite of a key has to replace. */
+  record FetchContext(long id, Key key, int epoch) implements OfReplica {
+    /** Makes the reply from what is stored. */
+    public ContextReply answer(Siblings stored, boolean caughtUp) {
+      return new ContextReply(
+          id, new ClientContext(stored.context(), stored.highestTimestamp()), caughtUp);
     }
   }
 
@@ -167,20 +145,6 @@ public sealed interface PeerMessage {
 
     public Store(long id, Key key, Siblings siblings) {
       this(id, key, siblings, ANY_EPOCH);
-    }
-  }
-
-  /**
-   * Question of the leader of a range, for a conditional write. Only an owner that serves this
-   * leader, and no earlier one ever again, passes it to its replica; else the reply is {@link
-   * LeaderIs}.
-   *
-   * @param term of the leader, in the epoch of the question
-   */
-  record OfLeader(long term, OfReplica question) implements Question {
-    @Override
-    public long id() {
-      return question.id();
     }
   }
 
@@ -227,24 +191,14 @@ public sealed interface PeerMessage {
    * Siblings that a node has of a key.
    *
    * @param caughtUp whether strict reads may count the reply
-   * @param isOther whether the object is of another kind than the key: it has live fields in place
-   *     of a value, or something in place of a field of this kind
    */
-  record DataReply(long id, Siblings siblings, boolean caughtUp, boolean isOther) implements Reply {
-    public DataReply(long id, Siblings siblings, boolean caughtUp) {
-      this(id, siblings, caughtUp, false);
-    }
-  }
+  record DataReply(long id, Siblings siblings, boolean caughtUp) implements Reply {}
 
   /** Digest of the siblings that a node has of a key; otherwise as {@link DataReply}. */
-  record DigestReply(long id, Digest digest, boolean caughtUp, boolean isOther) implements Reply {
-    public DigestReply(long id, Digest digest, boolean caughtUp) {
-      this(id, digest, caughtUp, false);
-    }
-  }
+  record DigestReply(long id, Digest digest, boolean caughtUp) implements Reply {}
 
-  /** Parts of an object that an owner has, as asked for by {@link FetchParts}. */
-  record PartsReply(long id, PartPage page, boolean caughtUp) implements Reply {}
+  /** Context and highest timestamp that an owner has of a key; otherwise as {@link DataReply}. */
+  record ContextReply(long id, ClientContext context, boolean caughtUp) implements Reply {}
 
   /**
    * Confirms that the siblings are on disk.
@@ -253,7 +207,6 @@ public sealed interface PeerMessage {
    *     policy {@code latest}; 0 for none
    * @param caughtUp whether the replica had caught up; otherwise it may miss a newer version
    * @param concurrent whether the replica has several versions of the key now
-   * @param lacksObject whether the writer of a field or an addition has missed how its object ends
    * @param incarnation replica incarnation; 0 in replies of hint stores
    * @param seqNr number of the event that made the write durable, or of a later one
    */
@@ -262,12 +215,11 @@ public sealed interface PeerMessage {
       long newestTimestamp,
       boolean caughtUp,
       boolean concurrent,
-      boolean lacksObject,
       long incarnation,
       long seqNr)
       implements Reply {
     public Stored(long id, long newestTimestamp) {
-      this(id, newestTimestamp, true, false, false, 0, 0);
+      this(id, newestTimestamp, true, false, 0, 0);
     }
   }
 
@@ -285,12 +237,7 @@ public sealed interface PeerMessage {
    * @param back id for a {@link GoOn}, without which the write is not done; 0 if it needs none
    * @param made the version that is stored then, if there is one already
    */
-  record Underway(long id, long back, ClientContext made) implements Reply {
-    /** The other answer than {@link GoOn}: the write is not to be done. */
-    public Refused unwanted() {
-      return new Refused(back, Reason.LATE, "nobody waits for the write");
-    }
-  }
+  record Underway(long id, long back, ClientContext made) implements Reply {}
 
   /**
    * Lets an owner go on with a forwarded write: the client still waits, and no other owner has got

@@ -273,8 +273,6 @@ public final class Peers {
     Handler handler = open.get(reply.id());
     if (handler != null) {
       handler.replied(from, reply);
-    } else if (reply instanceof PeerMessage.Underway underway && underway.back() != 0) {
-      tell(from, underway.unwanted()); // others may wait behind that write
     } else if (reply.id() != 0) {
       LOG.trace("Late reply from {}: {}", from, reply);
     }

@@ -292,12 +292,10 @@ public final class RangeMessage {
       implements OfRange {}
 
   /**
-   * Key that has changed, as it is now.
+   * A key that has changed, in its present state.
    *
-   * @param key an object, or a field of one
-   * @param entry what a listing with metadata has of it, the same for a field; without versions and
-   *     kind if it is deleted. An entry with a kind says that an object with fields has changed as
-   *     a whole: fields that were told before may have ended
+   * @param entry what a listing with metadata shows of it. A deleted key has neither versions nor a
+   *     kind, and an object with fields has only its kind
    */
   public record Changed(Key key, ListEntry entry) {
     public boolean isDeleted() {

@@ -1,6 +1,5 @@
 package aitta.server.replica;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
@@ -9,7 +8,6 @@ import aitta.server.peer.RangeMessage;
 import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.storage.RowChange;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Rounds of tombstone garbage collection that a replica has applied, and its vote for the next one.
@@ -141,8 +139,8 @@ final class AppliedCollections {
   }
 
   /** Lists keys that have been dead for the grace period; see {@link RangeAnswers#deadKeys}. */
-  List<DeadKey> deadKeys(int max, Set<Key> objects) {
-    return answers.deadKeys(deadBefore(), max, objects);
+  List<DeadKey> deadKeys(int max) {
+    return answers.deadKeys(deadBefore(), max);
   }
 
   private long deadBefore() {

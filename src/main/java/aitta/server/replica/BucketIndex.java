@@ -6,12 +6,10 @@ import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
- * Index of the keys that have siblings, of the objects that have parts, and of the number and size
- * of each bucket's keys. Its rows are written with the keys, so they are exact after a crash. Used
- * by one thread.
+ * Index of the keys that have siblings and of the number and size of each bucket's keys. Its rows
+ * are written with the keys, so they are exact after a crash. Used by one thread.
  */
 final class BucketIndex {
   private static final byte[] LISTED = new byte[0];
@@ -19,11 +17,10 @@ final class BucketIndex {
   private final BucketSizes sizes;
 
   /**
-   * @param hasParts whether some object of the replica may have parts
    * @param ranges Q
    */
-  BucketIndex(TableId table, RowStore store, BooleanSupplier hasParts, int ranges) {
-    this.sizes = new BucketSizes(table, store, hasParts, ranges);
+  BucketIndex(TableId table, RowStore store, int ranges) {
+    this.sizes = new BucketSizes(table, store, ranges);
   }
 
   /**
@@ -37,7 +34,7 @@ final class BucketIndex {
         .forEach(
             (key, after) -> {
               boolean had = hasSiblings(batch.before().get(key));
-              if (!key.isPart() && had != hasSiblings(after)) {
+              if (had != hasSiblings(after)) {
                 byte[] row = RowNames.conflict(RowNames.of(key));
                 rows.add(new RowChange(row, had ? null : LISTED));
               }
@@ -47,6 +44,6 @@ final class BucketIndex {
   }
 
   private static boolean hasSiblings(Siblings siblings) {
-    return siblings.versions().size() > 1 && !siblings.isNumber();
+    return siblings.versions().size() > 1;
   }
 }

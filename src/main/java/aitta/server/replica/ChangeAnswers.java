@@ -2,11 +2,9 @@ package aitta.server.replica;
 
 import aitta.core.feed.Place;
 import aitta.core.model.Key;
-import aitta.core.model.PartKind;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.version.ClientView;
-import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
 import aitta.server.peer.PeerMessage;
@@ -23,12 +21,8 @@ import java.util.List;
 
 /** Answers readers that follow a bucket, from what is on disk. Each answer reads at most a page. */
 record ChangeAnswers(
-    TableId table,
-    RowStore store,
-    NodeClock clock,
-    ReplicaSiblings siblings,
-    ObjectParts parts,
-    ChangeIndex index) {
+    TableId table, RowStore store, NodeClock clock, ReplicaSiblings siblings, ChangeIndex index) {
+
   /** Most entries that are looked at for an answer: other requests to the replica wait. */
   private static final int MAX_LOOKED = 512;
 
@@ -60,10 +54,7 @@ record ChangeAnswers(
         if (startsWith(key.name(), fetch.prefix())) {
           Siblings held = siblings.storedOnce(key);
           bytes += held.valueBytes();
-          Changed changed = changed(key, held, fetch);
-          if (changed != null) {
-            changes.add(changed);
-          }
+          changes.add(new Changed(key, entry(key, held, fetch, clock.millis())));
         }
       }
     }
@@ -75,43 +66,8 @@ record ChangeAnswers(
         && Arrays.equals(name, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  /**
-   * Shows a key as listings do. A value and fields that were written at once are reported as the
-   * object that they make, whichever of them has changed.
-   *
-   * @return null for a field that has ended with its object
-   */
-  private Changed changed(Key key, Siblings held, RangeMessage.FetchChanges fetch) {
-    long now = clock.millis();
-    if (!key.isPart()) {
-      PartKind fields = parts.kindShown(key, held, now);
-      long expires = ObjectEnd.of(held).expiresAtMillis();
-      return fields == null
-          ? new Changed(key, entry(key, held, fetch, now))
-          : new Changed(key, ListEntry.ofKind(nameOf(key), fields, expires > now ? expires : 0));
-    }
-    Siblings object = siblings.storedOnce(key.object());
-    if (object.hasLive(now)) {
-      return changed(key.object(), object, fetch);
-    }
-    Siblings field = held.withObject(object);
-    return field.shown(now).versions().isEmpty() && !hasReplacedOthers(key, field, object)
-        ? null
-        : new Changed(key, entry(key, field, fetch, now));
-  }
-
-  /**
-   * Whether a field has lost more than the delete of its object told. The delete replaces a1, and
-   * leaves b1. That is shown here until a1 comes, which has overwritten it, or wins by its time.
-   */
-  private boolean hasReplacedOthers(Key key, Siblings field, Siblings object) {
-    return field.shown(0).versions().isEmpty()
-        && !object.context().covers(field.context().withoutMarkers())
-        && siblings.lastChange(key) > siblings.lastChange(key.object());
-  }
-
   private static String nameOf(Key key) {
-    return new String(RowNames.of(key.object()), StandardCharsets.ISO_8859_1);
+    return new String(RowNames.of(key), StandardCharsets.ISO_8859_1);
   }
 
   private static ListEntry entry(

@@ -4,10 +4,7 @@ import aitta.core.codec.Output;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.model.Md5;
-import aitta.core.model.PartKind;
-import aitta.core.quorum.PartOrder;
 import aitta.core.version.Digest;
-import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.storage.RowChange;
@@ -16,7 +13,6 @@ import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,32 +77,12 @@ final class KeyIndex {
             rows.add(new RowChange(RowNames.listed(leaf, row), after.isEmpty() ? null : LISTED));
           }
           addDead(row, deadFrom(before), deadFrom(after), rows);
-          if (key.kind() == PartKind.RANKING) {
-            addPlace(PartOrder.LOWEST, key, before, after, rows);
-            addPlace(PartOrder.HIGHEST, key, before, after, rows);
-          }
         });
     leaves.forEach(
         (leaf, hash) ->
             rows.add(new RowChange(RowNames.leaf(leaf), hash == 0 ? null : RowNames.hash(hash))));
     rows.addAll(batch.otherRows());
     return rows;
-  }
-
-  /** Lists a member of a ranking by its number. */
-  private static void addPlace(
-      PartOrder order, Key key, Siblings before, Siblings after, List<RowChange> rows) {
-    byte[] old = order.of(key, before);
-    byte[] now = order.of(key, after);
-    if (!Arrays.equals(old, now)) {
-      byte[] prefix = RowNames.inOrder(key.object(), order);
-      if (old != null) {
-        rows.add(new RowChange(RowNames.joined(prefix, old), null));
-      }
-      if (now != null) {
-        rows.add(new RowChange(RowNames.joined(prefix, now), LISTED));
-      }
-    }
   }
 
   private static void addDead(byte[] row, long before, long after, List<RowChange> rows) {
@@ -121,8 +97,8 @@ final class KeyIndex {
   }
 
   /**
-   * Returns when the last version dies, in ms since 1970: a tombstone at its write, or when it ends
-   * the object's fields; others at their expiry.
+   * Returns when the last version dies, in ms since 1970: a tombstone when it is written, a value
+   * when it expires.
    *
    * @return {@link #NEVER} if a version does not expire, or there is none
    */
@@ -131,12 +107,13 @@ final class KeyIndex {
       return NEVER;
     }
     long from = 0;
-    for (Version version : siblings.shown(0).versions()) {
+    for (Version version : siblings.versions()) {
       if (!version.deleted() && version.expiresAtMillis() == 0) {
         return NEVER;
       }
-      long written = version.deleted() ? HybridTime.millis(version.timestamp()) : 0;
-      from = Math.max(from, Math.max(written, version.expiresAtMillis()));
+      from =
+          Math.max(
+              from, version.deleted() ? version.lastModifiedMillis() : version.expiresAtMillis());
     }
     return from;
   }

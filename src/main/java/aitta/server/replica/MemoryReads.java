@@ -16,21 +16,16 @@ public record MemoryReads(RowCache cache, NodeClock clock) {
   /** Returns the reply; null if the replica's actor has to be asked. */
   public PeerMessage.Reply to(int range, RangeReplica.Answer message) {
     if (!(message.question() instanceof PeerMessage.OfReplica question)
-        || question.key().isPart()
         || message.deadlineNanos() - clock.nanos() < 0) {
       return null;
     }
     if (question instanceof PeerMessage.Fetch fetch) {
       Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
-      boolean isKnown =
-          stored != null && (stored.hasLive(clock.millis()) || !cache.hasParts(range));
-      return isKnown ? fetch.answer(stored, true) : null;
+      return stored == null ? null : fetch.answer(stored, true);
     }
-    if (question instanceof PeerMessage.FetchContext fetch && !cache.hasParts(range)) {
+    if (question instanceof PeerMessage.FetchContext fetch) {
       Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
-      return stored == null || stored.hasAdditions() || fetch.whole()
-          ? null
-          : new PeerMessage.DigestReply(fetch.id(), stored.digest(), true);
+      return stored == null ? null : fetch.answer(stored, true);
     }
     return null;
   }

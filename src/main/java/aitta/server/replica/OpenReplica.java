@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
 import aitta.server.peer.OwnerMessage;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -28,9 +29,8 @@ final class OpenReplica {
   private final ReplicaState state;
   private final PendingAcknowledgements pending;
   private final ReplicaSiblings siblings;
-  private final ObjectParts parts;
   private final KeyWrites writes;
-  private final KeyAnswers reads;
+  private final LargeRows large = new LargeRows();
   private final RecoveryTracker tracker;
   private final AppliedCollections collections;
   private final ReplicaEpoch epoch;
@@ -66,13 +66,10 @@ final class OpenReplica {
     this.siblings =
         new ReplicaSiblings(
             table, shared.store(), state, shared.published().cache().ofReplica(range));
-    this.parts = new ObjectParts(table, shared.store(), state, siblings, shared.ranges());
-    this.reads =
-        new KeyAnswers(table, shared.store(), shared.clock(), siblings, parts, new LargeRows());
     KeyIndex keyIndex = new KeyIndex(shared.ranges());
     this.pending =
         new PendingAcknowledgements(range, state, tracker::incarnationForPeers, ready.seqNr());
-    this.writes = new KeyWrites(range, shared, state, siblings, parts, pending, this::isCaughtUp);
+    this.writes = new KeyWrites(range, shared, state, siblings, pending, this::isCaughtUp);
     byte[] places = shared.store().get(table, RowNames.PLACES);
     long start = shared.starts().next(range);
     ChangeIndex changes = new ChangeIndex(siblings, start, places, ready.seqNr());
@@ -92,12 +89,12 @@ final class OpenReplica {
             isNew ? origin.collections() : saved.collections(),
             shared.store().get(table, RowNames.COLLECTION));
     this.metadata = new MetadataWriter(range, shared, state, tracker, collections, saved);
-    BucketIndex buckets = new BucketIndex(table, shared.store(), parts::exist, shared.ranges());
+    BucketIndex buckets = new BucketIndex(table, shared.store(), shared.ranges());
     EventWriter.Indexes indexes = new EventWriter.Indexes(keyIndex, buckets, changes);
     this.events = new EventWriter(state, indexes, pending, metadata, shared.disk().budget(), log);
     this.ofRange =
         new RangeRequests(epoch, tracker, metadata, collections, writes, answers, changes, events);
-    this.feed = new ChangeAnswers(table, shared.store(), shared.clock(), siblings, parts, changes);
+    this.feed = new ChangeAnswers(table, shared.store(), shared.clock(), siblings, changes);
     if (!isNew) { // a new replica is published with its first event
       flushIfNew(ready.seqNr());
       keyIndex.read(table, shared.store());
@@ -186,11 +183,9 @@ final class OpenReplica {
     if (refusal != null) {
       reply.accept(refusal);
     } else if (question instanceof PeerMessage.Fetch fetch) {
-      reply.accept(reads.to(fetch, isCaughtUp()));
+      reply.accept(read(fetch));
     } else if (question instanceof PeerMessage.FetchContext fetch) {
-      reply.accept(reads.to(fetch, isCaughtUp()));
-    } else if (question instanceof PeerMessage.FetchParts fetch) {
-      reply.accept(reads.to(fetch, isCaughtUp()));
+      reply.accept(fetch.answer(siblings.stored(fetch.key()), isCaughtUp()));
     } else if (question instanceof PeerMessage.Store store) {
       metadata.record(from, store.incarnation(), store.seqNr());
       writes.join(store.key(), store.siblings(), store.id(), reply);
@@ -198,26 +193,14 @@ final class OpenReplica {
     }
   }
 
-  /**
-   * Answers the leader of the range. It reads what has been sent to this replica before, too: that
-   * may still be acknowledged to an earlier leader.
-   */
-  void answerLeader(
-      NodeId from, PeerMessage.OfReplica question, Consumer<PeerMessage.Reply> reply) {
-    if (question instanceof PeerMessage.Store) {
-      answer(from, question, reply);
-      return;
+  private PeerMessage.Reply read(PeerMessage.Fetch fetch) {
+    if (large.isTooLargeFor(fetch)) {
+      return new PeerMessage.Refused(
+          fetch.id(), Reason.TOO_LARGE, "the siblings of " + fetch.key());
     }
-    pending.waitForObject(
-        question.key(),
-        question.id(),
-        stored -> {
-          if (stored instanceof PeerMessage.Stored) {
-            answer(from, question, reply);
-          } else {
-            reply.accept(stored);
-          }
-        });
+    Siblings stored = siblings.stored(fetch.key());
+    large.read(fetch.key(), stored);
+    return fetch.answer(stored, isCaughtUp());
   }
 
   void assign(RangeReplica.AssignVersion message) {
@@ -265,7 +248,7 @@ final class OpenReplica {
 
   /** Lists keys that have been dead for the grace period. */
   List<DeadKey> deadKeys(int max) {
-    return collections.deadKeys(max, parts.withEndedFields());
+    return collections.deadKeys(max);
   }
 
   /** Joins siblings that were readable in a damaged table. */
@@ -297,7 +280,7 @@ final class OpenReplica {
     flushIfNew(seqNr);
     Map<Key, StoredSiblings> written = events.written();
     siblings.written(written);
-    writes.written(written.keySet());
+    written.keySet().forEach(key -> shared.published().signals().changed(range, key));
     forgetSentWhereCaughtUp();
     pending.reached(seqNr);
     publish();
@@ -318,7 +301,7 @@ final class OpenReplica {
   private void publish() {
     ReplicaSet replicaSet = epoch.replicaSet();
     boolean answers = isCaughtUp() && !epoch.isSealed() && replicaSet.isOwner(shared.self());
-    siblings.publish(answers ? replicaSet.epoch() : 0, parts.exist());
+    siblings.publish(answers ? replicaSet.epoch() : 0);
     shared
         .published()
         .statistics()
@@ -338,7 +321,7 @@ final class OpenReplica {
 
   /** Fails all waiting requests, as the log has failed or the table is replaced. */
   void close(String why) {
-    siblings.publish(0, false);
+    siblings.publish(0);
     events.close();
     shared.published().statistics().restarting(range);
     pending.fail(why);

@@ -19,17 +19,15 @@ final class PendingAcknowledgements {
    * @param newestTimestamp timestamp in the acknowledgement
    * @param caughtUp whether the replica was caught up when {@code newestTimestamp} was read
    * @param concurrent whether the key had several versions then
-   * @param lacksObject see {@link PeerMessage.Stored}
    */
   record Waiter(
       long id,
       long newestTimestamp,
       boolean caughtUp,
       boolean concurrent,
-      boolean lacksObject,
       Consumer<PeerMessage.Reply> reply) {
     Waiter(long id, Consumer<PeerMessage.Reply> reply) {
-      this(id, 0, false, false, false, reply);
+      this(id, 0, false, false, reply);
     }
   }
 
@@ -62,17 +60,6 @@ final class PendingAcknowledgements {
     } else {
       acknowledge(waiter);
     }
-  }
-
-  /** Acknowledges once the newest siblings of the key, of its object and its parts are on disk. */
-  void waitForObject(Key key, long id, Consumer<PeerMessage.Reply> reply) {
-    List<Key> rows = new ArrayList<>(state.pendingParts(key));
-    rows.add(key);
-    if (key.isPart()) {
-      rows.add(key.object());
-    }
-    Consumer<PeerMessage.Reply> all = last(rows.size(), reply);
-    rows.forEach(row -> waitFor(row, new Waiter(id, all)));
   }
 
   /** Acknowledges once the next batch is on disk. */
@@ -159,7 +146,6 @@ final class PendingAcknowledgements {
                 waiter.newestTimestamp(),
                 waiter.caughtUp(),
                 waiter.concurrent(),
-                waiter.lacksObject(),
                 incarnation.getAsLong(),
                 seqNr));
   }

@@ -3,12 +3,8 @@ package aitta.server.replica;
 import aitta.core.feed.Place;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
-import aitta.core.version.HybridTime;
-import aitta.core.version.ObjectEnd;
-import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
-import aitta.core.version.Version;
 import aitta.server.peer.Chunk;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
@@ -19,12 +15,7 @@ import aitta.server.storage.RowStore;
 import aitta.server.storage.TableId;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -144,13 +135,10 @@ record RangeAnswers(
 
   private RangeMessage.SiblingsPage siblings(RangeMessage.FetchSiblings fetch) {
     List<RangeMessage.KeySiblings> page = new ArrayList<>();
-    Map<Key, Related> objects = new HashMap<>();
+
     int bytes = 0;
     for (Key key : fetch.keys()) {
       Siblings siblings = stored(RowNames.of(key));
-      if (key.isPart()) { // else it may end by a time to live that was deleted before its write
-        siblings = siblings.with(objects.computeIfAbsent(key.object(), this::relatedTo));
-      }
       bytes += SiblingsFormat.sizeBound(siblings);
       if (!page.isEmpty() && bytes > RangeMessage.MAX_PAGE_BYTES) {
         break;
@@ -158,10 +146,6 @@ record RangeAnswers(
       page.add(new RangeMessage.KeySiblings(key, siblings));
     }
     return new RangeMessage.SiblingsPage(fetch.id(), page);
-  }
-
-  private Related relatedTo(Key object) {
-    return Siblings.EMPTY.withObject(stored(RowNames.of(object))).related();
   }
 
   private Siblings stored(byte[] keyRow) {
@@ -190,74 +174,8 @@ record RangeAnswers(
 
   private boolean isDead(DeadKey dead, long before) {
     Siblings held = stored(RowNames.of(dead.key()));
-    return hasEnded(deadFrom(dead.key(), held, before), before)
-        && held.digest().equals(dead.digest())
-        && !keepsFields(dead.key(), held);
-  }
-
-  private static boolean hasEnded(long from, long before) {
-    return from != KeyIndex.NEVER && from <= before;
-  }
-
-  /**
-   * Returns when the last version of a key died. What has ended with its object counts from the
-   * last write of the field: the object's row is its tombstone, and stays, but that of a key in use
-   * never gets old.
-   *
-   * @param before what the object's expiry ends later is not dead
-   */
-  private long deadFrom(Key key, Siblings held, long before) {
-    if (!key.isPart()) {
-      return KeyIndex.deadFrom(held);
-    }
-    Siblings object = stored(RowNames.of(key.object()));
-    Siblings left = held.withObject(object).shown(before);
-    long from = KeyIndex.deadFrom(left);
-    return from == KeyIndex.NEVER || left.versions().size() == held.versions().size()
-        ? from
-        : Math.max(from, HybridTime.millis(held.highestTimestamp()));
-  }
-
-  /**
-   * Whether an object's row has ended versions of fields that are still there, and would come back
-   * without it.
-   */
-  private boolean keepsFields(Key dead, Siblings object) {
-    if (dead.isPart()) {
-      return false;
-    }
-    ObjectEnd end = ObjectEnd.of(object);
-    byte[] from = RowNames.parts(dead, null);
-    try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
-      while (scan.next()) {
-        for (Version version : decode(scan.value()).versions()) {
-          if (!version.deleted() && end.hasEnded(version, Long.MAX_VALUE)) {
-            return true;
-          }
-        }
-      }
-    }
-    return false;
-  }
-
-  /** Lists fields that ended with their object, and do not know it themselves. */
-  private List<DeadKey> endedWith(Key object, long before, int max) {
-    List<DeadKey> ended = new ArrayList<>();
-    if (object.isPart()) {
-      return ended;
-    }
-    byte[] from = RowNames.parts(object, null);
-    try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
-      while (ended.size() < max && scan.next()) {
-        Siblings held = decode(scan.value());
-        Key part = RowNames.keyOf(scan.row());
-        if (KeyIndex.deadFrom(held) == KeyIndex.NEVER
-            && hasEnded(deadFrom(part, held, before), before)) {
-          ended.add(new DeadKey(part, held.digest()));
-        }
-      }
-    }
-    return ended;
+    long from = KeyIndex.deadFrom(held);
+    return from != KeyIndex.NEVER && from <= before && held.digest().equals(dead.digest());
   }
 
   /**
@@ -283,15 +201,12 @@ record RangeAnswers(
   /**
    * Lists keys that have been dead since {@code before} or longer, longest first: at least one, and
    * no more than fit into a message and can be read at once.
-   *
-   * @param objects whose ended fields are listed though their own rows are not dead; those without
-   *     any to list are removed
    */
-  List<DeadKey> deadKeys(long before, int max, Set<Key> objects) {
+  List<DeadKey> deadKeys(long before, int max) {
     if (before < 0) {
       return List.of();
     }
-    Set<DeadKey> dead = new LinkedHashSet<>();
+    List<DeadKey> dead = new ArrayList<>();
     long readBytes = 0;
     long keyBytes = 0;
     try (RowScan scan = store.scan(table, RowNames.deadKeys(), RowNames.dead(before, NONE))) {
@@ -302,24 +217,12 @@ record RangeAnswers(
         byte[] row = RowNames.keyRowOfDead(scan.row());
         byte[] value = store.get(table, row);
         Siblings held = decode(value);
-        Key key = RowNames.keyOf(row);
-        List<DeadKey> ended = endedWith(key, before, max - dead.size());
-        dead.addAll(ended.isEmpty() ? List.of(new DeadKey(key, held.digest())) : ended);
-        keyBytes += ended.size() * 100L;
+        dead.add(new DeadKey(RowNames.keyOf(row), held.digest()));
         int bytes = value == null ? 0 : value.length;
         readBytes += bytes;
         keyBytes += row.length + bytes - held.valueBytes(); // a digest is shorter than its siblings
       }
     }
-    Iterator<Key> next = objects.iterator();
-    while (dead.size() < max && keyBytes < MAX_DEAD_KEY_BYTES && next.hasNext()) {
-      List<DeadKey> ended = endedWith(next.next(), before, max - dead.size());
-      dead.addAll(ended);
-      keyBytes += ended.size() * 100L;
-      if (ended.isEmpty()) {
-        next.remove();
-      }
-    }
-    return List.copyOf(dead);
+    return dead;
   }
 }

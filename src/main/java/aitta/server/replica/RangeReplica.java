@@ -38,8 +38,8 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   /**
    * Request of a coordinator or another owner, here or on another node.
    *
-   * @param question an {@link PeerMessage.OfReplica}, {@link PeerMessage.OfLeader}, {@link
-   *     RangeMessage.OfRange}, {@link OwnerMessage.Prepare} or {@link OwnerMessage.Accept}
+   * @param question an {@link PeerMessage.OfReplica}, {@link RangeMessage.OfRange}, {@link
+   *     OwnerMessage.Prepare} or {@link OwnerMessage.Accept}
    * @param deadlineNanos on the monotonic clock of this node; after it nobody waits for the reply
    * @param reply called once, from this actor's thread
    */
@@ -53,32 +53,30 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   /**
    * Request to assign the next version of a key, as the owner that coordinates the write.
    *
-   * @param replaced what the version supersedes and is newer than, beside what the write names
-   * @param prepared version to be stored now if it still can, else another one is prepared; null
-   *     for none. That of a conditional write only gets the time to live of its object
-   * @param storeNow whether the version is stored at once; else it is only prepared, and stored
-   *     later or never
-   * @param sentField version of a field that only needs its time to live; null for none
+   * @param replaced what the version supersedes and is newer than, in addition to the client's
+   *     context
    */
   public record AssignVersion(
-      int epoch,
-      Request.Write write,
-      ClientContext replaced,
-      AssignedVersion prepared,
-      boolean storeNow,
-      AssignedVersion sentField,
-      WaitingWrite waiting)
-      implements Command {
-    /** Asks for a new version. */
-    public AssignVersion(
-        int epoch,
-        Request.Write write,
-        ClientContext replaced,
-        AssignedVersion prepared,
-        boolean storeNow,
-        WaitingWrite waiting) {
-      this(epoch, write, replaced, prepared, storeNow, null, waiting);
+      int epoch, Request.Write write, ClientContext replaced, Mode mode, WaitingWrite waiting)
+      implements Command {}
+
+  /** What the replica does with the version that it assigns. */
+  public sealed interface Mode {
+    /** Stores the version at once. */
+    enum Store implements Mode {
+      INSTANCE
     }
+
+    /** Only prepares the version, because the node of the client has to approve it first. */
+    enum Prepare implements Mode {
+      INSTANCE
+    }
+
+    /**
+     * Stores an approved version of a write with a client's context. If the key has received a
+     * later version in the meantime, the replica prepares a new one instead.
+     */
+    record StorePrepared(AssignedVersion version) implements Mode {}
   }
 
   /**
@@ -215,9 +213,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
       return this;
     }
     try {
-      if (question instanceof PeerMessage.OfLeader led) {
-        replica.answerLeader(message.from(), led.question(), message.reply());
-      } else if (question instanceof PeerMessage.OfReplica ofKey) {
+      if (question instanceof PeerMessage.OfReplica ofKey) {
         replica.answer(message.from(), ofKey, message.reply());
       } else if (question instanceof OwnerMessage.OfOwners ofOwners) {
         replica.vote(ofOwners, message.reply());

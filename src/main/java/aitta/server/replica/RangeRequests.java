@@ -4,7 +4,6 @@ import aitta.core.feed.Place;
 import aitta.core.model.NodeId;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
-import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.peer.ReplicaStatus;
 import aitta.server.storage.RowChange;
 import java.util.function.Consumer;
@@ -118,11 +117,6 @@ record RangeRequests(
     if (refusal != null) {
       return refusal;
     }
-    approve.keys().stream()
-        .map(DeadKey::key)
-        .filter(key -> !key.isPart())
-        .forEach(writes::dropExpiredFields);
-    events.next();
     return collections.approve(approve);
   }
 

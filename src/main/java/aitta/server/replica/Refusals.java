@@ -22,10 +22,8 @@ public final class Refusals {
    */
   Reason of(PeerMessage.Question question, long deadlineNanos) {
     boolean adds =
-        question instanceof PeerMessage.Store
-            || question instanceof PeerMessage.OfLeader led
-                && led.question() instanceof PeerMessage.Store
-            || question instanceof RangeMessage.StoreSiblings;
+        question instanceof PeerMessage.Store || question instanceof RangeMessage.StoreSiblings;
+
     return isLate(deadlineNanos) ? Reason.LATE : adds ? shared.disk().refusal() : null;
   }
 

@@ -17,7 +17,6 @@ final class ReplicaSiblings {
   private final ReplicaState state;
   private final RowCache.OfReplica cache;
   private final Map<Key, Long> read = new HashMap<>(); // last changes, for the next event
-  private boolean mayHaveFields = true; // whether some object of the replica has
 
   ReplicaSiblings(TableId table, RowStore store, ReplicaState state, RowCache.OfReplica cache) {
     this.table = table;
@@ -45,27 +44,12 @@ final class ReplicaSiblings {
 
   /** Returns the siblings of a key on disk, and caches them. */
   Siblings stored(Key key) {
-    return row(key).siblings();
-  }
-
-  /**
-   * Returns the row of a key on disk, and caches it. Values of objects that may have newer fields
-   * are left out, as others would read them from memory without these; see {@link #cache}.
-   */
-  StoredSiblings row(Key key) {
     StoredSiblings known = cache.get(key);
     if (known == null) {
       known = decoded(key);
-      if (key.isPart() || !mayHaveFields || !known.siblings().hasLive(0)) {
-        cache.put(key, known);
-      }
+      cache.put(key, known);
     }
-    return known;
-  }
-
-  /** Caches the row of an object that has no newer fields. */
-  void cache(Key object, StoredSiblings row) {
-    cache.put(object, row);
+    return known.siblings();
   }
 
   /** Returns the siblings of a key on disk, without caching them: for scans. */
@@ -89,16 +73,6 @@ final class ReplicaSiblings {
     read.clear();
   }
 
-  /** Adds to stored siblings of a field those of its object, as they are sent to other nodes. */
-  Siblings withObject(Key key, Siblings stored) {
-    return key.isPart() ? stored.withObject(stored(key.object())) : stored;
-  }
-
-  /** Removes a key from the cache. */
-  void forget(Key key) {
-    cache.put(key, StoredSiblings.NONE);
-  }
-
   /** Caches written siblings. To be called before their writes are acknowledged. */
   void written(Map<Key, StoredSiblings> rows) {
     rows.forEach(cache::put);
@@ -108,11 +82,10 @@ final class ReplicaSiblings {
    * Allows or ends reads of the cache by other threads.
    *
    * @param epoch epoch under which the replica answers; 0 ends reads
-   * @param hasParts whether the replica has parts of objects
    */
-  void publish(int epoch, boolean hasParts) {
-    mayHaveFields = hasParts || epoch == 0;
-    cache.publish(epoch, hasParts);
+  void publish(int epoch) {
+
+    cache.publish(epoch);
   }
 
   private StoredSiblings decoded(Key key) {

@@ -1,14 +1,11 @@
 package aitta.server.replica;
 
 import aitta.core.model.Key;
-import aitta.core.model.PartKind;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
-import aitta.core.version.ObjectLife;
-import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
@@ -16,11 +13,9 @@ import aitta.server.storage.RowChange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Decisions of a replica: which versions it assigns, and what is written next. Knows no actor, disk
@@ -86,9 +81,6 @@ public final class ReplicaState {
   private final StagedRows<Key, Staged> staging = new StagedRows<>();
   private long batches;
   private boolean eventWaits;
-  private boolean hasParts;
-  private Set<Key> objects = new HashSet<>(); // whose parts wait for a batch
-  private Set<Key> writingObjects = Set.of();
   private List<RowChange> otherRows = new ArrayList<>();
   private final List<RowChange> onceDrained = new ArrayList<>();
 
@@ -115,23 +107,6 @@ public final class ReplicaState {
   public Siblings pending(Key key) {
     Staged staged = staging.pending(key);
     return staged == null ? null : staged.siblings();
-  }
-
-  /** Whether a part of an object was changed since the start. */
-  boolean hasParts() {
-    return hasParts;
-  }
-
-  /** Whether an object has parts with siblings that are not stored yet. */
-  boolean hasPendingParts(Key object) {
-    return objects.contains(object) || writingObjects.contains(object);
-  }
-
-  /** Returns the parts of an object with siblings that are not stored yet. */
-  List<Key> pendingParts(Key object) {
-    return hasPendingParts(object)
-        ? staging.pendingKeys(key -> key.isPart() && key.object().equals(object))
-        : List.of();
   }
 
   /** Whether the key's newest siblings wait for the next batch. */
@@ -165,74 +140,30 @@ public final class ReplicaState {
   }
 
   /**
-   * Makes a version that was prepared a while ago once more, under its dot. A plain overwrite stays
-   * as it is, with the present row of its object. Not for additions: the total may have grown
-   * since.
-   *
-   * @return null if the key has got a later version since, whose context covers this dot or which
-   *     would lose to it, or if its object has ended: then another version has to be prepared
+   * Whether the prepared version of a write with a client's context can still be stored under its
+   * dot. It cannot if the key has received a later version, whose context would cover that dot or
+   * whose timestamp would not be lower.
    */
-  public NextVersion prepareAgain(
-      Siblings current, Siblings sent, Request.Write write, AssignedVersion prepared) {
+  public boolean isStorable(Siblings current, AssignedVersion prepared) {
     Dot dot = prepared.dot();
-    if (write.replacesAll()) {
-      Siblings same = prepared.siblings().join(Siblings.EMPTY.with(sent.related()));
-      return same.shown(0).has(dot)
-          ? new AssignedVersion(same, dot, prepared.superseded(), prepared.timestamp())
-          : null;
-    }
-    if (dot.writer() != writer.id(write)
-        || dot.counter() <= current.context().highestOf(dot.writer())
-        || prepared.timestamp() <= current.highestTimestamp()) {
-      return null;
-    }
-    long floor = prepared.timestamp() - 1;
-    ClientContext superseded =
-        VersionAssignment.shownTo(write)
-            .join(ClientContext.of(prepared.superseded()))
-            .withTotalsOf(current.versions());
-    NextVersion outcome = VersionAssignment.of(dot, superseded, sent, write, floor, 0, limits);
-    boolean hasEnded =
-        outcome instanceof AssignedVersion again && !again.siblings().shown(0).has(dot);
-    return hasEnded ? null : outcome;
+    return dot.writer() == writer.ofContextWrites()
+        && dot.counter() > current.context().highestOf(dot.writer())
+        && prepared.timestamp() > current.highestTimestamp();
+  }
+
+  /**
+   * Rebuilds a {@linkplain #isStorable storable} version on the present siblings, with the dot and
+   * timestamp that it was prepared with.
+   */
+  public NextVersion prepareAgain(Siblings sent, Request.Write write, AssignedVersion prepared) {
+    ClientContext superseded = write.seen().join(ClientContext.of(prepared.superseded()));
+    return VersionAssignment.of(
+        prepared.dot(), superseded, sent, write, prepared.timestamp() - 1, 0, limits);
   }
 
   /** Stores a version that has just been prepared. */
   public void store(Key key, Siblings current, AssignedVersion version) {
     stage(key, current, current.join(version.siblings()));
-  }
-
-  /**
-   * Records that an object has expired, and its new time to live, before a write to one of its
-   * fields or to its number.
-   *
-   * @param sent the part of its siblings that may be sent, as in {@link #prepare}
-   * @param told what other owners have of it, without values; null for nothing
-   * @param untilMillis see {@link ObjectLife#updated}
-   * @return siblings of the object, to be sent with the write
-   */
-  Siblings updateExpiry(
-      Key object,
-      Siblings current,
-      Siblings sent,
-      Siblings told,
-      long untilMillis,
-      long above,
-      long nowMillis) {
-    Siblings known = told == null ? current : current.join(told);
-    Siblings row = ObjectLife.updated(sent, known, writer::ofObject, untilMillis, above, nowMillis);
-    if (row != sent) {
-      stage(object, current, current.join(row));
-    }
-    return row;
-  }
-
-  /** Like {@link #updateExpiry}, but see {@link ObjectLife#withLateTimeToLive}. */
-  Siblings setLateTimeToLive(
-      Key object, Siblings current, Siblings sent, long timestamp, long untilMillis) {
-    Siblings row = ObjectLife.withLateTimeToLive(sent, writer.ofObject(), timestamp, untilMillis);
-    stage(object, current, current.join(row));
-    return row;
   }
 
   /**
@@ -242,7 +173,7 @@ public final class ReplicaState {
    * @return the joined siblings; {@code current} itself if nothing is new
    */
   public Siblings join(Key key, Siblings current, Siblings incoming) {
-    if (current.includes(incoming.with(Related.NOTHING))) {
+    if (current.includes(incoming)) {
       return current;
     }
     Siblings joined = current.join(incoming);
@@ -254,12 +185,7 @@ public final class ReplicaState {
     stage(key, before, 0, after);
   }
 
-  private void stage(Key key, Siblings before, long omittedBytes, Siblings joined) {
-    if (key.isPart()) {
-      hasParts = true;
-      objects.add(key.object());
-    }
-    Siblings after = key.isPart() ? joined.withoutObject() : joined.with(Related.NOTHING);
+  private void stage(Key key, Siblings before, long omittedBytes, Siblings after) {
     Staged replaced = staging.waiting(key);
     Staged staged =
         replaced == null
@@ -275,10 +201,6 @@ public final class ReplicaState {
    * @param current newest siblings of the key, which are stored
    */
   public void collect(Key key, Siblings current) {
-    if (key.kind() == PartKind.RANKING) { // its number names the rows that list it in order
-      stage(key, current, Siblings.EMPTY);
-      return;
-    }
     List<Version> bare = current.versions().stream().map(Version::withoutValue).toList();
     stage(
         key,
@@ -337,8 +259,6 @@ public final class ReplicaState {
               statistics = statistics.plus(change);
             });
     batches++;
-    writingObjects = objects;
-    objects = staging.hasWaiting() ? new HashSet<>(objects) : new HashSet<>();
     List<RowChange> others = otherRows;
     otherRows = new ArrayList<>();
     eventWaits = false;
@@ -365,7 +285,7 @@ public final class ReplicaState {
 
   /** Reports that the batch is in the store. */
   public void written() {
-    writingObjects = Set.of();
+
     staging.written();
   }
 

@@ -38,9 +38,8 @@ public final class RowCache {
    * Replica whose entries all threads may read.
    *
    * @param epoch epoch of the replica set under which the replica answers
-   * @param hasParts whether the replica has parts of objects
    */
-  private record Published(OfReplica replica, int epoch, boolean hasParts) {}
+  private record Published(OfReplica replica, int epoch) {}
 
   /**
    * Statistics since the start.
@@ -104,13 +103,12 @@ public final class RowCache {
      * Allows or ends reads by other threads.
      *
      * @param epoch epoch of the replica set under which the replica answers; 0 ends reads
-     * @param hasParts whether the replica has parts of objects
      */
-    void publish(int epoch, boolean hasParts) {
+    void publish(int epoch) {
       Published now = published.get(range);
       boolean isPublished = now != null && now.replica() == this;
-      if (epoch != 0 && !(isPublished && now.epoch() == epoch && now.hasParts() == hasParts)) {
-        published.put(range, new Published(this, epoch, hasParts));
+      if (epoch != 0 && !(isPublished && now.epoch() == epoch)) {
+        published.put(range, new Published(this, epoch));
       } else if (epoch == 0 && isPublished) {
         published.remove(range);
       }
@@ -129,12 +127,6 @@ public final class RowCache {
     Published now = published.get(range);
     StoredSiblings stored = now == null || now.epoch() != epoch ? null : now.replica().get(key);
     return stored == null ? null : stored.siblings();
-  }
-
-  /** Whether the replica that answers for a range has parts of objects. */
-  boolean hasParts(int range) {
-    Published now = published.get(range);
-    return now == null || now.hasParts();
   }
 
   public Statistics statistics() {

@@ -3,26 +3,20 @@ package aitta.server.replica;
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
-import aitta.core.model.PartKind;
-import aitta.core.quorum.PartOrder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
  * Names of rows in a replica's table. A key's row is its bucket, a zero byte and its name, so that
- * the keys of a bucket are adjacent. The parts of an object are adjacent, too, in rows before
- * these: a byte 1, bucket, a zero byte, the object's name with each zero byte followed by a 1, two
- * zero bytes, the kind of the part, its name. All other rows begin with a zero byte and come first:
+ * the keys of a bucket are adjacent. All other rows begin with a zero byte and come first:
  *
  * <ul>
  *   <li>0, b, bucket, 0: number and size of the bucket's objects; with a time (8) behind it, of
  *       those that end about then
- *   <li>0, c, object's row: number of its parts; then number, size and end of its live fields
  *   <li>0, d, time (8), key's row: a key without live versions from that time on
  *   <li>0, f: the directory id and the epoch in which the replica was caught up
  *   <li>0, k, leaf (2), key's row: a key of a leaf of the Merkle tree
- *   <li>0, l and 0, h: members of rankings, lowest or highest number first
  *   <li>0, m, leaf (2): the hash of a leaf, unless it is 0
  *   <li>0, n, bucket, 0, number (8): a key whose newest change has this number
  *   <li>0, o: the acceptor state for the replica set
@@ -39,21 +33,15 @@ public final class RowNames {
   static final byte[] COLLECTION = {0, 'r'};
   static final byte[] PLACES = {0, 'p'};
   static final byte[] RECOVERY_SOURCES = {0, 'w'};
-  static final byte[] PART_COUNTS = {0, 'c'};
   private static final byte[] DEAD = {0, 'd'};
   private static final byte[] KEYS = {0, 'k'};
   static final byte[] CHANGES = {0, 'n'};
-  private static final byte[] LOWEST = {0, 'l'};
-  private static final byte[] HIGHEST = {0, 'h'};
   private static final byte[] LEAVES = {0, 'm'};
   private static final int LEAF_PREFIX = 4;
   private static final int DEAD_PREFIX = 10;
 
-  /** Start of the keys' rows, those of parts first. */
+  /** Start of the keys' rows. */
   public static final byte[] FIRST_KEY = {1};
-
-  /** Start of the rows of objects, behind those of their parts. */
-  public static final byte[] FIRST_OBJECT = {2};
 
   /** Start of the rows that list keys with siblings; the key's row follows. */
   public static final byte[] CONFLICTS = {0, 's'};
@@ -64,9 +52,6 @@ public final class RowNames {
   private RowNames() {}
 
   public static byte[] of(Key key) {
-    if (key.isPart()) {
-      return joined(parts(key, key.kind()), key.part());
-    }
     byte[] bucket = key.bucket().getBytes(StandardCharsets.US_ASCII);
     byte[] row = new byte[bucket.length + 1 + key.name().length];
     System.arraycopy(bucket, 0, row, 0, bucket.length);
@@ -74,64 +59,14 @@ public final class RowNames {
     return row;
   }
 
-  /**
-   * Returns the start of the rows of an object's parts.
-   *
-   * @param kind of the parts; null for all
-   */
-  public static byte[] parts(Key object, PartKind kind) {
-    byte[] from = partsFrom(of(object.object()));
-    byte[] row = Arrays.copyOf(from, from.length + (kind == null ? 2 : 3)); // two zero bytes
-    if (kind != null) {
-      row[from.length + 2] = kind.code();
-    }
-    return row;
-  }
-
-  /**
-   * Returns the lowest row of parts whose objects are not below a row.
-   *
-   * @param row of an object, or the beginning of one
-   */
-  public static byte[] partsFrom(byte[] row) {
-    Output out = new Output(row.length + 8).putByte(1);
-    boolean isName = false;
-    for (byte one : row) {
-      out.putByte(one);
-      if (one == 0 && isName) {
-        out.putByte(1);
-      }
-      isName |= one == 0;
-    }
-    return out.toBytes();
-  }
-
-  /** Decodes the key from its row; an object also from the start of its parts' rows. */
+  /** Decodes a key from the name of its row. */
   public static Key keyOf(byte[] row) {
-    int start = row[0] == 1 ? 1 : 0;
-    int zero = start;
+    int zero = 0;
     while (row[zero] != 0) {
       zero++;
     }
-    String bucket = new String(row, start, zero - start, StandardCharsets.US_ASCII);
-    if (start == 0) {
-      return new Key(bucket, Arrays.copyOfRange(row, zero + 1, row.length));
-    }
-    Output name = new Output(row.length);
-    int at = zero + 1;
-    while (row[at] != 0 || row[at + 1] != 0) {
-      name.putByte(row[at]);
-      at += row[at] == 0 ? 2 : 1;
-    }
-    Key object = new Key(bucket, name.toBytes());
-    return at + 2 == row.length
-        ? object
-        : object.part(PartKind.of(row[at + 2]), Arrays.copyOfRange(row, at + 3, row.length));
-  }
-
-  /** Returns the row that counts the parts of an object. */
-  public static byte[] partCount(Key object) {
-    return joined(PART_COUNTS, of(object));
+    String bucket = new String(row, 0, zero, StandardCharsets.US_ASCII);
+    return new Key(bucket, Arrays.copyOfRange(row, zero + 1, row.length));
   }
 
   /** Returns the start of the rows that list a bucket's changes; their numbers follow. */
@@ -179,16 +114,6 @@ public final class RowNames {
 
   static byte[] size(String name) {
     return joined(SIZES, name.getBytes(StandardCharsets.ISO_8859_1));
-  }
-
-  /** Returns the start of the rows that have an object's fields in this order; positions follow. */
-  static byte[] inOrder(Key object, PartOrder order) {
-    byte[] parts = parts(object, null);
-    return switch (order) {
-      case NAME -> parts;
-      case LOWEST -> joined(LOWEST, parts);
-      case HIGHEST -> joined(HIGHEST, parts);
-    };
   }
 
   static byte[] joined(byte[] prefix, byte[] rest) {

@@ -2,10 +2,7 @@ package aitta.server.replica;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Entries that are not on disk yet: waiting for a batch, or being written. A waiting value is newer
@@ -24,14 +21,6 @@ public final class StagedRows<K, V> {
   public V pending(K key) {
     Waiting<V> newest = waiting.get(key);
     return newest != null ? newest.value() : writing.get(key);
-  }
-
-  /** Returns all keys with a value that is not stored yet, if they are wanted. */
-  public List<K> pendingKeys(Predicate<K> isWanted) {
-    return Stream.concat(waiting.keySet().stream(), writing.keySet().stream())
-        .filter(isWanted)
-        .distinct()
-        .toList();
   }
 
   /** Returns the value that waits for the next batch; null for none. */

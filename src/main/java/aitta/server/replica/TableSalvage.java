@@ -38,7 +38,7 @@ final class TableSalvage {
     return leaf >= leaves;
   }
 
-  /** Reads the next keys. All fields of an object lie in one leaf, so it may end within one. */
+  /** Reads the next keys. A batch may end within a leaf. */
   List<KeySiblings> next() {
     List<KeySiblings> found = new ArrayList<>();
     bytes = 0;

@@ -1,7 +1,5 @@
 package aitta.server.replica;
 
-import aitta.core.quorum.ExpiryCheck;
-import aitta.core.version.AssignedVersion;
 import aitta.core.version.NextVersion;
 import aitta.server.peer.PeerMessage;
 
@@ -15,9 +13,6 @@ public interface WaitingWrite {
 
   record Assigned(NextVersion outcome) implements Assignment {}
 
-  /** A field that was sent, now with the time to live of its object, to be sent again. */
-  record TimeToLiveSet(AssignedVersion field) implements Assignment {}
-
   record Refused(PeerMessage.Reason reason, String detail) implements Assignment {}
 
   /**
@@ -26,11 +21,6 @@ public interface WaitingWrite {
    * ones.
    */
   boolean isWanted();
-
-  /** What other owners have said of the object's expiry. */
-  default ExpiryCheck expiryCheck() {
-    return ExpiryCheck.UNCONFIRMED;
-  }
 
   /** Takes the version, or why there is none. Called before anything is on disk. */
   void assigned(Assignment reply);

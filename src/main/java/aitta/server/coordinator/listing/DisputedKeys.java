@@ -5,10 +5,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.ListRequest.Show;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientView;
 import java.nio.charset.StandardCharsets;
@@ -37,8 +34,6 @@ record DisputedKeys(
     Function<Request, CompletionStage<Outcome>> submit,
     Supplier<Duration> left,
     long nowMillis) {
-  /** Fields that are read of an object; if it has more, it counts as there. */
-  private static final int FIELDS = 100;
 
   /** Returns the page as a quorum has it. */
   CompletionStage<ListOutcome> settle(ListOutcome.Page page, Set<String> disputed) {
@@ -81,48 +76,11 @@ record DisputedKeys(
     int end = row.indexOf('\0');
     byte[] name = row.substring(end + 1).getBytes(StandardCharsets.ISO_8859_1);
     Key key = new Key(row.substring(0, end), name);
-    return read(key)
-        .thenCompose(
-            outcome ->
-                outcome instanceof Outcome.ReadDone done && done.hasFields()
-                    ? withFields(key, done)
-                    : CompletableFuture.completedStage(outcome));
-  }
-
-  private CompletionStage<Outcome> read(Key key) {
     return submit.apply(new Request.Read(key, ConsistencyLevel.QUORUM, true, left.get()));
-  }
-
-  /**
-   * Asks a quorum for the fields, as the owner that speaks of them may have missed their end. If
-   * there are none, a value may have replaced them just now.
-   */
-  private CompletionStage<Outcome> withFields(Key key, Outcome.ReadDone object) {
-    PartRange first = new PartRange(PartOrder.NAME, new byte[0], new byte[0], FIELDS);
-    return submit
-        .apply(new Request.ReadParts(key, first, ConsistencyLevel.QUORUM, true, left.get()))
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.PartsRead parts)) {
-                return CompletableFuture.completedStage(outcome);
-              }
-              return parts.page().hasMore() || parts.page().hasLive(nowMillis)
-                  ? CompletableFuture.completedStage(object)
-                  : read(key).thenApply(DisputedKeys::withoutFields);
-            });
-  }
-
-  private static Outcome withoutFields(Outcome read) {
-    return read instanceof Outcome.ReadDone done
-        ? new Outcome.ReadDone(done.siblings(), done.answered(), done.n(), false)
-        : read;
   }
 
   /** Returns what is there now; null for nothing. */
   private ListEntry shown(ListEntry listed, Outcome.ReadDone read) {
-    if (read.hasFields()) {
-      return request.show() == Show.KEYS || listed.kind() != null ? listed : null;
-    }
     ClientView view = ClientView.of(read.siblings(), request.latest(), nowMillis);
     if (view instanceof ClientView.One one) {
       return ListEntry.of(listed.name(), List.of(one.version()), request.show());

@@ -2,7 +2,6 @@ package aitta.server.coordinator.listing;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
-import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest;
 import aitta.core.strong.RangeListing;
@@ -38,20 +37,19 @@ final class RowMerge {
   private static final Logger LOG = LoggerFactory.getLogger(RowMerge.class);
   private static final long MAX_READ_BYTES = 16L << 20; // per answer, since large values take time
 
-  /** Scan of one table, at one of its rows, or at one of the objects with parts. */
+  /** Scan of one table, at one of its rows. */
   private final class Head {
     private final int range;
     private final TableId table;
     private final RowScan scan;
-    private final boolean ofParts;
     private final String prefix; // of the rows' names
     private String row;
 
-    Head(int range, TableId table, RowScan scan, boolean ofParts) {
+    Head(int range, TableId table, RowScan scan) {
       this.range = range;
       this.table = table;
       this.scan = scan;
-      this.ofParts = ofParts;
+
       this.prefix = isStrong() ? strongIndex() : index;
     }
 
@@ -65,8 +63,6 @@ final class RowMerge {
         row = text(scan.row()).substring(prefix.length());
         if (question.show() == ListRequest.Show.SIZES) {
           row = row.substring(0, row.indexOf('\0') + 1);
-        } else if (ofParts) {
-          row = row.substring(0, lead) + text(RowNames.of(keyOf(row).object()));
         }
         heads.add(this);
       } else {
@@ -76,7 +72,7 @@ final class RowMerge {
 
     /** Makes the next {@link #advance} go on from this row. */
     void seek(String next) {
-      scan.seek(ofParts ? partsFrom(next) : bytes(prefix + next));
+      scan.seek(bytes(prefix + next));
     }
   }
 
@@ -156,12 +152,7 @@ final class RowMerge {
       } else if (lead > 0) {
         openHashed(range, table, tables);
       } else {
-        open(new Head(range, table, store.scan(table, from, to), false), tables);
-        if (showsObjects()) {
-          byte[] last = to == null ? RowNames.FIRST_OBJECT : RowNames.partsFrom(to);
-          RowScan parts = store.scan(table, RowNames.partsFrom(from), last);
-          open(new Head(range, table, parts, true), tables);
-        }
+        open(new Head(range, table, store.scan(table, from, to)), tables);
         openStrong(range);
       }
     }
@@ -179,7 +170,7 @@ final class RowMerge {
     }
     String all = strongIndex();
     byte[] to = bytes(question.to().isEmpty() ? ListRequest.behind(all) : all + question.to());
-    Head head = new Head(range, log, store.scan(log, bytes(all + question.from()), to), false);
+    Head head = new Head(range, log, store.scan(log, bytes(all + question.from()), to));
     guarded(head, head::advance);
   }
 
@@ -191,28 +182,7 @@ final class RowMerge {
     byte[] lowest = bytes(question.to());
     byte[] behind = bytes(ListRequest.behind(question.to()));
     RowScan keys = new LeafScan(store, table, bytes(question.from()), lowest, behind);
-    open(new Head(range, table, keys, false), tables);
-    RowScan parts =
-        new LeafScan(
-            store,
-            table,
-            partsFrom(question.from()),
-            RowNames.partsFrom(lowest),
-            RowNames.partsFrom(behind));
-    open(new Head(range, table, parts, true), tables);
-  }
-
-  /** Returns the lowest row of parts whose objects are not below a row. */
-  private byte[] partsFrom(String row) {
-    return bytes(row.substring(0, lead) + text(RowNames.partsFrom(bytes(row.substring(lead)))));
-  }
-
-  private Key keyOf(String row) {
-    return RowNames.keyOf(bytes(row.substring(lead)));
-  }
-
-  private boolean showsObjects() {
-    return index.isEmpty();
+    open(new Head(range, table, keys), tables);
   }
 
   private void open(Head head, IntFunction<TableId> tables) {
@@ -253,8 +223,6 @@ final class RowMerge {
             }
             if (head.row.compareTo(notBefore) < 0) {
               head.seek(notBefore);
-            } else if (head.ofParts) {
-              head.seek(head.row + '\0'); // the next object
             }
             head.advance();
           });
@@ -277,15 +245,8 @@ final class RowMerge {
   }
 
   private void take(Head head) {
-    if (showsObjects() && isLast(head.row)) {
-      return; // two kinds of it began at once
-    }
     if (head.isStrong()) {
       takeStrong(head);
-      return;
-    }
-    if (head.ofParts) {
-      takeFields(head);
       return;
     }
     if (question.show() == ListRequest.Show.SIZES) {
@@ -325,32 +286,6 @@ final class RowMerge {
       addBucket(head);
     } else if (entry != null) {
       add(entry);
-    }
-  }
-
-  /** Adds an object that has live fields. */
-  private void takeFields(Head head) {
-    ObjectFields.Found found =
-        lead == 0 ? ObjectFields.find(head.scan, head.table, store, nowMillis) : findFields(head);
-    readBytes += found.readBytes();
-    if (found.live() == null) {
-      return;
-    }
-    if (question.show() == ListRequest.Show.BUCKETS) {
-      addBucket(head);
-    } else if (question.show() == ListRequest.Show.KEYS) {
-      add(new ListEntry(head.row, List.of(), List.of()));
-    } else {
-      add(ListEntry.ofKind(head.row, found.live(), found.expiresAtMillis()));
-    }
-  }
-
-  private ObjectFields.Found findFields(Head head) {
-    byte[] from = RowNames.parts(keyOf(head.row), null);
-    try (RowScan parts = store.scan(head.table, from, RowNames.endOf(from))) {
-      return parts.next()
-          ? ObjectFields.find(parts, head.table, store, nowMillis)
-          : new ObjectFields.Found(null, 0, 0);
     }
   }
 

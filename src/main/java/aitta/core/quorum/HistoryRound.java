@@ -1,0 +1,81 @@
+package aitta.core.quorum;
+
+import aitta.core.model.NodeId;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Context;
+import aitta.core.version.Digest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Completes an {@linkplain ClientContext#abbreviated abbreviated} context with the history of its
+ * versions, taken from the digests of the key's owners. Not thread-safe.
+ *
+ * <p>Suppose that b1 has replaced a1 on B and C, while A still has a1. A client reads b1 and gets a
+ * context that names only b1. If A wrote a2 with that context, it would keep a1 beside a2. The
+ * digest of B shows that b1 is its only version, so everything else in B's context is history of
+ * b1, and the write replaces that too.
+ *
+ * <p>A digest counts only if the client has seen all of its versions. Replacing its whole context
+ * then has the same result as joining that owner's state before the write, so no version can be
+ * lost. If no digest supplies the history, the write still replaces the versions that the client
+ * has seen, and a stale owner drops their predecessors when it is repaired.
+ */
+public final class HistoryRound {
+  private final ClientContext seen;
+  private final NodeId self;
+  private final List<NodeId> unasked;
+  private final Set<NodeId> waiting = new HashSet<>();
+  private Context completed;
+  private boolean isFound;
+
+  /**
+   * @param seen the client's context
+   * @param owners reachable owners of the key
+   */
+  public HistoryRound(ClientContext seen, NodeId self, List<NodeId> owners) {
+    this.seen = seen;
+    this.self = self;
+    this.unasked = new ArrayList<>(owners);
+    this.completed = seen.context();
+  }
+
+  /**
+   * Returns the owners to ask now, each of them once. This node's own replica comes first, since it
+   * usually has the history and costs no message. The others are asked together.
+   */
+  public List<NodeId> asks() {
+    if (isFound || !waiting.isEmpty()) {
+      return List.of();
+    }
+    List<NodeId> asks = unasked.contains(self) ? List.of(self) : List.copyOf(unasked);
+    unasked.removeAll(asks);
+    waiting.addAll(asks);
+    return asks;
+  }
+
+  public void replied(NodeId from, Digest digest) {
+    waiting.remove(from);
+    if (digest.dots().stream().allMatch(seen.context()::covers)) {
+      completed = completed.join(digest.context());
+    }
+    isFound |= digest.context().covers(seen.context());
+  }
+
+  /** Records that an owner has refused. */
+  public void failed(NodeId from) {
+    waiting.remove(from);
+  }
+
+  /** Whether an owner knows the client's versions, or no owner is left to ask. */
+  public boolean isDone() {
+    return isFound || waiting.isEmpty() && unasked.isEmpty();
+  }
+
+  /** Returns the client's context with the history that has been found so far. */
+  public ClientContext context() {
+    return new ClientContext(completed, seen.timestamp());
+  }
+}
