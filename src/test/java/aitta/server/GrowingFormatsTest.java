@@ -34,8 +34,8 @@ class GrowingFormatsTest {
           Map.entry("core.strong.BucketSize#decode", "0301"),
           Map.entry("core.strong.EntryEffects#decode", "05010161010102"),
           Map.entry("core.strong.StoredValue#decode", "070903612f62000000"),
-          Map.entry("core.version.SiblingsFormat#decode", "0100000000"),
-          Map.entry("server.hint.Hint#decode", "01050100000000"),
+          Map.entry("core.version.SiblingsFormat#decode", "0300000000"),
+          Map.entry("server.hint.Hint#decode", "01050300000000"),
           Map.entry("server.log.LogFormat#decodeMessage", "030701020304000506"),
           Map.entry("server.log.ObjectRows#decode", "03010203000101010102"),
           Map.entry("server.peer.Bundle#decode", "010202050600"),
@@ -48,7 +48,7 @@ class GrowingFormatsTest {
               "0103ac02fffffffffffffffb1104010161000000000000000b0501"),
           Map.entry("server.replica.RowNames#hash", "0000000000000007"),
           Map.entry("server.replica.RowsChanged#decode", "0101090301010102020301040001050100"),
-          Map.entry("server.replica.StoredSiblings#decode", "010000000007"),
+          Map.entry("server.replica.StoredSiblings#decode", "030000000007"),
           Map.entry(
               "server.replica.TombstoneCollection#decode",
               "9f19012c26819f4a046261726e03727965004400000000ffff"));
@@ -65,9 +65,7 @@ class GrowingFormatsTest {
           Map.entry("core.strong.RankCounts", "reads the beginning: a count"),
           Map.entry("core.strong.RecentAnswers", "GrowingMessagesTest: as many as there are"),
           Map.entry("core.strong.StoredObject", "needs its key; ends with a StoredValue"),
-          Map.entry("core.version.Additions", "reads the beginning of what a total has got since"),
           Map.entry("core.version.ContextTokens", "has a checksum: ContextTokensTest"),
-          Map.entry("core.version.Version", "reads the beginning of what is known"),
           Map.entry("server.backup.ChecksummedBytes", "has a checksum: FormatsTest"),
           Map.entry("server.backup.IncrementReader", "has a checksum: IncrementFilesTest"),
           Map.entry("core.strong.SavedObjects", "reads the beginning: a change"),
@@ -83,7 +81,6 @@ class GrowingFormatsTest {
           Map.entry("server.membership.directory.DirectoryFingerprint", "reads the beginning"),
           Map.entry("server.peer.Cbor", "GrowingMessagesTest"),
           Map.entry("server.peer.PeerFormat", "GrowingMessagesTest"),
-          Map.entry("server.replica.PartCount", "reads the beginning: a count"),
           Map.entry("server.replica.RecoverySources", "needs a directory id: KeptFormatsTest"));
 
   static Stream<String> decoders() {

@@ -55,6 +55,6 @@ class StrongIntakeTest {
     intake.write(entries, END);
     assertThat(written).isEmpty();
     intake.write(entries, END - 1);
-    assertThat(written).extracting(Request.Write::untilMillis).containsExactly(END);
+    assertThat(written).extracting(write -> write.content().expiresAtMillis()).containsExactly(END);
   }
 }

@@ -50,10 +50,9 @@ class HintStateTest {
     assertThat(state.nextBatch(1000)).isNull();
   }
 
-  /** A condition on it may fail while owners differ on its object. */
   @Test
-  void aFieldThatWasNeverWrittenMakesNoHint() {
-    store(new HintId(A, KEY.inMap("f")), Siblings.EMPTY.withObject(Writes.set(PEER, 1, "one")), 10);
+  void emptySiblingsMakeNoHint() {
+    store(FOR_A, Siblings.EMPTY, 10);
     assertThat(state.counts()).isEmpty();
     assertThat(state.bytes()).isZero();
   }

@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.model.PartKind;
-import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -67,18 +65,11 @@ class HintStoreTest {
   }
 
   @Test
-  void aHintOfAnObjectCountsForItsFields() {
-    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
-    get(hints.store(KEY, Writes.set(PEER, 1, "value"), A));
-    assertThat(hints.held(Key.of("bucket", "other").inMap("f"), KEY.inMap("f"))).containsExactly(1);
-  }
-
-  @Test
   void liveVersionsAreFoundByTheirBucketUntilTheyAreDelivered() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Siblings value = Writes.set(PEER, 1, "value");
     get(hints.store(KEY, value, B));
-    get(hints.store(Key.of("maps", "map").part(PartKind.MAP, new byte[] {'x'}), value, A));
+    get(hints.store(Key.of("maps", "map"), value, A));
     get(hints.assign(Writes.delete(Key.of("deleted", "key")), A).stored());
     assertThat(Stream.of("bucket", "buck", "buckets", "maps", "map", "deleted"))
         .filteredOn(hints::mayHaveLive)
@@ -207,38 +198,6 @@ class HintStoreTest {
     await()
         .atMost(HintsUnderTest.PATIENCE)
         .until(() -> targets.siblings(A, KEY).versions().size() == 3);
-  }
-
-  @Test
-  void aFieldThatAFallbackNodeRefusesSetsNoTimeToLive() {
-    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
-    Key field = KEY.inMap("apples");
-    get(hints.assign(Writes.put(field, "many"), A).stored());
-    get(
-        hints
-            .assign(Writes.until(Writes.addition(field, "1"), Long.MAX_VALUE >> 20), A)
-            .assigned());
-    get(hints.assign(Writes.put(KEY.inMap("pears"), "2"), A).stored());
-    assertThat(hints.fetch(KEY, A).versions()).isEmpty();
-  }
-
-  @Test
-  void aFieldIsSentWithItsTimeToLiveAlsoBesideAValueOfTheSameFallbackNode() {
-    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
-    get(hints.assign(Writes.put(KEY, "value"), A).stored());
-    long until = hints.clock.millis() + 3_600_000;
-    NewVersion field = hints.assign(Writes.until(Writes.put(KEY.inMap("apples"), "2"), until), A);
-    Siblings ends = field.outcome().siblings().related().ends();
-    assertThat(ObjectEnd.of(ends).expiresAtMillis()).isEqualTo(until);
-  }
-
-  @Test
-  void allTimesToLiveThatAFallbackNodeSetsShareOneEntryOfTheContext() {
-    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
-    long until = hints.clock.millis() + 3_600_000;
-    get(hints.assign(Writes.until(Writes.put(KEY.inMap("apples"), "2"), until), A).stored());
-    NewVersion touched = hints.assign(Writes.touch(KEY, until + 1), A);
-    assertThat(touched.outcome().siblings().context().size()).isOne();
   }
 
   @Test

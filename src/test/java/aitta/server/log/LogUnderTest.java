@@ -11,8 +11,6 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RequestJudge;
 import aitta.server.clock.NodeClock;
-import aitta.server.coordinator.Coordinators;
-import aitta.server.coordinator.LedWrites;
 import aitta.server.feed.ChangeSignals;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
@@ -46,7 +44,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class LogUnderTest {
   static final int RANGE = 3;
   static final long MAX_BYTES = 1 << 20; // of the entries of all logs
-  static final String EVENTUAL = "eventual";
   static final NodeId SELF = new NodeId("self");
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -55,7 +52,6 @@ final class LogUnderTest {
   final AtomicBoolean isDiskFull = new AtomicBoolean();
   final LogRoom room = new LogRoom(MAX_BYTES, 0, isDiskFull::get);
   final AtomicLong aheadMillis = new AtomicLong();
-  final Queue<Coordinators.Lead> led = new ConcurrentLinkedQueue<>();
   final Queue<PeerMessage> sent = new ConcurrentLinkedQueue<>();
   private final TestSystem system;
   private final TableId table;
@@ -127,7 +123,6 @@ final class LogUnderTest {
             new Random(1),
             range -> members,
             new ForAll(commands),
-            new LedWrites(bucket -> !bucket.equals(EVENTUAL), led::add),
             lost,
             states,
             room,

@@ -7,10 +7,8 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.log.Members;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.version.Precondition;
 import aitta.server.peer.PeerMessage;
 import aitta.server.replica.TestSystem;
 import aitta.server.storage.TableId;
@@ -76,18 +74,6 @@ class LongScriptTest {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('GET', 'rye')");
     LogUnderTest other = new LogUnderTest(system, TableId.log(LogUnderTest.RANGE + 1));
     assertThat(other.write(KEY, "2", 0)).isInstanceOf(Outcome.WriteDone.class);
-    log.send(
-        new Request.Write(
-            Key.of(LogUnderTest.EVENTUAL, "rye"),
-            null,
-            Request.Supersedes.AllKnown.INSTANCE,
-            Precondition.SomethingLive.INSTANCE,
-            ConsistencyLevel.QUORUM,
-            false,
-            false,
-            PATIENCE),
-        PATIENCE);
-    await().atMost(PATIENCE).until(() -> log.led.size() == 1);
     CompletableFuture<PeerMessage.Reply> behind = log.send(command("GET", "rye"), PATIENCE);
     assertThat(script).isNotDone();
 

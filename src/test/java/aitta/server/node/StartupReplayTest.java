@@ -16,6 +16,7 @@ import aitta.server.config.Settings;
 import aitta.server.coordinator.Caller;
 import aitta.server.journal.segment.JournalFiles;
 import aitta.server.membership.directory.DataDirectory;
+import aitta.server.settings.BucketUpdate;
 import aitta.server.storage.StateSettings;
 import aitta.server.storage.StateStore;
 import aitta.server.storage.TableId;
@@ -176,8 +177,12 @@ class StartupReplayTest {
     return get(data.actors().administration().backup(name)).state();
   }
 
-  /** A condition is judged by the leader of a log, whose election is in the journal then. */
+  /** Sends a request to a strong bucket, so that the journal has the election of a Raft leader. */
   private void useLog(String key) {
+    get(
+        node.context()
+            .buckets()
+            .change("bucket", new BucketUpdate(Map.of("consistency", "strong"))));
     Request delete =
         new Request.Write(
             Key.of("bucket", key),

@@ -119,7 +119,7 @@ class BucketIndexTest {
     Random random = new Random(seed);
     Set<Character> kinds = new TreeSet<>();
     try (StateStore store = StateStore.open(dir, StateSettings.defaults())) {
-      BucketIndex index = new BucketIndex(TABLE, store, () -> true, RANGES);
+      BucketIndex index = new BucketIndex(TABLE, store, RANGES);
       KeyIndex keyIndex = keyIndex(store);
       RangeStatistics written = RangeStatistics.NONE;
       ReplicaState state = state(written);
@@ -133,7 +133,7 @@ class BucketIndexTest {
             new ArrayList<>(keyIndex.rows(batch, StoredSiblings.of(batch.after(), event)));
         rows.addAll(index.rows(batch));
         if (random.nextInt(8) == 0) { // a crash loses the batch
-          index = new BucketIndex(TABLE, store, () -> true, RANGES);
+          index = new BucketIndex(TABLE, store, RANGES);
           keyIndex = keyIndex(store);
           state = state(written);
           continue;

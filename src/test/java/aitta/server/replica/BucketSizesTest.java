@@ -8,8 +8,6 @@ import aitta.core.model.Key;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
-import aitta.core.version.ObjectEnd;
-import aitta.core.version.ObjectLife;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
@@ -30,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BucketSizesTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final long HOUR = 3_600_000;
-  private static final Key SET = Key.of("b", "set");
+  private static final Key RYE = Key.of("b", "rye");
+  private static final Key OATS = Key.of("b", "oats");
 
   @TempDir Path dir;
 
@@ -43,7 +42,7 @@ class BucketSizesTest {
   @BeforeEach
   void open() {
     store = StateStore.open(dir, StateSettings.defaults());
-    sizes = new BucketSizes(TABLE, store, () -> true, 128);
+    sizes = new BucketSizes(TABLE, store, 128);
   }
 
   @AfterEach
@@ -74,11 +73,7 @@ class BucketSizesTest {
         version != null
             ? version
             : Version.tombstone(new Dot(-9, ++dots), HybridTime.ofMillis(NOW), false);
-    Context all = Context.EMPTY;
-    for (long dot = 1; dot < written.dot().counter(); dot++) { // fields of the object, too
-      all = all.with(new Dot(-9, dot));
-    }
-    state.join(key, stored(key), Siblings.EMPTY.write(all, written));
+    state.join(key, stored(key), stored(key).write(stored(key).context(), written));
   }
 
   private void forget(Key key) {
@@ -114,75 +109,55 @@ class BucketSizesTest {
     return List.of(sum.keys(), sum.bytes());
   }
 
+  private void addSibling(Key key, Version version) {
+    state.join(key, stored(key), stored(key).write(Context.EMPTY, version));
+  }
+
   @Test
-  void objectIsOneKeyHoweverManyFieldsItHas() {
-    for (int i = 0; i < 100; i++) {
-      write(SET.inSet("m" + i), version(0, "x"));
-    }
-    write(Key.of("b", "value"), version(0, "xyz"));
-    assertThat(sizeAt(NOW)).containsExactly(2L, 103L);
-    write(SET.inSet("m0"), null);
-    assertThat(sizeAt(NOW)).containsExactly(2L, 102L);
-    for (int i = 1; i < 100; i++) {
-      write(SET.inSet("m" + i), null);
-    }
+  void sizeFollowsOverwritesAndDeletes() {
+    write(RYE, version(0, "x"));
+    write(OATS, version(0, "xyz"));
+    assertThat(sizeAt(NOW)).containsExactly(2L, 4L);
+    write(RYE, version(0, "longer"));
+    assertThat(sizeAt(NOW)).containsExactly(2L, 9L);
+    write(RYE, null);
+    assertThat(sizeAt(NOW)).containsExactly(1L, 3L);
+    forget(RYE);
     assertThat(sizeAt(NOW)).containsExactly(1L, 3L);
   }
 
   @Test
-  void deletedObjectIsNotCountedThoughItsFieldsAreKeptForAWhile() {
-    for (int i = 0; i < 100; i++) {
-      write(SET.inSet("m" + i), version(0, "x"));
-    }
-    assertThat(sizeAt(NOW)).containsExactly(1L, 100L);
-    write(SET, null);
-    assertThat(sizeAt(NOW)).containsExactly(0L, 0L);
-    write(SET.inSet("new"), version(0, "x"));
-    assertThat(sizeAt(NOW)).containsExactly(1L, 1L);
-    for (int i = 0; i < 100; i++) {
-      forget(SET.inSet("m" + i));
-    }
-    assertThat(sizeAt(NOW)).containsExactly(1L, 1L);
-    forget(SET);
-    assertThat(sizeAt(NOW)).containsExactly(1L, 1L);
-    write(SET.inSet("new"), null);
-    assertThat(sizeAt(NOW)).containsExactly(0L, 0L);
-  }
-
-  @Test
-  void whatHasExpiredIsNotCountedThoughItIsKeptForAWhile() {
-    Key session = Key.of("b", "session");
-    write(session, version(NOW + HOUR, "x"));
-    write(SET.inSet("m"), version(0, "x"));
-    Version end =
-        ObjectLife.timeToLive(
-            Siblings.EMPTY,
-            new Dot(-7, 1),
-            HybridTime.ofMillis(NOW),
-            NOW + 2 * HOUR,
-            ObjectEnd.Ended.NOTHING);
-    state.join(SET, Siblings.EMPTY, Siblings.of(end));
+  void expiredValueStopsCountingBeforeItIsCollected() {
+    write(RYE, version(NOW + HOUR, "x"));
+    write(OATS, version(NOW + 2 * HOUR, "x"));
     assertThat(sizeAt(NOW)).containsExactly(2L, 2L);
     assertThat(sizeAt(NOW + HOUR * 31 / 32)).containsExactly(2L, 2L);
     assertThat(sizeAt(NOW + HOUR * 33 / 32)).containsExactly(1L, 1L);
     assertThat(sizeAt(NOW + HOUR * 66 / 32)).containsExactly(0L, 0L);
-    write(session, version(NOW + 3 * HOUR, "x")); // used again
+    write(RYE, version(NOW + 3 * HOUR, "x"));
     assertThat(sizeAt(NOW + HOUR * 66 / 32)).containsExactly(1L, 1L);
-    forget(session);
-    forget(SET.inSet("m"));
+    forget(RYE);
+    forget(OATS);
     assertThat(sizeAt(0)).containsExactly(0L, 0L);
   }
 
   @Test
-  void anObjectStopsCountingAtItsExpiryThoughAFieldHasATombstoneBesideIt() {
-    Dot ofLife = new Dot(-8, 1);
-    Siblings life =
-        ObjectLife.updated(Siblings.EMPTY, Siblings.EMPTY, () -> ofLife, NOW + HOUR, 0, NOW);
-    Version deleted = Version.tombstone(new Dot(-7, 1), HybridTime.ofMillis(NOW), false);
-    state.join(SET, Siblings.EMPTY, life);
-    state.join(
-        SET.inSet("m"), Siblings.EMPTY, Siblings.of(deleted).write(Context.EMPTY, version(0, "x")));
+  void keyWithSiblingsCountsOnceUntilItsLastValueExpires() {
+    write(RYE, version(NOW + HOUR, "x"));
     assertThat(sizeAt(NOW)).containsExactly(1L, 1L);
-    assertThat(sizeAt(NOW + 3 * HOUR)).containsExactly(0L, 0L);
+    addSibling(RYE, version(NOW + 3 * HOUR, "yz"));
+    assertThat(sizeAt(NOW + 2 * HOUR)).containsExactly(1L, 3L);
+    assertThat(sizeAt(NOW + 4 * HOUR)).containsExactly(0L, 0L);
+    addSibling(RYE, version(0, "z"));
+    assertThat(sizeAt(NOW + 4 * HOUR)).containsExactly(1L, 4L);
+  }
+
+  @Test
+  void tombstoneDoesNotKeepAnExpiredSiblingCounted() {
+    write(RYE, null);
+    assertThat(sizeAt(NOW)).containsExactly(0L, 0L);
+    addSibling(RYE, version(NOW + HOUR, "x"));
+    assertThat(sizeAt(NOW)).containsExactly(1L, 1L);
+    assertThat(sizeAt(NOW + 2 * HOUR)).containsExactly(0L, 0L);
   }
 }

@@ -55,13 +55,6 @@ class CatchingUpAssignmentTest {
     assertThat(held()).isEqualTo(OLD.join(sent));
   }
 
-  /** Others may have deleted and collected it, and begun a number. */
-  @Test
-  void anAdditionIsNotJudgedByWhatIsOlderThanTheGrace() {
-    Siblings sent = replica.assign(Writes.addition(KEY, "5")).outcome().siblings();
-    assertThat(Writes.values(sent)).containsExactly("5");
-  }
-
   @Test
   void aNewVersionIsSentWithEarlierNewOnes() {
     Siblings first = sentBesideAll("first");

@@ -18,7 +18,6 @@ import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.storage.RowChange;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,8 +79,7 @@ class DeadKeysTest {
 
   private List<DeadKey> dead() {
     KeyIndex keyIndex = new KeyIndex(128);
-    return new RangeAnswers(TABLE, system.store(), keyIndex, key -> null)
-        .deadKeys(1L << 40, MAX, Set.of());
+    return new RangeAnswers(TABLE, system.store(), keyIndex, key -> null).deadKeys(1L << 40, MAX);
   }
 
   private void expired(long atMillis, String name, int bytes) {

@@ -7,10 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.feed.Place;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
-import aitta.core.model.PartKind;
 import aitta.core.ring.AcceptorState;
-import aitta.core.version.ClientContext;
-import aitta.core.version.Context;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
@@ -36,11 +33,6 @@ class FollowedReplicaTest {
   private static final ReplicaStatus ELSEWHERE =
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
   private static final long START = -9; // of the other replica's log
-
-  /** A field that has overwritten the first version of another writer. */
-  private static final Siblings SUCCESSOR =
-      Siblings.EMPTY.write(
-          Context.upTo(1L << 20, 1), Writes.set(1L << 21, 1, "v").versions().get(0));
 
   @TempDir Path dir;
   private TestSystem system;
@@ -86,8 +78,7 @@ class FollowedReplicaTest {
   private static List<String> names(RangeMessage.Changes changes) {
     List<String> names = new ArrayList<>();
     for (RangeMessage.Changed one : changes.changes()) {
-      String field = new String(one.key().part(), StandardCharsets.UTF_8);
-      names.add(one.key().encodedName() + field + (one.isDeleted() ? " deleted" : ""));
+      names.add(one.key().encodedName() + (one.isDeleted() ? " deleted" : ""));
     }
     return names;
   }
@@ -196,39 +187,6 @@ class FollowedReplicaTest {
     get(replica.ask(new RangeMessage.ApplyCollection(1, RANGE, 1, 5, dead)));
     assertThat(ask(place, "", 9)).isInstanceOf(PeerMessage.Refused.class);
     assertThat(names(changes(changes(Place.BEGINNING).at()))).isEmpty();
-  }
-
-  @Test
-  void fieldsAreChangesOfTheirOwnAndEndWithTheirObject() {
-    Key cart = Key.of("barn", "cart");
-    put(cart.part(PartKind.MAP, new byte[] {'a'}), "1");
-    put(cart.part(PartKind.MAP, new byte[] {'b'}), "1");
-    delete(cart.part(PartKind.MAP, new byte[] {'a'}));
-    assertThat(names(changes(Place.BEGINNING))).containsExactly("cartb", "carta deleted");
-    delete(cart);
-    assertThat(names(changes(Place.BEGINNING))).containsExactly("cart deleted");
-  }
-
-  @Test
-  void aLateFieldIsToldToHaveGoneOnceItsDeletedSuccessorComes() {
-    deleteWithContextOf(SUCCESSOR);
-    get(replica.store(RYE.inMap("a"), Writes.set(1L << 20, 1, "late")));
-    RangeMessage.Changes told = changes(Place.BEGINNING);
-    assertThat(names(told)).contains("ryea");
-    get(replica.store(RYE.inMap("a"), SUCCESSOR));
-    assertThat(names(changes(told.at()))).containsExactly("ryea deleted");
-  }
-
-  @Test
-  void anObjectThatIsDeletedWithAContextIsOneChange() {
-    get(replica.store(RYE.inMap("a"), SUCCESSOR));
-    deleteWithContextOf(SUCCESSOR);
-    assertThat(names(changes(Place.BEGINNING))).containsExactly("rye deleted");
-  }
-
-  private void deleteWithContextOf(Siblings field) {
-    ClientContext seen = ClientContext.of(Context.ofDot(field.versions().get(0).dot()));
-    get(replica.assign(Writes.delete(RYE, seen)).stored());
   }
 
   /** Who writes a key has read its row, with the number of its last change. */

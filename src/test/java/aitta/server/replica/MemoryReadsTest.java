@@ -7,9 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
-import aitta.core.model.PartKind;
 import aitta.core.ring.ProposalNumber;
 import aitta.core.ring.ReplicaSet;
+import aitta.core.version.ClientContext;
+import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.server.peer.OwnerMessage;
 import aitta.server.peer.PeerMessage;
@@ -69,14 +70,23 @@ class MemoryReadsTest {
         .isEqualTo(new PeerMessage.DigestReply(4, newest.digest(), true));
   }
 
+  /** An overwrite needs a higher timestamp than what it replaces, whichever clock is behind. */
   @Test
-  void otherRequestsAndUncachedKeysGoToTheActor() {
+  void memoryAndActorReportAContextWithItsHighestTimestamp() {
+    Siblings both = Writes.set(WRITER, 5_000, "later").join(Writes.set(WRITER + 1, 1, "earlier"));
+    get(replica.store(KEY, both));
+    PeerMessage.FetchContext fetch = new PeerMessage.FetchContext(3, KEY, 1);
+    ClientContext context = new ClientContext(both.context(), HybridTime.ofMillis(5_000));
+    PeerMessage.Reply expected = new PeerMessage.ContextReply(3, context, true);
+    assertThat(read(fetch, TimeUnit.MINUTES.toNanos(1))).isEqualTo(expected);
+    assertThat(get(replica.ask(fetch))).isEqualTo(expected);
+  }
+
+  @Test
+  void writesAndUncachedKeysGoToTheActor() {
     assertThat(read(1)).isNull();
-    assertThat(
-            read(
-                new PeerMessage.OfLeader(1, new PeerMessage.Fetch(3, KEY, true)),
-                TimeUnit.MINUTES.toNanos(1)))
-        .isNull();
+    PeerMessage.Store store = new PeerMessage.Store(3, KEY, write(1), 1);
+    assertThat(read(store, TimeUnit.MINUTES.toNanos(1))).isNull();
   }
 
   @Test
@@ -119,18 +129,5 @@ class MemoryReadsTest {
     write(1);
     replica.actor.tell(RangeReplica.End.INSTANCE);
     await().until(() -> read(1) == null);
-  }
-
-  /** A value and fields that were written at once, fields last: these are shown. */
-  @Test
-  void anObjectThatIsShownWithFieldsIsNotReadFromMemoryWhateverWasReadBefore() {
-    write(1);
-    Key field = KEY.part(PartKind.MAP, new byte[] {'f'});
-    get(replica.store(field, Writes.set(WRITER, 2, "later")));
-    PeerMessage.Reply shown = get(replica.ask(new PeerMessage.Fetch(4, KEY, true, 1)));
-    assertThat(((PeerMessage.DataReply) shown).isOther()).isTrue();
-    assertThat(read(1)).isNull();
-    replica.fetch(field);
-    assertThat(read(1)).isNull();
   }
 }

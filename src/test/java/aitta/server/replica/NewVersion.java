@@ -1,6 +1,5 @@
 package aitta.server.replica;
 
-import aitta.core.quorum.ExpiryCheck;
 import aitta.core.version.AssignedVersion;
 import aitta.server.peer.PeerMessage;
 import java.util.concurrent.CompletableFuture;
@@ -10,16 +9,11 @@ import java.util.function.BooleanSupplier;
 /** Write that waits for its version in a test. */
 public record NewVersion(
     BooleanSupplier wanted,
-    ExpiryCheck expiryCheck,
     CompletableFuture<WaitingWrite.Assignment> assigned,
     CompletableFuture<PeerMessage.Reply> stored)
     implements WaitingWrite {
   public NewVersion(BooleanSupplier wanted) {
-    this(wanted, ExpiryCheck.UNCONFIRMED);
-  }
-
-  NewVersion(BooleanSupplier wanted, ExpiryCheck check) {
-    this(wanted, check, new CompletableFuture<>(), new CompletableFuture<>());
+    this(wanted, new CompletableFuture<>(), new CompletableFuture<>());
   }
 
   @Override

@@ -62,21 +62,19 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void aRepeatedWriteIsAcknowledgedAndALeaderAnsweredOnceItIsOnDisk() {
+  void aRepeatedWriteIsAcknowledgedOnceItIsOnDisk() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     journal.hold();
     Siblings siblings = Writes.set(PEER, 1, "value");
     CompletableFuture<PeerMessage.Reply> first = replica.store(KEY, siblings);
     awaitHeld();
     CompletableFuture<PeerMessage.Reply> again = replica.store(KEY, siblings);
-    PeerMessage.Fetch fetch = new PeerMessage.Fetch(5, KEY, true);
-    CompletableFuture<PeerMessage.Reply> read = replica.ask(new PeerMessage.OfLeader(1, fetch));
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY); // earlier requests have been handled
-    assertThat(List.of(first, again, read)).noneMatch(CompletableFuture::isDone);
+    assertThat(List.of(first, again)).noneMatch(CompletableFuture::isDone);
     journal.release();
     get(first);
     get(again);
-    assertThat(((PeerMessage.DataReply) get(read)).siblings()).isEqualTo(siblings);
+    assertThat(replica.fetch(KEY)).isEqualTo(siblings);
     assertThat(journal.events())
         .hasSize(2); // the first made the replica; the repeated write made none
   }

@@ -217,9 +217,6 @@ class RangeReplicaTest {
     replica.diskFull.set(true);
     Siblings more = Writes.plus(siblings, PEER, 2, "more");
     requireRefused(get(replica.store(KEY, more)), Reason.DISK);
-    requireRefused(
-        get(replica.ask(new PeerMessage.OfLeader(1, new PeerMessage.Store(7, KEY, more)))),
-        Reason.DISK);
     WaitingWrite.Assignment assigned = get(replica.assign(Writes.put(KEY, "more")).assigned());
     assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.DISK);
     assertThat(replica.fetch(KEY)).isEqualTo(siblings);

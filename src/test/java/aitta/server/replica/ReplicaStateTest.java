@@ -11,9 +11,7 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
-import aitta.core.version.ObjectEnd;
 import aitta.core.version.Siblings;
-import aitta.core.version.Version;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -55,17 +53,6 @@ class ReplicaStateTest {
     Request.Write write = Writes.put(KEY, "new", seen.seen());
     AssignedVersion assigned = assigned(current, write, Context.EMPTY, 0, NOW);
     assertThat(Writes.values(assigned.siblings())).containsExactlyInAnyOrder("unseen", "new");
-  }
-
-  @Test
-  void aLongerTimeToLiveIsNotEnoughIfOthersTellThatAValueHasReplacedIt() {
-    Siblings own = state.updateExpiry(KEY, Siblings.EMPTY, Siblings.EMPTY, null, 9_000, 0, NOW);
-    Version value =
-        new Version(
-            new Dot(PEER, 1), HybridTime.ofMillis(1_100), false, false, 1_200, "", "", new byte[0]);
-    Siblings told = own.write(own.context(), value);
-    Siblings row = state.updateExpiry(KEY, own, own, told, 3_000, 0, 2_000);
-    assertThat(ObjectEnd.of(row.join(told)).expiresAtMillis()).isEqualTo(3_000);
   }
 
   @Test
@@ -165,8 +152,7 @@ class ReplicaStateTest {
 
   @Test
   void aReservedWriterIdIsRefused() {
-    assertThatThrownBy(
-            () -> new ReplicaState(Dot.CONDITIONAL, RangeStatistics.NONE, Writes.NO_LIMITS))
+    assertThatThrownBy(() -> new ReplicaState(Dot.DECIDED, RangeStatistics.NONE, Writes.NO_LIMITS))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -222,36 +208,6 @@ class ReplicaStateTest {
     ReplicaState.Batch second = state.nextBatch(1000);
     assertThat(second.after()).containsOnlyKeys(OTHER);
     assertThat(second.statistics()).isEqualTo(new RangeStatistics(2, 1200));
-  }
-
-  private static Dot conditional(long counter) {
-    return new Dot(Dot.CONDITIONAL, counter);
-  }
-
-  @Test
-  void aConditionalVersionSupersedesEarlierOnesAndItsSiblings() {
-    Siblings current = Writes.set(PEER, 1, "judged");
-    Siblings halfFailed =
-        VersionAssignment.conditional(current, Writes.put(KEY, "lower"), conditional(3), 0, NOW)
-            .siblings();
-    Siblings winner =
-        VersionAssignment.conditional(current, Writes.put(KEY, "winner"), conditional(8), 0, NOW)
-            .siblings();
-    assertThat(Writes.values(winner.join(halfFailed))).containsExactly("winner");
-    Siblings ordinary = Writes.set(PEER, 2, "ordinary");
-    assertThat(Writes.values(winner.join(ordinary)))
-        .containsExactlyInAnyOrder("winner", "ordinary");
-  }
-
-  @Test
-  void theWinnerStandsWhereTheLatestVersionWins_thoughALoserHasALaterTimestamp() {
-    Request.Write latest = Writes.latest(Writes.put(KEY, "v"));
-    Siblings loser =
-        VersionAssignment.conditional(Siblings.EMPTY, latest, conditional(3), 0, NOW + 50)
-            .siblings();
-    Siblings winner =
-        VersionAssignment.conditional(Siblings.EMPTY, latest, conditional(8), 0, NOW).siblings();
-    assertThat(winner.join(loser).versions()).isEqualTo(winner.versions());
   }
 
   @Test

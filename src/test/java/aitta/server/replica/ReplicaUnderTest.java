@@ -4,10 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ExpiryCheck;
 import aitta.core.quorum.Request;
 import aitta.core.ring.ReplicaSet;
-import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
@@ -244,41 +242,18 @@ final class ReplicaUnderTest {
   }
 
   NewVersion assign(int epoch, Request.Write write, BooleanSupplier isWanted) {
-    return assign(epoch, write, new NewVersion(isWanted));
+    return assign(epoch, write, RangeReplica.Mode.Store.INSTANCE, isWanted);
   }
 
-  NewVersion assign(Request.Write write, ExpiryCheck check) {
-    return assign(PeerMessage.OfReplica.ANY_EPOCH, write, new NewVersion(() -> true, check));
+  NewVersion assign(Request.Write write, RangeReplica.Mode mode) {
+    return assign(PeerMessage.OfReplica.ANY_EPOCH, write, mode, () -> true);
   }
 
-  private NewVersion assign(int epoch, Request.Write write, NewVersion assign) {
-    inbox.tell(
-        new RangeReplica.AssignVersion(epoch, write, ClientContext.NOTHING, null, true, assign));
-    return assign;
-  }
-
-  /**
-   * Asks as for a forwarded write.
-   *
-   * @param prepared version that is approved; null to have one prepared
-   */
-  NewVersion forwarded(Request.Write write, AssignedVersion prepared) {
-    NewVersion assign = new NewVersion(() -> true);
-    int epoch = PeerMessage.OfReplica.ANY_EPOCH;
-    boolean storeNow = prepared != null && !write.replacesAll();
-    inbox.tell(
-        new RangeReplica.AssignVersion(
-            epoch, write, ClientContext.NOTHING, prepared, storeNow, assign));
-    return assign;
-  }
-
-  /** Asks for the time to live of a conditional write whose condition holds. */
-  AssignedVersion prolong(Request.Write write, AssignedVersion judged) {
-    NewVersion assign = new NewVersion(() -> true);
-    int epoch = PeerMessage.OfReplica.ANY_EPOCH;
-    inbox.tell(
-        new RangeReplica.AssignVersion(epoch, write, ClientContext.NOTHING, judged, false, assign));
-    return assign.outcome();
+  private NewVersion assign(
+      int epoch, Request.Write write, RangeReplica.Mode mode, BooleanSupplier isWanted) {
+    NewVersion version = new NewVersion(isWanted);
+    inbox.tell(new RangeReplica.AssignVersion(epoch, write, ClientContext.NOTHING, mode, version));
+    return version;
   }
 
   static <T> T get(CompletableFuture<T> future) {

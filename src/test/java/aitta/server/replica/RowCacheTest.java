@@ -69,14 +69,14 @@ class RowCacheTest {
     StoredSiblings set = set(10);
     copy.put(KEY, set);
     assertThat(cache.published(RANGE, 2, KEY)).isNull();
-    copy.publish(2, false);
+    copy.publish(2);
     assertThat(cache.published(RANGE, 2, KEY)).isSameAs(set.siblings());
     assertThat(cache.published(RANGE, 1, KEY)).isNull();
     assertThat(cache.published(RANGE + 1, 2, KEY)).isNull();
-    copy.publish(3, false);
+    copy.publish(3);
     assertThat(cache.published(RANGE, 2, KEY)).isNull();
     assertThat(cache.published(RANGE, 3, KEY)).isSameAs(set.siblings());
-    copy.publish(0, false);
+    copy.publish(0);
     assertThat(cache.published(RANGE, 3, KEY)).isNull();
   }
 
@@ -84,12 +84,12 @@ class RowCacheTest {
   void othersReadNothingOfAnEarlierStart() {
     RowCache.OfReplica before = cache.ofReplica(RANGE);
     before.put(KEY, set(10));
-    before.publish(2, false);
+    before.publish(2);
     RowCache.OfReplica now = cache.ofReplica(RANGE);
     assertThat(cache.published(RANGE, 2, KEY)).isNull();
     now.put(KEY, set(20));
-    now.publish(2, false);
-    before.publish(0, false); // its end is noticed late
+    now.publish(2);
+    before.publish(0); // its end is noticed late
     assertThat(cache.published(RANGE, 2, KEY).valueBytes()).isEqualTo(20);
   }
 

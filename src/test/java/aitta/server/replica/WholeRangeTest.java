@@ -363,14 +363,20 @@ class WholeRangeTest {
   }
 
   @Test
-  void allFieldsOfAnObjectAreSalvagedThoughTheyAreMoreThanABatch() throws IOException {
-    List<Key> fields = IntStream.range(0, 150).mapToObj(i -> KEY.inMap("f" + i)).toList();
-    fields.forEach(field -> get(replica.store(field, Writes.set(PEER, 1, "whole"))));
+  void salvageResumesWithinALeafThatHoldsMoreThanOneBatch() throws IOException {
+    KeyIndex index = new KeyIndex(128);
+    List<Key> keys =
+        Stream.iterate(0, i -> i + 1)
+            .map(i -> Key.of("bucket", "key-" + i))
+            .filter(key -> index.leafOf(key) == 7)
+            .limit(150)
+            .toList();
+    keys.forEach(key -> get(replica.store(key, Writes.set(PEER, 1, "whole"))));
     loseAnEvent();
-    for (Key field : fields) {
+    for (Key key : keys) {
       await()
           .pollDelay(Duration.ZERO)
-          .until(() -> Writes.values(replica.fetch(field)).equals(Set.of("whole")));
+          .until(() -> Writes.values(replica.fetch(key)).equals(Set.of("whole")));
     }
   }
 

@@ -8,7 +8,6 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
-import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -59,33 +58,9 @@ public final class Writes {
     return write(key, new Request.Content(bytes(value), "text/plain", "", 0), supersedes);
   }
 
-  /** Creates an addition to a number. */
-  public static Request.Write addition(Key key, String number) {
-    return put(key, number, Request.Supersedes.OwnTotal.INSTANCE);
-  }
-
-  /** Creates a write with a time to live, on the condition that there is nothing. */
-  public static Request.Write lease(Key key, String value, long untilMillis) {
-    Request.Write plain = put(key, value);
-    return new Request.Write(
-        key,
-        new Request.Content(bytes(value), "text/plain", "", untilMillis),
-        plain.supersedes(),
-        Precondition.NothingLive.INSTANCE,
-        plain.w(),
-        true,
-        false,
-        plain.timeout());
-  }
-
   /** Creates a delete of all known versions. */
   public static Request.Write delete(Key key) {
     return write(key, null, Request.Supersedes.AllKnown.INSTANCE);
-  }
-
-  /** Creates a delete that supersedes a client's context. */
-  static Request.Write delete(Key key, ClientContext seen) {
-    return write(key, null, new Request.Supersedes.Exactly(seen));
   }
 
   /** The same write to a bucket where the latest version wins. */
@@ -149,10 +124,5 @@ public final class Writes {
     Request.Content content =
         new Request.Content(write.content().value(), "text/plain", "", untilMillis);
     return write(write.key(), content, write.supersedes());
-  }
-
-  /** Creates a write that only says when the fields of an object end. */
-  public static Request.Write touch(Key object, long untilMillis) {
-    return write(object, Request.Content.present(untilMillis), Request.Supersedes.Nothing.INSTANCE);
   }
 }
