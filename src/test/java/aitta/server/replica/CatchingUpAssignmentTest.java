@@ -7,35 +7,19 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.version.Context;
 import aitta.core.version.Siblings;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Siblings that an unverified replica sends with new versions. */
-class CatchingUpAssignmentTest {
+class CatchingUpAssignmentTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long PEER = 1L << 20;
   private static final Siblings OLD = Writes.set(PEER, 1, "old");
 
-  @TempDir Path dir;
-  private TestSystem system;
-  private ReplicaUnderTest replica;
-
   @BeforeEach
-  void startAgainOverWhatIsThere() {
-    system = TestSystem.real(dir);
-    get(ReplicaUnderTest.ready(system).store(KEY, OLD));
-    system.close();
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.starting(system);
-    replica.awaitReady();
-  }
-
-  @AfterEach
-  void stop() {
-    system.close();
+  void restartWithAValueOnDisk() {
+    get(replica.store(KEY, OLD));
+    restartUnverified();
   }
 
   private Siblings sentBesideAll(String value) {

@@ -16,17 +16,14 @@ import aitta.server.peer.RangeMessage;
 import aitta.server.peer.RangeMessage.DeadKey;
 import aitta.server.peer.ReplicaStatus;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A replica as readers of a bucket's changes see it. */
-class FollowedReplicaTest {
+class FollowedReplicaTest extends ReplicaFixture {
   private static final int RANGE = TABLE.range();
   private static final Key RYE = Key.of("barn", "rye");
   private static final Key OATS = Key.of("barn", "oats");
@@ -34,25 +31,9 @@ class FollowedReplicaTest {
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
   private static final long START = -9; // of the other replica's log
 
-  @TempDir Path dir;
-  private TestSystem system;
-  private ReplicaUnderTest replica;
-
-  @BeforeEach
-  void start() {
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.ready(system);
-  }
-
   @AfterEach
-  void stop() {
+  void indexAgreesWithTheKeys() {
     assertThat(ChangeEntries.wrong(system.store(), TABLE)).isEmpty();
-    system.close();
-  }
-
-  private void restart() {
-    system.close();
-    start();
   }
 
   private PeerMessage.Reply ask(Place after, String prefix, int max) {

@@ -12,16 +12,13 @@ import aitta.server.peer.PeerFormat;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
 import aitta.server.peer.ReplicaStatus;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Cost of comparing replicas without a difference, which does not depend on the number of keys. */
-class InSyncTest {
+class InSyncTest extends ReplicaFixture {
   private static final int LEAVES = MerkleTree.leavesFor(128);
   private static final int KEYS = 3 * LEAVES;
   private static final int AT_ONCE = 256;
@@ -29,18 +26,9 @@ class InSyncTest {
   private static final ReplicaStatus PEERS =
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
 
-  @TempDir Path dir;
-  private TestSystem system;
-
-  @AfterEach
-  void stop() {
-    system.close();
-  }
-
   @Test
   void anExchangeIsOneSmallMessageEachWayAndReadsNoRow() {
-    system = TestSystem.real(dir);
-    ReplicaUnderTest replica = filled();
+    fill();
     MerkleTree tree = new MerkleTree(LEAVES);
     for (int i = 0; i < KEYS; i++) {
       Key key = key(i);
@@ -58,18 +46,13 @@ class InSyncTest {
 
   @Test
   void aStartReadsTheLeavesAndNoKey() {
-    system = TestSystem.real(dir);
-    filled();
+    fill();
     system.store().flush();
-    system.close();
-    system = TestSystem.real(dir);
-    ReplicaUnderTest again = ReplicaUnderTest.starting(system);
-    again.awaitReady();
-    assertThat(again.rows.read()).isBetween(LEAVES / 2, LEAVES + 10);
+    restartUnverified();
+    assertThat(replica.rows.read()).isBetween(LEAVES / 2, LEAVES + 10);
   }
 
-  private ReplicaUnderTest filled() {
-    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+  private void fill() {
     List<CompletableFuture<PeerMessage.Reply>> open = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       open.add(replica.store(key(i), Writes.set(1L << 20, i + 1, "v")));
@@ -79,7 +62,6 @@ class InSyncTest {
       }
     }
     open.forEach(ReplicaUnderTest::get);
-    return replica;
   }
 
   private static Key key(int i) {

@@ -14,35 +14,16 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.server.peer.OwnerMessage;
 import aitta.server.peer.PeerMessage;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Reads from memory give the same replies as the replica's actor. */
-class MemoryReadsTest {
+class MemoryReadsTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long WRITER = 1L << 20;
   private static final int RANGE = ReplicaUnderTest.TABLE.range();
   private static final ReplicaSet NEXT = new ReplicaSet(RANGE, 2, List.of(SELF));
-
-  @TempDir Path dir;
-  private TestSystem system;
-  private ReplicaUnderTest replica;
-
-  @BeforeEach
-  void start() {
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.ready(system);
-  }
-
-  @AfterEach
-  void stop() {
-    system.close();
-  }
 
   private Siblings write(long counter) {
     Siblings set = Writes.set(WRITER, counter, "value " + counter);
@@ -113,10 +94,7 @@ class MemoryReadsTest {
 
   @Test
   void readsOfAReplicaThatIsCatchingUpGoToTheActor() {
-    stop();
-    TestSystem.loseAll(dir);
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.lost(system);
+    loseDisk();
     write(1);
     assertThat(read(1)).isNull();
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);

@@ -11,42 +11,27 @@ import aitta.server.peer.PeerMessage;
 import aitta.server.peer.RangeMessage;
 import aitta.server.peer.ReplicaStatus;
 import aitta.server.replica.PeerPositions.PeerPosition;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A rebuilt replica does not count until the other owners have its incarnation on disk. Otherwise,
  * after a crash of all, they would judge it by the position of the old one.
  */
-class NewIncarnationTest {
+class NewIncarnationTest extends ReplicaFixture {
   private static final int RANGE = ReplicaUnderTest.TABLE.range();
 
-  @TempDir Path dir;
   private final TestJournal journal = new TestJournal();
-  private TestSystem system;
-  private ReplicaUnderTest replica;
+
+  @Override
+  TestSystem openSystem() {
+    return TestSystem.with(journal, dir);
+  }
 
   @BeforeEach
   void begin() {
-    system = TestSystem.with(journal, dir);
-    replica = ReplicaUnderTest.ready(system);
     get(replica.store(Key.of("bucket", "k"), Writes.set(1L << 20, 1, "value")));
-  }
-
-  @AfterEach
-  void stop() {
-    system.close();
-  }
-
-  private void startAgain() {
-    system.close();
-    system = TestSystem.with(journal, dir);
-    replica = ReplicaUnderTest.starting(system);
-    replica.awaitReady();
   }
 
   private CompletableFuture<PeerMessage.Reply> compare(long incarnation, long seqNr) {
@@ -66,7 +51,7 @@ class NewIncarnationTest {
     assertThat(compared).isNotDone();
     journal.release();
     assertThat(get(compared)).isInstanceOf(RangeMessage.Compared.class);
-    startAgain();
+    restartUnverified();
     assertThat(replica.peerPositions.of(RANGE, PEER)).isEqualTo(new PeerPosition(77, 3, 1));
   }
 
@@ -87,7 +72,7 @@ class NewIncarnationTest {
     replica.peerPositions.record(RANGE, PEER, 77, 3);
     replica.actor.tell(RangeReplica.SaveIncarnations.INSTANCE);
     await().until(() -> events() == before + 1);
-    startAgain();
+    restartUnverified();
     assertThat(replica.peerPositions.of(RANGE, PEER)).isEqualTo(new PeerPosition(77, 3, 1));
   }
 }

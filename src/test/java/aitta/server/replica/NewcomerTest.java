@@ -8,34 +8,20 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Recovery sources of a replica that is catching up. */
-class NewcomerTest {
+class NewcomerTest extends ReplicaFixture {
   private static final int RANGE = ReplicaUnderTest.TABLE.range();
   private static final NodeId OTHER = new NodeId("other");
   private static final ReplicaSet ALONE = list(7, PEER);
   private static final ReplicaSet BOTH = list(8, PEER, SELF);
   private static final String HERE = "directory-1";
 
-  @TempDir Path dir;
-  private TestSystem system;
-  private ReplicaUnderTest copy;
-
-  @BeforeEach
-  void begin() {
-    system = TestSystem.real(dir);
-    copy = ReplicaUnderTest.knowing(system, HERE, ALONE);
-  }
-
-  @AfterEach
-  void stop() {
-    system.close();
+  @Override
+  ReplicaUnderTest firstReplica() {
+    return ReplicaUnderTest.knowing(system, HERE, ALONE);
   }
 
   private static ReplicaSet list(int version, NodeId... owners) {
@@ -43,19 +29,18 @@ class NewcomerTest {
   }
 
   private void learn(ReplicaSet replicaSet) {
-    copy.actor.tell(new RangeReplica.Learn(replicaSet));
+    replica.actor.tell(new RangeReplica.Learn(replicaSet));
     Siblings one = Writes.set(1L << 20, replicaSet.epoch(), "value");
-    ReplicaUnderTest.get(copy.store(Key.of("bucket", "any"), one)); // the replica set is on disk
+    ReplicaUnderTest.get(replica.store(Key.of("bucket", "any"), one)); // the replica set is on disk
   }
 
   private void startAgain(String directory, ReplicaSet replicaSet) {
-    stop();
-    system = TestSystem.real(dir);
-    copy = ReplicaUnderTest.knowing(system, directory, replicaSet);
+    reopen();
+    replica = ReplicaUnderTest.knowing(system, directory, replicaSet);
   }
 
   private void requireWord(boolean is) {
-    assertThat(copy.replica().canVerifyPeer()).isEqualTo(is);
+    assertThat(replica.replica().canVerifyPeer()).isEqualTo(is);
   }
 
   @Test
@@ -63,7 +48,7 @@ class NewcomerTest {
     requireWord(false);
     learn(BOTH);
     requireWord(true);
-    assertThat(copy.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
   }
 
   @Test
@@ -106,10 +91,8 @@ class NewcomerTest {
 
   @Test
   void aReplicaMadeAsAnOwnersCannotConfirm() {
-    system.close();
-    TestSystem.loseAll(dir);
-    system = TestSystem.real(dir);
-    copy = ReplicaUnderTest.knowing(system, HERE, BOTH);
+    reopenEmpty();
+    replica = ReplicaUnderTest.knowing(system, HERE, BOTH);
     requireWord(false);
   }
 
@@ -123,25 +106,23 @@ class NewcomerTest {
   @Test
   void aCaughtUpReplicaNeedsNoSources() {
     learn(BOTH);
-    copy.judge(RangeReplica.Verdict.CAUGHT_UP);
-    copy.awaitCaughtUp(); // the verdict is on disk
+    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.awaitCaughtUp(); // the verdict is on disk
     requireWord(false);
     startAgain(HERE, BOTH);
-    assertThat(copy.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
-    copy.judge(RangeReplica.Verdict.DENIED);
-    assertThat(copy.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
+    replica.judge(RangeReplica.Verdict.DENIED);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     requireWord(false);
   }
 
   private void beginBesideTwo() {
-    stop();
-    TestSystem.loseAll(dir);
-    system = TestSystem.real(dir);
-    copy = ReplicaUnderTest.knowing(system, HERE, list(7, PEER, OTHER));
+    reopenEmpty();
+    replica = ReplicaUnderTest.knowing(system, HERE, list(7, PEER, OTHER));
   }
 
   private void requirePredecessor(NodeId node) {
-    assertThat(copy.replica().predecessor()).isEqualTo(node);
+    assertThat(replica.replica().predecessor()).isEqualTo(node);
     requireWord(false);
   }
 
@@ -153,7 +134,7 @@ class NewcomerTest {
     requirePredecessor(OTHER);
     startAgain(HERE, list(9, SELF, PEER)); // the same two owners
     requirePredecessor(OTHER);
-    copy.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
     requirePredecessor(null);
   }
 
@@ -184,10 +165,8 @@ class NewcomerTest {
 
   @Test
   void aReplicaMadeAsOneOfTwoOwnersNeedsTheOther() {
-    stop();
-    TestSystem.loseAll(dir);
-    system = TestSystem.real(dir);
-    copy = ReplicaUnderTest.knowing(system, HERE, list(8, PEER, SELF));
+    reopenEmpty();
+    replica = ReplicaUnderTest.knowing(system, HERE, list(8, PEER, SELF));
     requirePredecessor(null);
   }
 }

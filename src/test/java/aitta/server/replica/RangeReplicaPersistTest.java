@@ -1,5 +1,6 @@
 package aitta.server.replica;
 
+import static aitta.server.replica.ReplicaFixture.requireRefused;
 import static aitta.server.replica.ReplicaUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -174,10 +175,5 @@ class RangeReplicaPersistTest {
 
   private void awaitHeld() {
     await().atMost(Duration.ofSeconds(30)).until(() -> journal.held() == 1);
-  }
-
-  private static void requireRefused(PeerMessage.Reply reply, Reason reason) {
-    assertThat(reply).isInstanceOf(PeerMessage.Refused.class);
-    assertThat(((PeerMessage.Refused) reply).reason()).isEqualTo(reason);
   }
 }

@@ -11,34 +11,16 @@ import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
 import aitta.server.storage.StateSettings;
 import aitta.server.storage.StateStore;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A replica with a real store and a node's journal. */
-class RangeReplicaTest {
+class RangeReplicaTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long PEER = 1L << 20;
-  @TempDir Path dir;
-  private TestSystem system;
-  private ReplicaUnderTest replica;
-
-  @BeforeEach
-  void start() {
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.ready(system);
-  }
-
-  @AfterEach
-  void stop() {
-    system.close();
-  }
 
   @Test
   void acknowledgedWritesAreRead() {
@@ -122,8 +104,7 @@ class RangeReplicaTest {
     get(assign.stored());
     replies.forEach(ReplicaUnderTest::get);
     RangeStatistics before = replica.statistics.total();
-    stop();
-    start();
+    restart();
     requireAllThere(before);
     assertThat(replica.assign(Writes.add(KEY, "again")).writer()).isNotEqualTo(writer);
   }
@@ -135,9 +116,9 @@ class RangeReplicaTest {
     }
     get(replica.assign(Writes.put(KEY, "assigned")).stored());
     RangeStatistics before = replica.statistics.total();
-    stop();
+    system.close();
     TestSystem.loseUnflushedRows(dir);
-    start();
+    startReplica();
     requireAllThere(before);
   }
 
@@ -224,11 +205,6 @@ class RangeReplicaTest {
 
   private static Key key(int index) {
     return Key.of("bucket", "key-" + index);
-  }
-
-  private static void requireRefused(PeerMessage.Reply reply, Reason reason) {
-    assertThat(reply).isInstanceOf(PeerMessage.Refused.class);
-    assertThat(((PeerMessage.Refused) reply).reason()).isEqualTo(reason);
   }
 
   @Test

@@ -19,17 +19,13 @@ import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
 import aitta.server.peer.RangeMessage;
 import aitta.server.peer.ReplicaStatus;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Requests and votes under one replica set at a time. */
-class ReplicaEpochTest {
+class ReplicaEpochTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long WRITER = 1L << 20;
   private static final int RANGE = ReplicaUnderTest.TABLE.range();
@@ -38,21 +34,6 @@ class ReplicaEpochTest {
   private static final ReplicaSet WITHOUT_SELF = new ReplicaSet(RANGE, 2, List.of(PEER));
   private static final ProposalNumber LOW = new ProposalNumber(5, PEER);
   private static final ProposalNumber HIGH = new ProposalNumber(6, PEER);
-
-  @TempDir Path dir;
-  private TestSystem system;
-  private ReplicaUnderTest replica;
-
-  @BeforeEach
-  void start() {
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.ready(system);
-  }
-
-  @AfterEach
-  void stop() {
-    system.close();
-  }
 
   private PeerMessage.Reply fetch(int epoch) {
     return get(replica.ask(new PeerMessage.Fetch(9, KEY, true, epoch)));
@@ -77,11 +58,6 @@ class ReplicaEpochTest {
 
   private void learn(ReplicaSet replicaSet) {
     replica.actor.tell(new RangeReplica.Learn(replicaSet));
-  }
-
-  private static void requireRefused(PeerMessage.Reply reply, Reason reason) {
-    assertThat(reply).isInstanceOf(PeerMessage.Refused.class);
-    assertThat(((PeerMessage.Refused) reply).reason()).isEqualTo(reason);
   }
 
   @Test
@@ -131,10 +107,7 @@ class ReplicaEpochTest {
   void aLostReplicaHasNoVoteUntilItHasAdoptedTheVotesOfOthers() {
     prepare(LOW);
     accept(LOW, WITH_NEWCOMER);
-    system.close();
-    TestSystem.loseAll(dir);
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.lost(system);
+    loseDisk();
     assertThat(prepare(HIGH)).isEqualTo(new Acceptor.Unaware(1));
     assertThat(accept(HIGH, WITHOUT_SELF)).isEqualTo(new Acceptor.Unaware(1));
     AcceptedReplicaSet accepted = new AcceptedReplicaSet(LOW, WITH_NEWCOMER);
@@ -149,10 +122,7 @@ class ReplicaEpochTest {
 
   @Test
   void votesOfAnotherEpochAreNotAdopted() {
-    system.close();
-    TestSystem.loseAll(dir);
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.lost(system);
+    loseDisk();
     get(replica.ask(compare(2, new AcceptorState(HIGH, null))));
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
@@ -191,8 +161,7 @@ class ReplicaEpochTest {
   void sealAndPromiseSurviveARestart() {
     prepare(HIGH);
     accept(HIGH, WITH_NEWCOMER);
-    stop();
-    start();
+    restart();
     requireRefused(fetch(1), Reason.SEALED);
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Rejected(HIGH));
     ProposalNumber higher = new ProposalNumber(7, NEWCOMER);

@@ -6,36 +6,28 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.server.peer.PeerMessage;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Position that a restarted replica claims until it is confirmed, see {@link UnverifiedPosition}.
  */
-class VerifiedReplicaTest {
+class VerifiedReplicaTest extends ReplicaFixture {
   private static final long PEER = 1L << 20;
-  @TempDir Path dir;
   private final TestJournal journal = new TestJournal();
-  private TestSystem system;
-  private ReplicaUnderTest replica;
   private int writes;
   private long before; // last event of the confirmed replica
 
-  @BeforeEach
-  void begin() {
-    system = TestSystem.with(journal, dir);
-    replica = ReplicaUnderTest.ready(system);
-    write();
-    before = write().seqNr();
+  @Override
+  TestSystem openSystem() {
+    return TestSystem.with(journal, dir);
   }
 
-  @AfterEach
-  void stop() {
-    system.close();
+  @BeforeEach
+  void begin() {
+    write();
+    before = write().seqNr();
   }
 
   private PeerMessage.Stored write() {
@@ -48,10 +40,7 @@ class VerifiedReplicaTest {
   }
 
   private void startAgain() {
-    system.close();
-    system = TestSystem.with(journal, dir);
-    replica = ReplicaUnderTest.starting(system);
-    replica.awaitReady();
+    restartUnverified();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
   }
 

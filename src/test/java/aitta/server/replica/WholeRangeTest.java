@@ -33,41 +33,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Comparison, repair and recovery of a whole replica. */
-class WholeRangeTest {
+class WholeRangeTest extends ReplicaFixture {
   private static final long PEER = 1L << 20;
   private static final int RANGE = TABLE.range();
   private static final Key KEY = Key.of("bucket", "key");
   private static final Key OTHER = Key.of("bucket", "other");
   private static final ReplicaStatus ELSEWHERE =
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
-
-  @TempDir Path dir;
-  private TestSystem system;
-  private ReplicaUnderTest replica;
-
-  @BeforeEach
-  void start() {
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.ready(system);
-  }
-
-  @AfterEach
-  void stop() {
-    system.close();
-  }
-
-  private void restart() {
-    system.close();
-    start();
-  }
 
   private RangeMessage.Compared compare(ReplicaStatus mine, long root) {
     return (RangeMessage.Compared) get(replica.ask(new RangeMessage.Compare(1, RANGE, mine, root)));
@@ -170,7 +147,7 @@ class WholeRangeTest {
 
   @Test
   void aLostReplicaTakesWritesAndDoesNotCountUntilItIsCaughtUp() {
-    lose();
+    loseDisk();
     assertThat(acknowledged("plain").caughtUp()).isFalse();
     assertThat(
             ((PeerMessage.Stored) get(replica.assign(Writes.add(KEY, "own")).stored())).caughtUp())
@@ -196,10 +173,7 @@ class WholeRangeTest {
   void aRestartedReplicaDoesNotCountUntilItIsConfirmed() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isNotZero();
-    system.close();
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.starting(system);
-    replica.awaitReady();
+    restartUnverified();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
     assertThat(full().caughtUp()).isFalse();
     assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isZero();
@@ -213,10 +187,7 @@ class WholeRangeTest {
   void aDeniedReplicaCatchesUpUnderAnotherIncarnation() {
     get(replica.store(KEY, Writes.set(PEER, 1, "value")));
     long incarnation = replica.replica().status().incarnation();
-    system.close();
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.starting(system);
-    replica.awaitReady();
+    restartUnverified();
     replica.judge(RangeReplica.Verdict.DENIED);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
@@ -226,13 +197,6 @@ class WholeRangeTest {
     restart();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("value");
-  }
-
-  private void lose() {
-    system.close();
-    TestSystem.loseAll(dir);
-    system = TestSystem.real(dir);
-    replica = ReplicaUnderTest.lost(system);
   }
 
   private PeerMessage.DataReply full() {
@@ -307,7 +271,7 @@ class WholeRangeTest {
 
   @Test
   void anEmptyReplicaAdoptsThePeersCollectionsAndKeepsItsWrites() {
-    lose();
+    loseDisk();
     long incarnation = replica.replica().status().incarnation();
     get(replica.store(KEY, Writes.set(PEER, 1, "since")));
     compare(new ReplicaStatus(77, 9, 57, true, 1, AcceptorState.NONE), 0);
@@ -319,12 +283,11 @@ class WholeRangeTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aReplicaWithPeersDataIsReplacedAfterAMissedCollection(boolean restarted) {
-    lose();
+    loseDisk();
     compare(ofMark(5), 0);
     storeSets(ofMark(5), new KeySiblings(KEY, Writes.set(PEER, 1, "deleted since")));
     if (restarted) {
-      system.close();
-      system = TestSystem.real(dir);
+      reopen();
       replica = ReplicaUnderTest.lost(system);
     }
     long incarnation = replica.replica().status().incarnation();
@@ -498,8 +461,7 @@ class WholeRangeTest {
   }
 
   private void restartAlone() {
-    system.close();
-    system = TestSystem.real(dir);
+    reopen();
     ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
     replica = ReplicaUnderTest.knowing(system, "directory-1", alone);
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
@@ -524,10 +486,5 @@ class WholeRangeTest {
 
   private PeerMessage.Reply apply(long number, List<DeadKey> keys) {
     return get(replica.ask(new RangeMessage.ApplyCollection(10, RANGE, number, 5, keys)));
-  }
-
-  private static void requireRefused(PeerMessage.Reply reply, Reason reason) {
-    assertThat(reply).isInstanceOf(PeerMessage.Refused.class);
-    assertThat(((PeerMessage.Refused) reply).reason()).isEqualTo(reason);
   }
 }
