@@ -32,8 +32,9 @@ import java.util.stream.Collectors;
 record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccepted)
     implements Phase {
   /**
-   * Bits of a term below the number of accepted losses. So an owner that was away, and has what is
-   * lost, follows all the same.
+   * The low bits of a term count elections, and the bits above them count the losses that an
+   * operator has accepted. The term after such a loss is therefore higher than that of an absent
+   * owner, which has to follow the new leader even if it still holds the lost entries.
    */
   private static final int TERM_BITS = 21;
 

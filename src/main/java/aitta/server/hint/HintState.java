@@ -61,7 +61,7 @@ final class HintState {
    */
   void store(HintId id, Hint current, Siblings incoming, long nowMillis) {
     boolean fresh = current == null || current.isDeleted();
-
+    // A hint with empty siblings would be mistaken for a deletion.
     if (fresh ? incoming.isEmpty() : current.siblings().includes(incoming)) {
       return;
     }
@@ -89,7 +89,6 @@ final class HintState {
     bytes -= current.sizeBound();
     counts.computeIfPresent(id.target(), (target, count) -> count > 1 ? count - 1 : null);
     writers.forget(id.key());
-
     staging.stage(id, Hint.DELETED, 64);
     return true;
   }

@@ -92,7 +92,6 @@ final class Judging {
     this.terms = terms;
     this.judge = shared.judge();
     this.pending = pending;
-
     this.waiters =
         new Waiters(
             shared.self(),

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 public record LogRequest(
     long id, NodeId from, Request request, long deadlineNanos, Consumer<PeerMessage.Reply> reply)
     implements LogReplica.Command {
-  public boolean isLate(long nowNanos) {
+  boolean isLate(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
   }
 
@@ -27,7 +27,7 @@ public record LogRequest(
     return new LogRequest(other, from, request, deadlineNanos, reply);
   }
 
-  public void answer(Outcome outcome) {
+  void answer(Outcome outcome) {
     reply.accept(new PeerMessage.Forwarded(id, outcome));
   }
 
@@ -41,7 +41,7 @@ public record LogRequest(
    *
    * @param leader null if none is known
    */
-  public void refer(NodeId leader) {
+  void refer(NodeId leader) {
     reply.accept(new PeerMessage.LeaderIs(id, leader == null ? List.of() : List.of(leader)));
   }
 }

@@ -197,7 +197,7 @@ final class DataActors {
     return new ServedBuckets() {
       @Override
       public boolean isStrong(String bucket) {
-        return DataActors.this.isStrong(bucket);
+        return buckets.propertiesOf(bucket).strong();
       }
 
       @Override
@@ -205,10 +205,6 @@ final class DataActors {
         return buckets.isClosed(bucket);
       }
     };
-  }
-
-  private boolean isStrong(String bucket) {
-    return buckets.propertiesOf(bucket).strong();
   }
 
   private Reimporter.Setup reimportSetup(

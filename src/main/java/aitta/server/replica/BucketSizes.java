@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Number and size of the objects in each bucket. Objects with a time to live are counted in one row
- * for each rounded time of expiry. Readers skip rows whose time has passed, so an expired object
- * stops counting before it is collected. Used by one thread.
+ * Counts the keys and value bytes of each bucket. Keys with a time to live are counted in one row
+ * per rounded expiry time. Readers skip the rows whose time has passed, so an expired key stops
+ * counting before it is collected. Used by one thread.
  */
 final class BucketSizes {
   /** Rows in memory for all replicas of a node; some 5 MB. */
@@ -22,15 +22,6 @@ final class BucketSizes {
 
   /** An expiry is rounded by at most 1/32 of its time to live. */
   private static final int PRECISION = 32;
-
-  /**
-   * Share of one object in the size of its bucket.
-   *
-   * @param end its rounded expiry, ms since 1970; 0 for never
-   */
-  private record Counted(boolean isThere, long bytes, long end) {
-    static final Counted NONE = new Counted(false, 0, 0);
-  }
 
   private final TableId table;
   private final RowStore store;
@@ -42,7 +33,6 @@ final class BucketSizes {
   BucketSizes(TableId table, RowStore store, int ranges) {
     this.table = table;
     this.store = store;
-
     this.sizes = BoundedMap.ofLastUsed(Math.max(1, MAX_CACHED / ranges));
   }
 
@@ -53,23 +43,30 @@ final class BucketSizes {
         .after()
         .forEach(
             (key, after) -> {
+              // The earlier siblings of a collected key no longer hold their values.
               long bytes = after.valueBytes() - batch.growth().get(key).bytes();
-              add(key.bucket(), counted(batch.before().get(key), bytes), -1, growth);
-              add(key.bucket(), counted(after, after.valueBytes()), 1, growth);
+              count(key.bucket(), batch.before().get(key), new RangeStatistics(-1, -bytes), growth);
+              count(key.bucket(), after, new RangeStatistics(1, after.valueBytes()), growth);
             });
     growth.forEach((name, change) -> addSize(name, change, rows));
   }
 
-  private static Counted counted(Siblings value, long bytes) {
+  /** Adds a change to the row of the value that expires last. Tombstones are not counted. */
+  private static void count(
+      String bucket,
+      Siblings siblings,
+      RangeStatistics change,
+      Map<String, RangeStatistics> growth) {
     Version last = null;
-    for (Version version : value.versions()) {
+    for (Version version : siblings.versions()) {
       if (!version.deleted() && (last == null || isLater(version, last))) {
         last = version;
       }
     }
-    return last == null
-        ? Counted.NONE
-        : new Counted(true, bytes, rounded(last.expiresAtMillis(), last.timestamp()));
+    if (last != null) {
+      long expiry = rounded(last.expiresAtMillis(), last.timestamp());
+      growth.merge(RowNames.sizeUntil(bucket, expiry), change, RangeStatistics::plus);
+    }
   }
 
   private static boolean isLater(Version version, Version other) {
@@ -87,16 +84,6 @@ final class BucketSizes {
     long left = Math.max(1, end - HybridTime.millis(timestamp));
     long step = Math.max(1, Long.highestOneBit(left) / PRECISION);
     return end == 0 ? 0 : Math.max(1, (end + step / 2) / step * step);
-  }
-
-  private static void add(
-      String bucket, Counted object, int sign, Map<String, RangeStatistics> growth) {
-    if (object.isThere()) {
-      growth.merge(
-          RowNames.sizeUntil(bucket, object.end()),
-          new RangeStatistics(sign, sign * object.bytes()),
-          RangeStatistics::plus);
-    }
   }
 
   private void addSize(String name, RangeStatistics change, List<RowChange> rows) {

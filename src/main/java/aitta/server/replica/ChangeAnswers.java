@@ -22,7 +22,6 @@ import java.util.List;
 /** Answers readers that follow a bucket, from what is on disk. Each answer reads at most a page. */
 record ChangeAnswers(
     TableId table, RowStore store, NodeClock clock, ReplicaSiblings siblings, ChangeIndex index) {
-
   /** Most entries that are looked at for an answer: other requests to the replica wait. */
   private static final int MAX_LOOKED = 512;
 

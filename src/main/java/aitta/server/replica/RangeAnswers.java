@@ -135,7 +135,6 @@ record RangeAnswers(
 
   private RangeMessage.SiblingsPage siblings(RangeMessage.FetchSiblings fetch) {
     List<RangeMessage.KeySiblings> page = new ArrayList<>();
-
     int bytes = 0;
     for (Key key : fetch.keys()) {
       Siblings siblings = stored(RowNames.of(key));

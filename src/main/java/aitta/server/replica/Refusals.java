@@ -23,7 +23,6 @@ public final class Refusals {
   Reason of(PeerMessage.Question question, long deadlineNanos) {
     boolean adds =
         question instanceof PeerMessage.Store || question instanceof RangeMessage.StoreSiblings;
-
     return isLate(deadlineNanos) ? Reason.LATE : adds ? shared.disk().refusal() : null;
   }
 

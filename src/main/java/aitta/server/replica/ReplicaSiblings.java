@@ -84,7 +84,6 @@ final class ReplicaSiblings {
    * @param epoch epoch under which the replica answers; 0 ends reads
    */
   void publish(int epoch) {
-
     cache.publish(epoch);
   }
 

@@ -285,7 +285,6 @@ public final class ReplicaState {
 
   /** Reports that the batch is in the store. */
   public void written() {
-
     staging.written();
   }
 

@@ -67,7 +67,6 @@ public final class VersionAssignment {
   static ClientContext superseded(Siblings held, Request.Write write, ClientContext read) {
     Context known =
         write.replacesAll() ? held.context() : write.latest() ? beatenBy(held) : Context.EMPTY;
-
     return write.seen().join(ClientContext.of(known)).join(read);
   }
 
