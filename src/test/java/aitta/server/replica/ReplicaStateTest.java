@@ -56,6 +56,26 @@ class ReplicaStateTest {
   }
 
   @Test
+  void writeUnderThePolicyLatestSupersedesValuesFromBeforeThatPolicy() {
+    Siblings before = Writes.set(PEER, 1, "before");
+    Request.Write write = Writes.latest(Writes.add(KEY, "new"));
+    AssignedVersion assigned = assigned(before, write, Context.EMPTY, 0, NOW);
+    assertThat(Writes.values(assigned.siblings().join(before))).containsExactly("new");
+  }
+
+  @Test
+  void keyIsDeadOnceItsLastVersionIsDeletedOrExpired() {
+    Siblings deleted =
+        assigned(Siblings.EMPTY, Writes.delete(KEY), Context.EMPTY, 0, NOW).siblings();
+    assertThat(KeyIndex.deadFrom(deleted)).isEqualTo(NOW);
+    Request.Write expiring = Writes.until(Writes.add(KEY, "expiring"), 9_000);
+    Siblings both = assigned(deleted, expiring, Context.EMPTY, 0, NOW).siblings();
+    assertThat(KeyIndex.deadFrom(both)).isEqualTo(9_000);
+    assertThat(KeyIndex.deadFrom(both.join(Writes.set(PEER, 1, "lasting"))))
+        .isEqualTo(KeyIndex.NEVER);
+  }
+
+  @Test
   void aDeleteLeavesATombstone() {
     AssignedVersion assigned =
         assigned(Writes.set(PEER, 1, "here"), Writes.delete(KEY), Context.EMPTY, 0, NOW);
