@@ -21,4 +21,9 @@ public record BucketDocument(@JsonValue Map<String, Object> properties) {
   public Object get(BucketProperty property) {
     return properties.get(property.label());
   }
+
+  /** Returns whether the bucket is strong rather than eventual. */
+  public boolean isStrong() {
+    return "strong".equals(get(BucketProperty.CONSISTENCY));
+  }
 }

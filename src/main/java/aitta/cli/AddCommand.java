@@ -10,12 +10,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code aitta add}: adds to a number. */
+/** {@code aitta add}: increments a counter. */
 @Command(
     name = "add",
     description = {
-      "Add to the number of a key, or of a field of it, and print the new one.",
-      "Where there is none it begins with zero. No addition is lost, whoever adds meanwhile."
+      "Atomically add a number to a counter or to a field, and print the new value.",
+      "A missing counter starts at zero. Needs a strong bucket (aitta bucket create --strong)."
     })
 final class AddCommand extends ClientVerb {
   @Mixin private FieldArgument key;
@@ -31,7 +31,8 @@ final class AddCommand extends ClientVerb {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      description = "Time to live of a number that begins now, or of all fields of the key.")
+      description =
+          "Time to live of a counter that this command creates, or of all fields of the key.")
   private Duration ttl;
 
   @Override

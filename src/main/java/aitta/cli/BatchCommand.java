@@ -54,7 +54,8 @@ import picocli.CommandLine.Parameters;
       "  {\"op\":\"put\",\"bucket\":\"barn\",\"key\":\"rye\",\"value\":\"dHdlbHZl\"}",
       "Keys are percent-encoded, values base64. Results are printed in the same order, one per"
           + " line.",
-      "They are independent: exit code 1 says that at least one failed."
+      "Fields, add, ifMatch and ifNoneMatch need a strong bucket.",
+      "The operations are independent: exit code 1 says that at least one failed."
     })
 final class BatchCommand extends ClientVerb {
   /**

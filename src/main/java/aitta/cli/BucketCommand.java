@@ -27,8 +27,10 @@ import picocli.CommandLine.Spec;
 /** {@code aitta bucket}: groups the verbs for buckets and their properties. */
 @Command(
     name = "bucket",
-    description = "Buckets: list them, show, change and reset their properties, delete their keys.",
+    description =
+        "Create and list buckets, show, change and reset their properties, or delete their keys.",
     subcommands = {
+      BucketCommand.BucketCreateCommand.class,
       BucketCommand.BucketListCommand.class,
       BucketCommand.BucketGetCommand.class,
       BucketCommand.BucketSetCommand.class,
@@ -41,7 +43,34 @@ final class BucketCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "what about buckets? list, get, set, reset or delete-keys");
+        spec.commandLine(),
+        "a subcommand is missing; use create, list, get, set, reset or delete-keys");
+  }
+
+  /** {@code aitta bucket create}: creates a strong bucket. */
+  @Command(
+      name = "create",
+      description = {
+        "Create a strong bucket, and show its properties. All nodes must be reachable.",
+        "Fields, add, touch and conditional writes need a strong bucket. An eventual bucket does not have to be created: it exists as soon as it is used.",
+        "The command succeeds if the bucket is already strong, and fails if an eventual bucket of this name has keys. Other properties keep their values; 'aitta bucket set' changes them."
+      })
+  static final class BucketCreateCommand extends ClientVerb {
+    @Parameters(paramLabel = "BUCKET", description = "The bucket.")
+    private String bucket;
+
+    @Option(names = "--strong", description = "Make all operations on the bucket linearizable.")
+    private boolean strong;
+
+    @Override
+    int run(AittaClient client) {
+      if (!strong) {
+        throw wrong(
+            "--strong is missing. Add it to create a strong bucket; an eventual bucket exists as soon as you write to it");
+      }
+      printTable(report(client.buckets().createStrong(legal(bucket))));
+      return ExitCodes.OK;
+    }
   }
 
   /** {@code aitta bucket list}: lists buckets. */

@@ -12,13 +12,22 @@ final class FieldArgument {
   @ArgGroup private Field field;
 
   private static final class Field {
-    @Option(names = "--map", paramLabel = "FIELD", description = "This field of the key's map.")
+    @Option(
+        names = "--map",
+        paramLabel = "FIELD",
+        description = "A field of a map. Needs a strong bucket.")
     private String map;
 
-    @Option(names = "--set", paramLabel = "MEMBER", description = "This member of its set.")
+    @Option(
+        names = "--set",
+        paramLabel = "MEMBER",
+        description = "A member of a set. Needs a strong bucket.")
     private String set;
 
-    @Option(names = "--ranking", paramLabel = "MEMBER", description = "This one of its ranking.")
+    @Option(
+        names = "--ranking",
+        paramLabel = "MEMBER",
+        description = "A member of a sorted set. Needs a strong bucket.")
     private String ranking;
   }
 

@@ -39,7 +39,7 @@ record FieldReports(AittaClient client, KeyNames names, Printer printer) {
       for (Field field : page.fields()) {
         String name = names.shown(field.key().part());
         printer.entry(
-            first.kind() == PartKind.SET ? row(name) : row(name, shown(field.values())),
+            first.kind() == PartKind.SET ? row(name) : row(name, shown(field.value())),
             NdjsonWriter.line(Item.of(field, page.expires())));
         if (--left == 0) {
           printer.end();
@@ -55,11 +55,7 @@ record FieldReports(AittaClient client, KeyNames names, Printer printer) {
   }
 
   /** A short text; of any other value its size and type. */
-  static String shown(List<Value> values) {
-    if (values.size() > 1) {
-      return values.size() + " versions";
-    }
-    Value value = values.get(0);
+  static String shown(Value value) {
     String text = value.bytes().length > LONGEST ? null : KeyNames.printable(value.bytes());
     return text != null ? text : Amounts.bytes(value.bytes().length) + " of " + value.contentType();
   }

@@ -32,7 +32,9 @@ import picocli.CommandLine.Parameters;
           + " {\"key\":\"k\",\"map\":\"f\",\"number\":\"5\"}. In a tar archive that export did not"
           + " write, the names of files are the keys.",
       "csv and tsv are tables of a spreadsheet. Their first line names the columns: key and value,"
-          + " or key and others, which become fields of a map. All may be packed by gzip.",
+          + " or key and others. The other columns become one JSON object in an eventual bucket, and"
+          + " the fields of a map in a strong bucket. Any file may be compressed with gzip.",
+      "Fields need a strong bucket. In an eventual bucket the import stops at the first field, even with --skip-bad.",
       "The first field of a key in the file replaces all that was under the key. If more than"
           + " 100000 keys have fields, they must be in byte order, as export writes them."
     })

@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
       "Store a value from the argument, a file or standard input, under a key or in a field of it.",
       "A member of a set has no value.",
       "Without --context, --beside, --if-absent or --if-match it overwrites all versions.",
+      "Fields, --if-absent and --if-match need a strong bucket (aitta bucket create --strong).",
       "Exit code 5: the condition did not hold."
     })
 final class PutCommand extends ClientVerb {

@@ -13,6 +13,7 @@ import picocli.CommandLine.Option;
     name = "touch",
     description = {
       "Give a stored value a new time to live, counted from now.",
+      "Needs a strong bucket (aitta bucket create --strong).",
       "Exit code 3: the key does not exist."
     })
 final class TouchCommand extends ClientVerb {

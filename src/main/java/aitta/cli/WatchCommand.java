@@ -10,9 +10,9 @@ import aitta.cli.transfer.Transfers;
 import aitta.client.AittaClient;
 import aitta.client.Changes;
 import aitta.client.FeedEvent;
+import aitta.client.Value;
 import aitta.client.WatchOptions;
 import aitta.client.error.CursorExpiredException;
-import aitta.core.model.Key;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -173,19 +173,20 @@ final class WatchCommand extends ClientVerb {
 
   private void print(Printer printer, FeedEvent.Change change) {
     hasTold = true;
-    String key = shown(change.key());
+    String key = names.shown(change.key());
     Object size = change.isDeleted() ? "deleted" : change.line().size();
     String modified = change.line().lastModified();
-    String value = change.values().isEmpty() ? null : FieldReports.shown(change.values());
+    String value = shown(change.values());
     List<String> row = values ? row(key, size, modified, value) : row(key, size, modified);
     printer.entry(row, change.line());
   }
 
-  private String shown(Key key) {
-    String object = names.shown(key);
-    return key.isPart()
-        ? object + "/" + key.kind().label() + "/" + names.shown(key.part())
-        : object;
+  private static String shown(List<Value> values) {
+    return switch (values.size()) {
+      case 0 -> null;
+      case 1 -> FieldReports.shown(values.get(0));
+      default -> values.size() + " versions";
+    };
   }
 
   /** Has the command deal with a change. */
@@ -204,7 +205,12 @@ final class WatchCommand extends ClientVerb {
     }
     if (code != 0 && !isAskedToEnd) {
       String again = place == null ? "" : "; the same call begins there again";
-      say("aitta: the command failed at " + shown(change.key()) + " with code " + code + again);
+      say(
+          "aitta: the command failed at "
+              + names.shown(change.key())
+              + " with code "
+              + code
+              + again);
     }
     return code == 0;
   }

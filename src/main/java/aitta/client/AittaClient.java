@@ -6,6 +6,7 @@ import aitta.client.error.CursorExpiredException;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.QuorumNotMetException;
 import aitta.client.error.RefusedException;
+import aitta.client.error.StrongBucketRequiredException;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;
 import aitta.core.model.Key;
@@ -32,30 +33,35 @@ import java.util.stream.StreamSupport;
  * }
  * }</pre>
  *
- * <p>A key has several versions after concurrent writes. Readers must expect them ({@link
- * ReadResult.Siblings}); {@link #update} merges them.
- *
- * <p><b>A list</b> that several writers extend. None of its lines is lost, even with concurrent
- * writers and network partitions:
+ * <p><b>Eventual buckets</b>, the default, accept writes even during a network partition. A key
+ * therefore has several versions after concurrent writes ({@link ReadResult.Siblings}), and {@link
+ * #update} merges them. This shopping cart loses no article, whoever writes at the same time:
  *
  * <pre>{@code
- * void addLine(AittaClient client, Key list, String line) {
- *   client.update(list, versions -> {
- *     Set<String> lines = new TreeSet<>();
- *     versions.forEach(version -> version.asText().lines().forEach(lines::add));
- *     lines.add(line);
- *     return Value.text(String.join("\n", lines));
+ * Set<String> union(List<Value> versions) {
+ *   Set<String> articles = new TreeSet<>();
+ *   versions.forEach(version -> version.asText().lines().forEach(articles::add));
+ *   return articles;
+ * }
+ *
+ * void addToCart(AittaClient client, Key cart, String article) {
+ *   client.update(cart, versions -> {
+ *     Set<String> articles = union(versions);
+ *     articles.add(article);
+ *     return Value.text(String.join("\n", articles));
  *   });
  * }
  * }</pre>
  *
- * <p><b>A session</b>, which ends half an hour after its last use. If the last writer should win,
- * set this once for the bucket; reads then never find siblings:
+ * <p><b>Strong buckets</b> are linearizable and never have siblings. Operations whose result
+ * depends on the current state need one: {@linkplain Field fields}, {@link #add}, {@link #touch},
+ * {@link #compareAndUpdate} and conditional writes. In an eventual bucket they throw {@link
+ * StrongBucketRequiredException}. This session expires half an hour after its last use:
  *
  * <pre>{@code
  * void prepareSessions(AittaClient client) {
- *   client.buckets().change(
- *       "sessions", BucketChange.nothing().latestWins().ttl(Duration.ofMinutes(30)));
+ *   client.buckets().createStrong("sessions");
+ *   client.buckets().change("sessions", BucketChange.nothing().ttl(Duration.ofMinutes(30)));
  * }
  *
  * void saveSession(AittaClient client, String id, String user) {
@@ -71,11 +77,6 @@ import java.util.stream.StreamSupport;
  *   return user;
  * }
  * }</pre>
- *
- * <p>Counters, rankings, carts and settings need no reading before a write: an object can have
- * {@link Field fields}, which merge by themselves, and a number can be {@link #add added} to.
- *
- * <p>Where the answer to an addition must be exact, make the bucket strong.
  */
 public final class AittaClient implements AutoCloseable {
   private final AsyncAittaClient async;
@@ -149,6 +150,8 @@ public final class AittaClient implements AutoCloseable {
    * Writes with options.
    *
    * @throws PreconditionFailedException if the condition of a conditional write does not hold
+   * @throws StrongBucketRequiredException if the write is conditional or names a field, and the
+   *     bucket is eventual
    * @throws QuorumNotMetException if too few replicas answered; the write may have taken effect
    */
   public WriteResult put(Key key, Value value, WriteOptions options) {
@@ -173,24 +176,28 @@ public final class AittaClient implements AutoCloseable {
   }
 
   /**
-   * Sets a new time to live for the present version, counted from now, or for the object of a
-   * field.
+   * Sets a new time to live, counted from now, for an object in a strong bucket. The key of a field
+   * stands for its whole object.
    *
    * @param ttl null for the bucket's default
-   * @throws RefusedException of type {@code not-found} if there is no version; of status 409 if
-   *     there are siblings
+   * @throws RefusedException of type {@code not-found} if the object does not exist
+   * @throws StrongBucketRequiredException if the bucket is eventual
    */
   public WriteResult touch(Key key, Duration ttl) {
     return CompletionStages.await(async.touch(key, ttl));
   }
 
   /**
-   * Adds to a number; to zero if there is none. Where no answer comes, it may count or not, and is
-   * not repeated: in a strong bucket, {@link WriteOptions#once} lets the client do so.
+   * Atomically increments a counter in a strong bucket. A missing counter starts at zero.
    *
-   * @param key of an object that is a number, of a field of a map, or of a member of a ranking
-   * @return the new number; in a bucket that is not strong, as one owner knows it
-   * @throws RefusedException if there is something else than a number
+   * <p>If the response is lost, the increment may or may not have been applied, so the client does
+   * not retry it. {@link WriteOptions#once} makes retries safe.
+   *
+   * @param key of a counter, of a field of a map, or of a member of a sorted set
+   * @param number negative to decrement
+   * @return the value after this increment
+   * @throws RefusedException of type {@code wrong-kind} if the stored value is not a number
+   * @throws StrongBucketRequiredException if the bucket is eventual
    */
   public BigDecimal add(Key key, long number) {
     return CompletionStages.await(async.add(key, number));
@@ -199,16 +206,16 @@ public final class AittaClient implements AutoCloseable {
   /**
    * Like {@link #add(Key, long)}, with options.
    *
-   * @param options without a basis. The time to live is that of an object that begins with this
-   *     addition; a field prolongs that of its object.
+   * @param options without a basis. The time to live applies if this increment creates the counter.
+   *     For a field, it extends the time to live of the whole object.
    */
   public BigDecimal add(Key key, BigDecimal number, WriteOptions options) {
     return CompletionStages.await(async.add(key, number, options));
   }
 
   /**
-   * Reads all fields of an object in the byte order of their names, fetched page by page as the
-   * stream is read. Empty if there is no such object.
+   * Reads all fields of an object in a strong bucket, in the byte order of their names. Pages are
+   * fetched as the stream is read. The stream is empty if there is no such object.
    *
    * @throws IllegalStateException if the object has a value instead
    */
@@ -232,8 +239,10 @@ public final class AittaClient implements AutoCloseable {
   }
 
   /**
-   * Reads one page of the fields of an object, such as the top of a ranking. Empty if there is no
-   * such object.
+   * Reads one page of the fields of an object in a strong bucket, such as the top of a sorted set.
+   * The page is empty if there is no such object.
+   *
+   * @throws StrongBucketRequiredException if the bucket is eventual
    */
   public ReadResult.Fields page(Key object, FieldOptions options) {
     return CompletionStages.await(async.page(object, options));
@@ -263,12 +272,13 @@ public final class AittaClient implements AutoCloseable {
   }
 
   /**
-   * Updates a key by compare and set: reads strictly, and writes only if there was no other write
-   * in between, else retries. Concurrent calls take effect one after the other. Not available while
-   * a quorum of the key's owners cannot be reached.
+   * Updates a key in a strong bucket by compare-and-set: reads the value, writes the new one only
+   * if the key has not changed since, and otherwise starts again. In an eventual bucket, use {@link
+   * #update}.
    *
-   * @param change computes the new value from all present values; null leaves all as it is. Called
-   *     once per attempt.
+   * @param change computes the new value from a list that holds the current value, or is empty if
+   *     there is none. It returns null to write nothing, and is called once per attempt.
+   * @throws StrongBucketRequiredException if the bucket is eventual
    * @throws PreconditionFailedException if other writers were faster too many times
    * @throws QuorumNotMetException if too few replicas answered; the last write may have taken
    *     effect, or may still

@@ -78,17 +78,12 @@ public final class AsyncAittaClient {
     return send(ObjectRequests.delete(key, options), ResultParser::toWritten);
   }
 
-  /**
-   * Sets a new time to live for the present version, counted from now, or for the object of a
-   * field.
-   *
-   * @param ttl null for the bucket's default
-   */
+  /** Sets a new time to live in a strong bucket; see {@link AittaClient#touch}. */
   public CompletionStage<WriteResult> touch(Key key, Duration ttl) {
     return send(ObjectRequests.touch(key, ttl), ResultParser::toWritten);
   }
 
-  /** Adds to a number; see {@link AittaClient#add}. */
+  /** Increments a counter in a strong bucket; see {@link AittaClient#add}. */
   public CompletionStage<BigDecimal> add(Key key, long number) {
     return add(key, BigDecimal.valueOf(number), WriteOptions.DEFAULT);
   }
@@ -97,7 +92,7 @@ public final class AsyncAittaClient {
     return send(ObjectRequests.add(key, number, options), ResultParser::toNumber);
   }
 
-  /** Reads a page of an object's fields. */
+  /** Reads a page of fields in a strong bucket; see {@link AittaClient#page}. */
   public CompletionStage<ReadResult.Fields> page(Key object, FieldOptions options) {
     return send(options.call(object), ResultParser::toFields);
   }
@@ -117,7 +112,9 @@ public final class AsyncAittaClient {
     return new ReadMergeWrite(this, key, merge, read, write).run();
   }
 
-  /** Updates a key by compare and set; see {@link AittaClient#compareAndUpdate}. */
+  /**
+   * Updates a key in a strong bucket by compare-and-set; see {@link AittaClient#compareAndUpdate}.
+   */
   public CompletionStage<WriteResult> compareAndUpdate(
       Key key, Function<List<Value>, Value> change) {
     return new CompareAndSet(this, key, change).run();

@@ -8,6 +8,7 @@ import aitta.api.ProblemType;
 import aitta.api.SiblingList;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.RefusedException;
+import aitta.client.error.StrongBucketRequiredException;
 import aitta.client.transport.Failures;
 import aitta.client.transport.HttpCall;
 import aitta.client.transport.HttpCall.Repeat;
@@ -213,9 +214,11 @@ final class BatchCodec {
         result.problem() != null
             ? result.problem()
             : new Problem(null, null, result.status(), null, null, null, null, null);
-    boolean unsure =
-        !(operation instanceof BatchOperation.Get)
-            && isOpen(ProblemType.of(problem.type()).orElse(null));
+    ProblemType type = ProblemType.of(problem.type()).orElse(null);
+    if (type == ProblemType.STRONG_BUCKET_REQUIRED) {
+      return new BatchResult.Failed(new StrongBucketRequiredException(problem));
+    }
+    boolean unsure = !(operation instanceof BatchOperation.Get) && isOpen(type);
     return new BatchResult.Failed(
         problem.status() == 412
             ? new PreconditionFailedException(problem, result.etag(), result.context())

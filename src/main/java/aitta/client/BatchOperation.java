@@ -30,7 +30,7 @@ public sealed interface BatchOperation {
   record Delete(Key key, WriteOptions options) implements BatchOperation {}
 
   /**
-   * Adds to a number; the result is the new one.
+   * Increments a counter in a strong bucket. The result is the new value.
    *
    * @param options only time to live and id apply; the rest comes from {@link BatchOptions}
    */

@@ -4,6 +4,7 @@ import aitta.api.ProblemType;
 import aitta.client.error.AittaException;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.RefusedException;
+import aitta.client.error.StrongBucketRequiredException;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;
 import aitta.client.transport.HttpCall;
@@ -86,6 +87,9 @@ final class BatchSender {
   }
 
   private static RefusedException unsure(RefusedException refused, boolean hasId) {
+    if (refused instanceof StrongBucketRequiredException) {
+      return refused; // The bucket has refused the earlier attempts for the same reason.
+    }
     return refused instanceof PreconditionFailedException failed
         ? new PreconditionFailedException(failed.problem(), failed.etag(), failed.context(), !hasId)
         : new RefusedException(refused.problem(), true);

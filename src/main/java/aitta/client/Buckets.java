@@ -2,6 +2,7 @@ package aitta.client;
 
 import aitta.api.BucketDocument;
 import aitta.api.BucketPage;
+import aitta.api.BucketProperty;
 import aitta.api.BucketSizePage;
 import aitta.api.ConflictPage;
 import aitta.api.DeletionReport;
@@ -17,7 +18,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Operations on buckets: their names, properties and keys. A bucket exists once it is used. */
+/**
+ * Operations on buckets: their names, properties and keys. An eventual bucket exists as soon as it
+ * is used. A strong bucket must be {@linkplain #createStrong created} first.
+ */
 public final class Buckets {
   private static final int PAGE = 1000;
 
@@ -83,6 +87,22 @@ public final class Buckets {
   /** Returns the properties of a bucket; the defaults if it was never used. */
   public BucketDocument properties(String bucket) {
     return document(HttpCall.read(TargetBuilder.bucket(bucket).toString()));
+  }
+
+  /**
+   * Creates a strong bucket, whose operations are linearizable. Fields, increments, touches and
+   * conditional writes need one. All nodes must be reachable.
+   *
+   * <p>The call is idempotent, so a program can make it at every start: a bucket that is already
+   * strong stays as it is. Other properties keep their values; {@link #change} sets them.
+   *
+   * @return all properties of the bucket
+   * @throws aitta.client.error.RefusedException of type {@code bucket-not-empty} if an eventual
+   *     bucket of this name has keys
+   */
+  public BucketDocument createStrong(String bucket) {
+    return change(
+        bucket, BucketChange.nothing().with(BucketProperty.CONSISTENCY.label(), "strong"));
   }
 
   /** Changes some properties, and returns all. Reaches every reachable node within 5 s. */

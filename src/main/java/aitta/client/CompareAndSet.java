@@ -22,7 +22,7 @@ record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Val
 
   private CompletionStage<WriteResult> round(int number) {
     return client
-        .get(key, ReadOptions.DEFAULT.strictly())
+        .get(key)
         .thenCompose(
             found -> {
               Value next = change.apply(found.values());
@@ -61,9 +61,6 @@ record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Val
   }
 
   private static String etag(ReadResult found) {
-    if (found instanceof ReadResult.Found one) {
-      return one.version().etag();
-    }
-    return found instanceof ReadResult.Siblings several ? several.etag() : null;
+    return found instanceof ReadResult.Found one ? one.version().etag() : null;
   }
 }

@@ -5,17 +5,15 @@ import aitta.api.Json;
 import aitta.api.KeyText;
 import aitta.client.error.BadAnswerException;
 import aitta.core.model.Key;
-import aitta.core.model.PartKind;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 
 /** What somebody who watches a bucket is told; see {@link AittaClient#watch}. */
 public sealed interface FeedEvent {
   /**
-   * Key or field that has changed, as it is now.
+   * The current state of a key that has changed. A change of a field is reported as a change of its
+   * object.
    *
-   * @param key of the object, or of its field
    * @param line the change as the API tells it: ETag, size, times
    */
   record Change(Key key, FeedLine line) implements FeedEvent {
@@ -54,15 +52,9 @@ public sealed interface FeedEvent {
       if (line.cursor() != null) {
         return new Mark(line.cursor());
       }
-      Key object = new Key(bucket, KeyText.decode(line.key()));
-      return new Change(line.field() == null ? object : field(object, line), line);
+      return new Change(new Key(bucket, KeyText.decode(line.key())), line);
     } catch (IOException | RuntimeException e) { // the latter for an invalid or missing name
       throw new BadAnswerException("a line of a feed of " + bucket + " is no change", false, e);
     }
-  }
-
-  private static Key field(Key object, FeedLine line) {
-    PartKind kind = PartKind.valueOf(line.kind().toUpperCase(Locale.ROOT));
-    return object.part(kind, KeyText.decode(line.field()));
   }
 }

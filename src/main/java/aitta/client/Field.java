@@ -3,19 +3,15 @@ package aitta.client;
 import aitta.core.model.Key;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 
 /**
- * Field of an object.
+ * One field of a map, or one member of a set or sorted set. Fields exist only in strong buckets.
  *
- * @param key by which it is read, written, deleted and added to
- * @param etag of the version, or of all siblings together; without quotes
- * @param values one, or one for each live sibling; empty bytes for a member of a set
+ * @param key the key by which the field is read, written, deleted and incremented
+ * @param etag without quotes
+ * @param value has no bytes for a member of a set
  */
-public record Field(Key key, String etag, List<Value> values) {
-  public Field {
-    values = List.copyOf(values);
-  }
+public record Field(Key key, String etag, Value value) {
 
   /** Decodes the name of the field as UTF-8. */
   public String name() {
@@ -23,20 +19,7 @@ public record Field(Key key, String etag, List<Value> values) {
   }
 
   /**
-   * The value.
-   *
-   * @throws IllegalStateException if there are siblings, see {@link ReadResult#single}
-   */
-  public Value value() {
-    if (values.size() != 1) {
-      throw new IllegalStateException(
-          "the field has " + values.size() + " concurrent versions; merge them with update()");
-    }
-    return values.get(0);
-  }
-
-  /**
-   * The number of a member of a ranking, or of a field that is one.
+   * Returns the score of a member of a sorted set, or the value of a counter field.
    *
    * @throws NumberFormatException if the value is something else
    */

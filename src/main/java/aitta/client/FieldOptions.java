@@ -8,7 +8,7 @@ import java.math.BigDecimal;
 import java.util.Objects;
 
 /**
- * Options of a page of fields.
+ * Options for reading a page of fields from a strong bucket.
  *
  * @param kind of the object
  * @param order {@code highest} or {@code lowest} first, for a ranking; null for the byte order of

@@ -60,10 +60,7 @@ final class ObjectRequests {
     return written("POST", key, target, options, options.id() != null); // else it may count twice
   }
 
-  /**
-   * Request for a touch. The cluster handles it as a conditional write, so it goes to the first
-   * owner.
-   */
+  /** Builds a touch. It goes to the first owner, which is usually the leader of the range. */
   static HttpCall touch(Key key, Duration ttl) {
     TargetBuilder target = TargetBuilder.key(key.object()).then("/touch").with("ttl", text(ttl));
     return HttpCall.change("POST", target.toString(), Repeat.HARMLESS).on(key, true);
@@ -97,7 +94,7 @@ final class ObjectRequests {
     }
     if (basis == WriteOptions.IfAbsent.INSTANCE) {
       return call.on(key, true)
-          .with("If-None-Match", "*"); // usually coordinated by the first owner, so ask it directly
+          .with("If-None-Match", "*"); // The first owner is usually the leader of the range.
     }
     if (basis instanceof WriteOptions.IfMatch match) {
       return call.on(key, true).with("If-Match", tags(match));

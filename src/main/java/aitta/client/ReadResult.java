@@ -51,8 +51,7 @@ public sealed interface ReadResult {
    * Concurrent versions.
    *
    * @param versions two or more, tombstones included
-   * @param etag of all siblings together: a write with {@link WriteOptions#ifMatch} replaces them
-   *     all at once
+   * @param etag of all siblings together
    */
   record Siblings(List<StoredVersion> versions, String etag, String context) implements ReadResult {
     public Siblings {
@@ -77,7 +76,8 @@ public sealed interface ReadResult {
   }
 
   /**
-   * Page of the fields of an object that has these instead of a value.
+   * One page of an object that has fields instead of a value. Only strong buckets have such
+   * objects.
    *
    * @param fields in the byte order of their names, unless asked for otherwise
    * @param expires null without a time to live

@@ -59,7 +59,7 @@ final class ResultParser {
       List<Field> fields = new ArrayList<>(page.fields().size());
       for (FieldPage.Field field : page.fields()) {
         Key key = object.part(kind, KeyText.decode(field.field()));
-        fields.add(new Field(key, field.etag(), values(call, field)));
+        fields.add(new Field(key, field.etag(), value(field)));
       }
       return new ReadResult.Fields(kind, fields, instant(page.expires()), page.next());
     } catch (RuntimeException e) {
@@ -67,20 +67,13 @@ final class ResultParser {
     }
   }
 
-  private static List<Value> values(HttpCall call, FieldPage.Field field) {
-    if (field.siblings() != null) {
-      return field.siblings().stream()
-          .map(sibling -> version(call, sibling))
-          .filter(version -> !version.isDeleted())
-          .map(StoredVersion::value)
-          .toList();
-    }
+  private static Value value(FieldPage.Field field) {
     if (field.number() != null) {
-      return List.of(Value.of(field.number().getBytes(StandardCharsets.US_ASCII), "text/plain"));
+      return Value.of(field.number().getBytes(StandardCharsets.US_ASCII), "text/plain");
     }
     String type = field.contentType() == null ? Value.OCTET_STREAM : field.contentType();
     byte[] value = field.value() == null ? new byte[0] : field.value();
-    return List.of(new Value(value, type, field.contentEncoding()));
+    return new Value(value, type, field.contentEncoding());
   }
 
   /** Parses the answer to an addition: the new number, or nothing if it has already ended. */

@@ -42,15 +42,15 @@ public record WriteOptions(
     }
   }
 
-  /** Writes only if there is no live version. */
+  /** Writes only if the key does not exist. Needs a strong bucket. */
   public enum IfAbsent implements Basis {
     INSTANCE
   }
 
   /**
-   * Writes only if the live version, or all siblings together, have one of these ETags.
+   * Writes only if the current version has one of these ETags. Needs a strong bucket.
    *
-   * @param etags without quotes; empty for any live version
+   * @param etags without quotes; empty for any version
    */
   public record IfMatch(List<String> etags) implements Basis {
     public IfMatch {
@@ -76,14 +76,17 @@ public record WriteOptions(
     return with(Beside.INSTANCE);
   }
 
-  /** Writes only if there is no live version. Of concurrent writers at most one succeeds. */
+  /**
+   * Writes only if the key does not exist, so at most one of several concurrent writers succeeds.
+   * Needs a strong bucket.
+   */
   public WriteOptions ifAbsent() {
     return with(IfAbsent.INSTANCE);
   }
 
   /**
-   * Writes only if the live version, or all siblings together, have one of these ETags: compare and
-   * set.
+   * Writes only if the current version has one of these ETags (compare-and-set). Needs a strong
+   * bucket.
    */
   public WriteOptions ifMatch(String... etags) {
     return with(new IfMatch(List.of(etags)));

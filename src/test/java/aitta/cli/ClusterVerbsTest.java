@@ -362,6 +362,11 @@ class ClusterVerbsTest {
     assertThat(aitta.run("get barn rye")).isZero();
     assertThat(aitta.out()).isEqualTo("12 sacks");
     aitta.input("key,name,price\n17,Rye,\"2,50\"\n");
+    assertThat(aitta.run("import barn --format csv --verify -o raw")).as(aitta.err()).isZero();
+    assertThat(aitta.out()).isEqualTo("barn\t1\t0\tyes\t0\n");
+    assertThat(aitta.run("get barn 17")).isZero();
+    assertThat(aitta.out()).isEqualTo("{\"name\":\"Rye\",\"price\":\"2,50\"}");
+    assertThat(aitta.run("bucket create shop --strong")).isZero();
     assertThat(aitta.run("import shop --format csv -o raw")).as(aitta.err()).isZero();
     assertThat(aitta.out()).isEqualTo("shop\t2\t0\tno\t0\n");
     assertThat(aitta.run("get shop 17 --map price")).isZero();

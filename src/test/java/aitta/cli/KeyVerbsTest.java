@@ -105,6 +105,7 @@ class KeyVerbsTest {
 
   @Test
   void missingKeyIsExitCodeThree() {
+    cluster.createStrong("b");
     assertThat(aitta.run("get b none")).isEqualTo(3);
     assertThat(aitta.err()).isEqualTo("aitta: the key does not exist" + System.lineSeparator());
     assertThat(aitta.run("touch b none --ttl 1h")).isEqualTo(3);
@@ -133,6 +134,7 @@ class KeyVerbsTest {
 
   @Test
   void conditionThatDoesNotHoldIsExitCodeFive() {
+    cluster.createStrong("b");
     aitta.run("put b k v");
     assertThat(aitta.run("put b k v --if-absent")).isEqualTo(5);
     assertThat(aitta.run("delete b k --if-match nonsense")).isEqualTo(5);
@@ -145,6 +147,7 @@ class KeyVerbsTest {
     "401, unauthenticated, 7",
     "403, forbidden, 7",
     "409, too-many-siblings, 1",
+    "409, strong-bucket-required, 1",
     "413, value-too-large, 1",
     "429, overloaded, 6",
     "503, quorum-not-met, 6"
@@ -248,6 +251,8 @@ class KeyVerbsTest {
         "list b --limit 0",
         "batch --size 0",
         "bucket",
+        "bucket create b",
+        "bucket create .b --strong",
         "bucket set b conflicts",
         "bucket delete-keys b",
         "bucket delete-keys b --all --prefix x",
@@ -263,6 +268,7 @@ class KeyVerbsTest {
 
   @Test
   void fieldsAreNamedByTheKindOfTheirObject() {
+    cluster.createStrong("shop");
     assertThat(aitta.run("put shop cart two --map apples")).isZero();
     assertThat(aitta.run("put", "shop", "cart", "a\tb", "--map", "p/1")).isZero();
     assertThat(aitta.run("get shop cart --map apples")).isZero();
@@ -290,6 +296,7 @@ class KeyVerbsTest {
 
   @Test
   void rankingIsShownFromTheHighestNumberOnUnlessAskedOtherwise() {
+    cluster.createStrong("shop");
     assertThat(aitta.run("put shop scores 7 --ranking ann --type text/plain")).isZero();
     aitta.run("get shop scores");
     assertThat(aitta.out().lines()).containsExactly("MEMBER  NUMBER", "ann     7");
@@ -373,10 +380,12 @@ class KeyVerbsTest {
     assertThat(cluster.asked("POST /v1/batch")).hasSize(3);
     assertThat(client.get(Key.of("b", "a/b")).single())
         .contains(Value.of("rye".getBytes(StandardCharsets.UTF_8), "text/plain"));
+    cluster.createStrong("strong");
+    client.put(Key.of("strong", "a/b"), Value.text("rye"));
     Path file =
         Files.writeString(
             folder.resolve("ops"),
-            "{\"op\":\"put\",\"bucket\":\"b\",\"key\":\"a%2Fb\",\"value\":\"\",\"ifNoneMatch\":\"*\"}");
+            "{\"op\":\"put\",\"bucket\":\"strong\",\"key\":\"a%2Fb\",\"value\":\"\",\"ifNoneMatch\":\"*\"}");
     assertThat(aitta.run("batch -o json --w all --r 1 --strict --timeout 1s " + file)).isEqualTo(1);
     assertThat(aitta.out()).contains("\"status\":412", "precondition-failed");
     assertThat(cluster.asked("POST").get(3).target())

@@ -12,6 +12,7 @@ import aitta.client.error.BadAnswerException;
 import aitta.client.error.NoAnswerException;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.RefusedException;
+import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -174,8 +175,9 @@ class BucketsTest {
 
   @Test
   void batchGivesAResultForEachOperation() {
-    Key there = Key.of("b", "there");
+    Key there = Key.of("strong", "there");
     Key twice = Key.of("b", "twice");
+    cluster.createStrong("strong");
     client.put(there, Value.text("rye"));
     client.put(twice, Value.text("1"), WriteOptions.DEFAULT.beside());
     client.put(twice, Value.text("2"), WriteOptions.DEFAULT.beside());
@@ -201,6 +203,22 @@ class BucketsTest {
         .contains(new Value(bytes("v"), "image/png", "br"));
     assertThat(client.get(twice).values()).hasSize(3);
     assertThat(client.batch(List.of())).isEmpty();
+  }
+
+  @Test
+  void strongBucketRequiredKeepsItsTypeWhenABatchIsRetried() {
+    AtomicInteger attempts = new AtomicInteger();
+    cluster.first(
+        asked ->
+            asked.path().equals("/v1/batch") && attempts.incrementAndGet() == 1
+                ? Answer.CUT
+                : null);
+    List<BatchResult> results =
+        client.batch(List.of(BatchOperation.put(Key.of("b", "k").inMap("f"), Value.text("1"))));
+    assertThat(attempts).hasValue(2);
+    RefusedException refused = ((BatchResult.Failed) results.get(0)).problem();
+    assertThat(refused).isInstanceOf(StrongBucketRequiredException.class);
+    assertThat(refused.mayHaveTakenEffect()).isFalse();
   }
 
   @Test
@@ -255,6 +273,7 @@ class BucketsTest {
 
   @Test
   void anObjectAndItsFieldsCountAsOneKeyWhenOperationsAreRepeated() {
+    cluster.createStrong("b");
     Key cart = Key.of("b", "busy");
     BatchOperation field = BatchOperation.put(cart.inMap("apples"), Value.text("2"));
     BatchOperation deletion = BatchOperation.delete(cart);

@@ -25,21 +25,39 @@ import java.util.stream.Collectors;
  * Examples in the documentation of {@link AittaClient} and on the page of examples, word by word.
  */
 public final class Examples {
-  public void addLine(AittaClient client, Key list, String line) {
+  public Set<String> union(List<Value> versions) {
+    Set<String> articles = new TreeSet<>();
+    versions.forEach(version -> version.asText().lines().forEach(articles::add));
+    return articles;
+  }
+
+  public void addToCart(AittaClient client, Key cart, String article) {
     client.update(
-        list,
+        cart,
         versions -> {
-          Set<String> lines = new TreeSet<>();
-          versions.forEach(version -> version.asText().lines().forEach(lines::add));
-          lines.add(line);
-          return Value.text(String.join("\n", lines));
+          Set<String> articles = union(versions);
+          articles.add(article);
+          return Value.text(String.join("\n", articles));
         });
   }
 
+  public void removeFromCart(AittaClient client, Key cart, String article) {
+    client.update(
+        cart,
+        versions -> {
+          Set<String> articles = union(versions);
+          articles.remove(article);
+          return Value.text(String.join("\n", articles));
+        });
+  }
+
+  public Set<String> articles(AittaClient client, Key cart) {
+    return union(client.get(cart).values());
+  }
+
   public void prepareSessions(AittaClient client) {
-    client
-        .buckets()
-        .change("sessions", BucketChange.nothing().latestWins().ttl(Duration.ofMinutes(30)));
+    client.buckets().createStrong("sessions");
+    client.buckets().change("sessions", BucketChange.nothing().ttl(Duration.ofMinutes(30)));
   }
 
   public void saveSession(AittaClient client, String id, String user) {
@@ -56,32 +74,24 @@ public final class Examples {
   }
 
   public long countVisit(AittaClient client, Key page) {
-    return client.add(page, 1).longValue();
+    return client.add(page, BigDecimal.ONE, WriteOptions.DEFAULT.once()).longValue();
   }
 
   public boolean mayCall(AittaClient client, String user, int limit) {
     long minute = Instant.now().getEpochSecond() / 60;
-    WriteOptions anHour = WriteOptions.DEFAULT.ttl(Duration.ofHours(1));
+    WriteOptions anHour = WriteOptions.DEFAULT.ttl(Duration.ofHours(1)).once();
     return client.add(Key.of("limits", user + "-" + minute), BigDecimal.ONE, anHour).intValue()
         <= limit;
   }
 
   public void score(AittaClient client, Key scores, String player, long points) {
-    client.add(scores.inRanking(player), points);
+    client.add(scores.inRanking(player), BigDecimal.valueOf(points), WriteOptions.DEFAULT.once());
   }
 
   public List<String> best(AittaClient client, Key scores) {
     return client.page(scores, FieldOptions.highest(10)).fields().stream()
         .map(Field::name)
         .toList();
-  }
-
-  public void buy(AittaClient client, Key cart, String article, long pieces) {
-    client.add(cart.inMap(article), pieces);
-  }
-
-  public Map<String, BigDecimal> articles(AittaClient client, Key cart) {
-    return client.fields(cart).collect(Collectors.toMap(Field::name, Field::number));
   }
 
   public void change(AittaClient client, Key settings, String name, String value) {

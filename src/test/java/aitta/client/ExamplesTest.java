@@ -68,15 +68,18 @@ class ExamplesTest {
   }
 
   @Test
-  void listKeepsLinesOfConcurrentWriters() {
+  void cartKeepsTheArticlesOfConcurrentWriters() {
     try (MemoryCluster cluster = new MemoryCluster(1);
         AittaClient client = AittaClient.of(cluster.urls())) {
-      Key list = Key.of("lists", "anna");
-      examples.addLine(client, list, "rye");
-      client.put(list, Value.text("rye\noats"), WriteOptions.DEFAULT.beside());
-      client.put(list, Value.text("barley"), WriteOptions.DEFAULT.beside());
-      examples.addLine(client, list, "flax");
-      assertThat(client.get(list).single().map(Value::asText)).contains("barley\nflax\noats\nrye");
+      Key cart = Key.of("carts", "anna");
+      examples.addToCart(client, cart, "rye");
+      client.put(cart, Value.text("rye\noats"), WriteOptions.DEFAULT.beside());
+      client.put(cart, Value.text("barley"), WriteOptions.DEFAULT.beside());
+      assertThat(examples.articles(client, cart)).containsExactly("barley", "oats", "rye");
+      examples.addToCart(client, cart, "flax");
+      assertThat(client.get(cart).single().map(Value::asText)).contains("barley\nflax\noats\nrye");
+      examples.removeFromCart(client, cart, "oats");
+      assertThat(examples.articles(client, cart)).containsExactly("barley", "flax", "rye");
     }
   }
 
@@ -85,8 +88,7 @@ class ExamplesTest {
     try (MemoryCluster cluster = new MemoryCluster(1);
         AittaClient client = AittaClient.of(cluster.urls())) {
       examples.prepareSessions(client);
-      assertThat(client.buckets().properties("sessions").get(BucketProperty.CONFLICTS))
-          .isEqualTo("latest");
+      assertThat(client.buckets().properties("sessions").isStrong()).isTrue();
       assertThat(client.buckets().properties("sessions").get(BucketProperty.TTL)).isEqualTo("30m");
       examples.saveSession(client, "42", "anna");
       assertThat(examples.useSession(client, "42")).contains("anna");

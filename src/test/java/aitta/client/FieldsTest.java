@@ -101,20 +101,16 @@ class FieldsTest {
         page(
             "map",
             "{\"field\":\"a%2Fb\",\"number\":\"3\",\"etag\":\"e1\"},"
-                + "{\"field\":\"\",\"etag\":\"e2\",\"contentType\":\"text/x\",\"value\":\"cnll\"},"
-                + "{\"field\":\"c\",\"etag\":\"e3\",\"siblings\":[{\"etag\":\"x\",\"value\":\"MQ==\"},"
-                + "{\"etag\":\"y\",\"deleted\":true},{\"etag\":\"z\",\"value\":\"Mg==\"}]}",
+                + "{\"field\":\"\",\"etag\":\"e2\",\"contentType\":\"text/x\",\"value\":\"cnll\"}",
             ",\"expires\":\"2044-11-06T08:49:37Z\",\"next\":\"n1\""));
     ReadResult.Fields cart = (ReadResult.Fields) client.get(CART);
     assertThat(cart.kind()).isEqualTo(PartKind.MAP);
     assertThat(cart.expires()).isEqualTo("2044-11-06T08:49:37Z");
-    assertThat(cart.fields()).extracting(Field::name).containsExactly("a/b", "", "c");
-    assertThat(cart.fields()).extracting(Field::etag).containsExactly("e1", "e2", "e3");
+    assertThat(cart.fields()).extracting(Field::name).containsExactly("a/b", "");
+    assertThat(cart.fields()).extracting(Field::etag).containsExactly("e1", "e2");
     assertThat(cart.fields().get(0).number()).isEqualTo("3");
     assertThat(cart.fields().get(1).value()).isEqualTo(Value.of("rye".getBytes(), "text/x"));
-    assertThat(cart.fields().get(2).key()).isEqualTo(CART.inMap("c"));
-    assertThat(cart.fields().get(2).values()).extracting(Value::asText).containsExactly("1", "2");
-    assertThatThrownBy(cart.fields().get(2)::value).hasMessageContaining("2 concurrent versions");
+    assertThat(cart.fields().get(0).key()).isEqualTo(CART.inMap("a/b"));
     assertThatThrownBy(cart::single).hasMessageContaining("the object is a map");
     assertThatThrownBy(() -> client.update(CART, values -> Value.text("all")))
         .hasMessageContaining("the object is a map");

@@ -57,6 +57,14 @@ public final class MemoryCluster implements AutoCloseable {
     first = other;
   }
 
+  /** Makes buckets strong without recording a request. */
+  public void createStrong(String... buckets) {
+    byte[] change = "{\"consistency\":\"strong\"}".getBytes(StandardCharsets.UTF_8);
+    for (String bucket : buckets) {
+      properties(new Asked("PUT", "/v1/buckets/" + bucket, Map.of(), change), bucket);
+    }
+  }
+
   /** Moves the owners of every range by one node, under a new ring version. */
   public void turnRing() {
     ringVersion++;

@@ -12,18 +12,19 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
  * Store in memory that supports just enough of the API to test clients. A version is a number; a
- * context lists the numbers that it covers.
+ * context lists the numbers that it covers. Like a real node, it refuses fields, touches and
+ * preconditions unless the bucket is strong.
  */
 final class MemoryStore {
   /** Version; a null value is a tombstone. */
@@ -73,7 +74,7 @@ final class MemoryStore {
   private static final int FIELDS = 150; // in a page
 
   private final Map<String, NavigableMap<byte[], Cell>> buckets = new TreeMap<>();
-  private final Map<String, ObjectNode> properties = new HashMap<>();
+  private final Map<String, ObjectNode> properties = new ConcurrentHashMap<>();
   private int numbers;
 
   Map<String, NavigableMap<byte[], Cell>> buckets() {
@@ -82,6 +83,11 @@ final class MemoryStore {
 
   Map<String, ObjectNode> properties() {
     return properties;
+  }
+
+  private boolean isStrong(String bucket) {
+    ObjectNode known = properties.get(bucket);
+    return known != null && known.path("consistency").asText().equals("strong");
   }
 
   NavigableMap<byte[], Cell> bucket(String name) {
@@ -95,6 +101,11 @@ final class MemoryStore {
    */
   synchronized Answer object(
       Asked asked, String bucket, byte[] key, String field, Map<String, String> query) {
+    boolean isConditional =
+        asked.header("If-Match") != null || asked.header("If-None-Match") != null;
+    if ((field != null || isConditional) && !isStrong(bucket)) {
+      return Answer.problem(409, "strong-bucket-required");
+    }
     Cell object = bucket(bucket).computeIfAbsent(key, name -> new Cell());
     if (field == null && !asked.method().equals("GET")) {
       object.fields.clear();
@@ -129,10 +140,7 @@ final class MemoryStore {
       ObjectNode field = page.withArray("fields").addObject().put("field", kindAndName[1]);
       List<Held> versions = entry.getValue().versions;
       field.put("etag", entry.getValue().etag());
-      if (versions.size() > 1) {
-        versions.forEach(
-            held -> field.withArray("siblings").add(held.json().put("value", held.value())));
-      } else if (versions.get(0).type().equals("text/plain")) {
+      if (versions.get(0).type().equals("text/plain")) {
         field.put("number", new String(versions.get(0).value(), StandardCharsets.US_ASCII));
       } else if (!kindAndName[0].equals("set")) {
         field.setAll(versions.get(0).json().put("value", versions.get(0).value()));
@@ -146,13 +154,14 @@ final class MemoryStore {
   }
 
   synchronized Answer touch(String bucket, byte[] key, String ttl) {
+    if (!isStrong(bucket)) {
+      return Answer.problem(409, "strong-bucket-required");
+    }
     Cell cell = bucket(bucket).computeIfAbsent(key, name -> new Cell());
     if (!cell.isLive()) {
       return Answer.problem(404, "not-found").with("Aitta-Context", context(cell.seen));
     }
-    if (cell.versions.size() > 1) {
-      return Answer.problem(409, "too-many-siblings");
-    }
+
     Held old = cell.versions.get(0);
     return stored(cell, cell.seen, old.value(), old.type(), old.encoding(), expiry(ttl));
   }

@@ -8,6 +8,7 @@ import aitta.client.ScriptedNode.Asked;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.QuorumNotMetException;
 import aitta.client.error.RefusedException;
+import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,6 +135,7 @@ class ReadMergeWriteTest {
 
   @Test
   void racingCompareAndUpdatesEachTakeEffectOnce() {
+    cluster.createStrong("b");
     int writers = 12;
     CompletableFuture<?>[] racing = new CompletableFuture<?>[writers];
     for (int i = 0; i < writers; i++) {
@@ -149,16 +151,16 @@ class ReadMergeWriteTest {
     }
     CompletableFuture.allOf(racing).join();
     assertThat(client.get(KEY).single().map(Value::asText)).contains("" + writers);
-    assertThat(cluster.asked("GET /v1/buckets/b/keys/k?strict=true")).isNotEmpty();
+    assertThat(client.compareAndUpdate(KEY, found -> null).etag()).isNotNull();
   }
 
   @Test
-  void compareAndUpdateResolvesSiblings() {
+  void compareAndUpdateIsRefusedInAnEventualBucket() {
     client.put(KEY, Value.text("3"), WriteOptions.DEFAULT.beside());
     client.put(KEY, Value.text("4"), WriteOptions.DEFAULT.beside());
-    client.compareAndUpdate(KEY, found -> Value.text("" + found.size()));
-    assertThat(client.get(KEY).single().map(Value::asText)).contains("2");
-    assertThat(client.compareAndUpdate(KEY, found -> null).etag()).isNotNull();
+    assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("7")))
+        .isInstanceOf(StrongBucketRequiredException.class);
+    assertThat(client.get(KEY).values()).containsExactly(Value.text("3"), Value.text("4"));
   }
 
   @Test

@@ -33,6 +33,7 @@ class RingAwareTest {
   }
 
   private void learn() {
+    cluster.createStrong("b");
     int known = cluster.asked("GET /v1/cluster/ring").size();
     await()
         .until(

@@ -119,15 +119,13 @@ class WatchTest {
           .startsWith(
               "GET /v1/buckets/b/changes?prefix=a%2F&since=0&values=true&part=1%2F4&wait=1h ");
     }
-    Change field =
+    Change deleted =
         (Change)
             FeedEvent.of(
-                "b",
-                "{\"key\":\"cart\",\"kind\":\"map\",\"field\":\"%C3%A4\",\"deleted\":true}"
-                    .getBytes(StandardCharsets.UTF_8));
-    assertThat(field.key()).isEqualTo(Key.of("b", "cart").inMap("ä"));
-    assertThat(field.isDeleted()).isTrue();
-    assertThat(field.values()).isEmpty();
+                "b", "{\"key\":\"%C3%A4\",\"deleted\":true}".getBytes(StandardCharsets.UTF_8));
+    assertThat(deleted.key()).isEqualTo(Key.of("b", "ä"));
+    assertThat(deleted.isDeleted()).isTrue();
+    assertThat(deleted.values()).isEmpty();
     Change siblings =
         (Change)
             FeedEvent.of(

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.api.BucketDocument;
 import aitta.api.ClusterReport;
+import aitta.api.ProblemType;
 import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
 import aitta.client.BatchOptions;
@@ -23,6 +24,7 @@ import aitta.client.WriteOptions;
 import aitta.client.WriteResult;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.RefusedException;
+import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.math.BigDecimal;
@@ -117,7 +119,31 @@ class ClientIT {
   }
 
   @Test
+  void eventualBucketRefusesWhatNeedsAStrongBucket() {
+    Key key = key("plain");
+    client.put(key, Value.text("1"));
+    List<Runnable> calls =
+        List.of(
+            () -> client.put(key, Value.text("2"), PLAIN.ifMatch()),
+            () -> client.delete(key, PLAIN.ifAbsent()),
+            () -> client.compareAndUpdate(key, found -> Value.text("2")),
+            () -> client.add(key, 1),
+            () -> client.touch(key, Duration.ofHours(1)),
+            () -> client.put(key.inMap("field"), Value.text("2")),
+            () -> client.page(key, FieldOptions.highest(1)));
+    for (Runnable call : calls) {
+      assertThatThrownBy(call::run).isInstanceOf(StrongBucketRequiredException.class);
+    }
+    assertThat(client.get(key).single()).contains(Value.text("1"));
+    assertThatThrownBy(() -> client.buckets().createStrong(bucket))
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            e -> assertThat(e.type()).contains(ProblemType.BUCKET_NOT_EMPTY));
+  }
+
+  @Test
   void conditionsHoldOrFailWithWhatIsThere() {
+    client.buckets().createStrong(bucket);
     Key key = key("conditions");
     WriteResult first = client.put(key, Value.text("1"), PLAIN.ifAbsent());
     PreconditionFailedException failed =
@@ -135,6 +161,7 @@ class ClientIT {
 
   @Test
   void timeToLiveIsToldRenewedAndOver() {
+    client.buckets().createStrong(bucket);
     Key key = key("brief");
     client.put(key, Value.text("x"), PLAIN.ttl(Duration.ofMinutes(1)));
     ReadResult.Found found = (ReadResult.Found) client.get(key);
@@ -152,22 +179,22 @@ class ClientIT {
   }
 
   @Test
-  void listOfManyWritersForgetsNothing() {
+  void cartOfManyWritersLosesNoArticle() {
     Examples examples = new Examples();
-    Key list = key("list");
+    Key cart = key("cart");
     try (Work.Running<Integer> writing =
         Work.start(
             6,
             writer -> {
               for (int i = 0; i < 10; i++) {
-                examples.addLine(client, list, "line-" + writer + "-" + i);
+                examples.addToCart(client, cart, "article-" + writer + "-" + i);
               }
               return 10;
             })) {
       writing.join();
     }
-    examples.addLine(client, list, "last");
-    assertThat(client.get(list).single().orElseThrow().asText().lines()).hasSize(61);
+    examples.addToCart(client, cart, "last");
+    assertThat(client.get(cart).single().orElseThrow().asText().lines()).hasSize(61);
   }
 
   @Test
@@ -189,6 +216,7 @@ class ClientIT {
 
   @Test
   void fieldsAreReadByPageAndAllTogether() {
+    client.buckets().createStrong(bucket);
     Key scores = key("scores");
     List<BatchOperation> additions = new ArrayList<>();
     for (int i = 0; i < 1100; i++) {
@@ -215,6 +243,7 @@ class ClientIT {
 
   @Test
   void compareAndUpdateCountsExactly() {
+    client.buckets().createStrong(bucket);
     Key key = key("exact");
     List<CompletableFuture<WriteResult>> racing = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
@@ -234,7 +263,7 @@ class ClientIT {
 
   @Test
   void strongBucketsDoARepeatedWriteOnce() {
-    client.buckets().change(bucket, BucketChange.nothing().with("consistency", "strong"));
+    client.buckets().createStrong(bucket);
     WriteOptions once = PLAIN.once("order-7");
     assertThat(client.add(key("sold"), BigDecimal.TEN, once)).isEqualTo(BigDecimal.TEN);
     assertThat(client.add(key("sold"), BigDecimal.TEN, once)).isEqualTo(BigDecimal.TEN);
@@ -266,7 +295,7 @@ class ClientIT {
                     key("batch/new"), Value.text("z"), PLAIN.ttl(Duration.ofDays(1))),
                 BatchOperation.delete(key("batch/2"))));
     assertThat(((BatchResult.Failed) mixed.get(0)).problem())
-        .isInstanceOf(PreconditionFailedException.class);
+        .isInstanceOf(StrongBucketRequiredException.class);
     assertThat(mixed.subList(1, 4)).allMatch(BatchResult.Done.class::isInstance);
     assertThat(client.get(key("batch/1")).values()).hasSize(2);
     assertThat(client.get(key("batch/2"))).isInstanceOf(ReadResult.Missing.class);

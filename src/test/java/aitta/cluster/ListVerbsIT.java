@@ -191,7 +191,7 @@ class ListVerbsIT {
     assertThat(folder).isDirectoryNotContaining(path -> Files.isDirectory(path));
   }
 
-  /** The way by which databases of Redis come over from the time when they were eventual. */
+  /** Only an empty bucket can become strong, so this is how a bucket with keys is converted. */
   @Test
   void anEventualBucketComesOverIntoAStrongOneByExportAndImport() throws IOException {
     String strong = bucket + "-strong";
@@ -200,19 +200,15 @@ class ListVerbsIT {
     http.putJson(Paths.bucket(strong), "{\"consistency\":\"strong\",\"together\":true}")
         .expect(200);
     http.put(Paths.key(bucket, "brief") + "?ttl=9d&" + all, "x").expect(204);
-    http.put(Paths.key(bucket, "cart") + "/map/apples?" + all, "2").expect(204);
-    http.put(Paths.key(bucket, "cart") + "/map/pears?" + all, "many").expect(204);
     http.put(Paths.key(bucket, "rye") + "?" + all, "twelve sacks").expect(204);
-    http.post(Paths.key(bucket, "visits") + "/add?number=40&" + all, "").expect(200);
-    http.post(Paths.key(bucket, "visits") + "/add?number=1&" + all, "").expect(200);
-    awaitListed(bucket, 4);
+    http.put(Paths.key(bucket, "visits") + "?" + all, "41").expect(204);
+    awaitListed(bucket, 3);
 
     Path before = folder.resolve("before.ndjson");
     assertThat(run("export BUCKET " + before)).as(aitta.err()).isZero();
     assertThat(run("import " + strong + " " + before + " --verify")).as(aitta.err()).isZero();
     assertThat(http.get(Paths.key(strong, "rye")).expect(200).text()).isEqualTo("twelve sacks");
-    assertThat(http.get(Paths.key(strong, "cart") + "/map/pears").expect(200).text())
-        .isEqualTo("many");
+
     ReadResult.Found brief = (ReadResult.Found) client.get(Key.of(strong, "brief"));
     ReadResult.Found original = (ReadResult.Found) client.get(Key.of(bucket, "brief"));
     assertThat(brief.version().expires())
@@ -220,9 +216,38 @@ class ListVerbsIT {
 
     Path after = folder.resolve("after.ndjson");
     assertThat(run("export " + strong + " " + after)).as(aitta.err()).isZero();
-    assertThat(withoutTimes(after)).hasSize(5).isEqualTo(withoutTimes(before));
+    assertThat(withoutTimes(after)).hasSize(3).isEqualTo(withoutTimes(before));
     assertThat(http.post(Paths.key(strong, "visits") + "/add?number=1", "").expect(200).text())
         .isEqualTo("42");
+  }
+
+  @Test
+  void fieldsAreImportedIntoAStrongBucketButStopAnImportIntoAnEventualOne() throws IOException {
+    client.buckets().createStrong(bucket);
+    client.put(Key.of(bucket, "barley"), Value.text("two sacks"));
+    client.add(Key.of(bucket, "order").inMap("apples"), 2);
+    client.put(Key.of(bucket, "order").inMap("pears"), Value.text("many"));
+    client.put(Key.of(bucket, "rye"), Value.text("twelve sacks"));
+    Path file = folder.resolve("fields.ndjson");
+    assertThat(run("export BUCKET " + file)).as(aitta.err()).isZero();
+
+    String eventual = bucket + "-eventual";
+    client.put(Key.of(eventual, "order"), Value.text("kept"));
+    assertThat(run("import " + eventual + " " + file)).isEqualTo(1);
+    assertThat(aitta.err())
+        .contains(
+            "key order/map/apples",
+            "aitta bucket create " + eventual + " --strong",
+            "records written: 1");
+    assertThat(client.get(Key.of(eventual, "barley")).single()).contains(Value.text("two sacks"));
+    assertThat(client.get(Key.of(eventual, "order")).single()).contains(Value.text("kept"));
+    assertThat(client.get(Key.of(eventual, "rye")).single()).isEmpty();
+
+    client.buckets().createStrong(bucket + "-copy");
+    assertThat(run("import BUCKET-copy " + file + " --restart --verify")).as(aitta.err()).isZero();
+    Path again = folder.resolve("again.ndjson");
+    assertThat(run("export BUCKET-copy " + again)).as(aitta.err()).isZero();
+    assertThat(Files.readAllLines(again)).hasSize(4).isEqualTo(Files.readAllLines(file));
   }
 
   /** Lines of an export; of a time just the name stays, as an import writes anew. */

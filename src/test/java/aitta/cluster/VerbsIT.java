@@ -52,7 +52,7 @@ class VerbsIT {
   }
 
   @Test
-  void contextsConditionsAndTimes() throws IOException {
+  void contextsReconcileSiblings() throws IOException {
     assertThat(run("put BUCKET k one --beside")).isZero();
     assertThat(run("put BUCKET k two --beside -o json")).isZero();
     String etag = Json.MAPPER.readTree(aitta.out()).path("etag").asText();
@@ -64,6 +64,29 @@ class VerbsIT {
     assertThat(run("put BUCKET k three --context " + context)).isZero();
     assertThat(run("get BUCKET k")).isZero();
     assertThat(aitta.out()).isEqualTo("three");
+    assertThat(run("put BUCKET k v --context nonsense")).isEqualTo(2);
+  }
+
+  @Test
+  void refusalInAnEventualBucketNamesTheCommandThatCreatesAStrongOne() {
+    assertThat(run("add BUCKET visits")).isEqualTo(1);
+    assertThat(aitta.err()).contains("aitta bucket create " + bucket + " --strong");
+    assertThat(run("bucket set BUCKET ttl=7d")).isZero();
+    assertThat(run("bucket create BUCKET --strong")).as(aitta.err()).isZero();
+    assertThat(run("add BUCKET visits")).isZero();
+    assertThat(run("bucket create BUCKET --strong -o raw")).as("repeated, with keys").isZero();
+    assertThat(aitta.out()).contains("consistency\tstrong", "ttl\t7d");
+    assertThat(run("put BUCKET-used k v")).isZero();
+    assertThat(run("bucket create BUCKET-used --strong")).isEqualTo(1);
+    assertThat(aitta.err()).contains("has keys");
+  }
+
+  @Test
+  void conditionsAndTouchWorkInAStrongBucket() {
+    assertThat(run("bucket create BUCKET --strong")).as(aitta.err()).isZero();
+    assertThat(run("delete BUCKET k --if-absent")).isZero();
+    assertThat(run("put BUCKET k three --if-absent")).isZero();
+    assertThat(run("delete BUCKET k --if-absent")).isEqualTo(5);
     assertThat(run("put BUCKET k four --if-absent")).isEqualTo(5);
     assertThat(run("put BUCKET k four --if-match *")).isZero();
     assertThat(run("delete BUCKET k --if-match nonsense")).isEqualTo(5);
@@ -71,7 +94,8 @@ class VerbsIT {
     assertThat(run("touch BUCKET brief --ttl 1s")).isZero();
     await().until(() -> run("get BUCKET brief") == 3);
     assertThat(run("touch BUCKET brief --ttl 1h")).isEqualTo(3);
-    assertThat(run("put BUCKET k v --context nonsense")).isEqualTo(2);
+    assertThat(run("put BUCKET a%2Fb x --encoded")).isZero();
+    assertThat(run("touch BUCKET a%2Fb --encoded --ttl 1h")).isZero();
   }
 
   @Test
@@ -80,18 +104,15 @@ class VerbsIT {
     assertThat(run("explain BUCKET a%2Fb --encoded")).isZero();
     assertThat(aitta.out()).contains("n1", "n2", "n3");
     assertThat(run("locate BUCKET a%2Fb --encoded -o raw")).isZero();
-    assertThat(run("touch BUCKET a%2Fb --encoded --ttl 1h")).isZero();
     assertThat(run("delete BUCKET a%2Fb --encoded --strict --w all --timeout 10s")).isZero();
     assertThat(run("get BUCKET a%2Fb --encoded")).isEqualTo(3);
 
-    assertThat(run("delete BUCKET k --if-absent")).isZero();
     assertThat(run("put BUCKET k one --beside -o json")).isZero();
     String context = Json.MAPPER.readTree(aitta.out()).path("context").asText();
     assertThat(run("put BUCKET k two --beside")).isZero();
     assertThat(run("delete BUCKET k --context " + context)).isZero();
     assertThat(run("get BUCKET k -o json")).isEqualTo(4); // what it did not cover survives it
     assertThat(aitta.out()).contains("dHdv").doesNotContain("b25l");
-    assertThat(run("delete BUCKET k --if-absent")).isEqualTo(5);
     assertThat(run("delete BUCKET k --beside")).isZero();
     assertThat(run("get BUCKET k")).isEqualTo(4);
     assertThat(run("delete BUCKET k")).isZero();
@@ -100,6 +121,7 @@ class VerbsIT {
 
   @Test
   void fieldsAreNamedByTheirKind() {
+    assertThat(run("bucket create BUCKET --strong")).as(aitta.err()).isZero();
     assertThat(run("put BUCKET cart 2 --map apples")).isZero();
     assertThat(run("add BUCKET cart 3 --map apples --ttl 1h")).isZero();
     assertThat(run("get BUCKET cart --map apples")).isZero();

@@ -100,6 +100,7 @@ class WatchIT {
 
   @Test
   void subscriberIsCalledForEachChange() {
+    client.buckets().createStrong(bucket);
     Set<Object> told = ConcurrentHashMap.newKeySet();
     client
         .watch(bucket)
@@ -127,7 +128,7 @@ class WatchIT {
             });
     await().until(() -> told.contains("begun"));
     client.put(rye.inMap("sacks"), Value.text("12"));
-    await().until(() -> told.contains(rye.inMap("sacks")));
+    await().until(() -> told.contains(rye));
     client.close();
     await().until(() -> told.contains("closed"));
     assertThat(told).doesNotContain("complete");

@@ -44,9 +44,8 @@ public final class VersionReports {
     for (Field field : page.fields()) {
       String name = field.key().encodedPart();
       ObjectNode json = fields.addObject().put("field", name).put("etag", field.etag());
-      field.values().forEach(value -> json.withArray("values").add(value.bytes()));
-      long size = field.values().stream().mapToLong(value -> value.bytes().length).sum();
-      rows.add(row(name, field.etag(), size));
+      json.put("value", field.value().bytes());
+      rows.add(row(name, field.etag(), field.value().bytes().length));
     }
     return new Report(List.of("FIELD", "ETAG", "SIZE"), rows, document);
   }

@@ -41,13 +41,14 @@ public final class WriteFlags {
 
     @Option(
         names = "--if-absent",
-        description = "Only if the key does not exist; else exit code 5.")
+        description = "Write only if the key does not exist. Needs a strong bucket.")
     private boolean ifAbsent;
 
     @Option(
         names = "--if-match",
         paramLabel = "ETAG",
-        description = "Only if this is the current version (or *: any); else exit code 5.")
+        description =
+            "Write only if this is the current version (* for any). Needs a strong bucket.")
     private List<String> etags;
   }
 

@@ -1,5 +1,6 @@
 package aitta.cli.transfer;
 
+import aitta.api.Json;
 import aitta.client.Value;
 import aitta.core.model.PartKind;
 import java.io.BufferedReader;
@@ -17,6 +18,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,8 +30,8 @@ import org.apache.commons.io.input.BOMInputStream;
 
 /**
  * Reads tables as spreadsheets write them. The first line names the columns: {@code key} and {@code
- * value}, or {@code key} and others, which are fields of a map. An empty cell is an empty value,
- * but no field.
+ * value}, or {@code key} and others. The other columns become the fields of a map in a strong
+ * bucket, and one JSON object of strings in an eventual bucket. Both omit empty cells.
  */
 final class CsvReader implements ItemReader {
   private static final int LONGEST_HEADER = 64 * 1024;
@@ -51,6 +53,7 @@ final class CsvReader implements ItemReader {
   private final List<String> columns;
   private final int keyColumn;
   private final boolean hasValues;
+  private final boolean isStrong;
   private final Map<String, Long> lines = new HashMap<>(); // of keys
   private final Deque<Item> items = new ArrayDeque<>(); // of the current row
   private long line = 1; // where the current row begins
@@ -59,8 +62,11 @@ final class CsvReader implements ItemReader {
    * Reads the first line.
    *
    * @param delimiters of which the first line has one
+   * @param isStrong whether the target bucket is strong
    */
-  CsvReader(InputStream in, String delimiters, LeftOut leftOut) throws IOException {
+  CsvReader(InputStream in, String delimiters, LeftOut leftOut, boolean isStrong)
+      throws IOException {
+    this.isStrong = isStrong;
     this.leftOut = leftOut;
     BufferedReader text = new BufferedReader(decoded(in));
     format = CSVFormat.RFC4180.builder().setDelimiter(delimiter(text, delimiters)).get();
@@ -195,6 +201,7 @@ final class CsvReader implements ItemReader {
     if (earlier != null) {
       throw new IllegalArgumentException("line " + earlier + " has the same key '" + key + "'");
     }
+    Map<String, String> cells = new LinkedHashMap<>();
     for (int i = 0; i < row.size(); i++) {
       String name = i < columns.size() ? columns.get(i) : "";
       boolean isField = i != keyColumn && !row.get(i).isEmpty();
@@ -202,24 +209,28 @@ final class CsvReader implements ItemReader {
         throw new IllegalArgumentException(
             "line 1 names no column for its cell " + (i + 1) + ", '" + row.get(i) + "'");
       }
-      if (isField && !hasValues) {
-        items.add(item(key, PartKind.MAP, name, row.get(i)));
+      if (isField) {
+        cells.put(name, row.get(i));
       }
     }
     if (hasValues) {
-      int column = find("value");
-      items.add(item(key, null, "", column < row.size() ? row.get(column) : ""));
-    } else if (items.isEmpty()) {
+      items.add(
+          item(key, null, "", Value.text(cells.getOrDefault(columns.get(find("value")), ""))));
+    } else if (cells.isEmpty()) {
       throw new IllegalArgumentException("key '" + key + "' has no field: all its cells are empty");
+    } else if (isStrong) {
+      cells.forEach((name, cell) -> items.add(item(key, PartKind.MAP, name, Value.text(cell))));
+    } else {
+      items.add(item(key, null, "", Value.json(Json.bytes(cells))));
     }
   }
 
-  private static Item item(String key, PartKind kind, String field, String value) {
+  private static Item item(String key, PartKind kind, String field, Value value) {
     return new Item(
         key.getBytes(StandardCharsets.UTF_8),
         kind,
         field.getBytes(StandardCharsets.UTF_8),
-        List.of(new Item.Version(Value.text(value), null)));
+        List.of(new Item.Version(value, null)));
   }
 
   /** Bounds a row, as one whose quote is not closed has no end. */

@@ -4,13 +4,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 
 /** File formats; users type the names in lower case. */
 public enum Format {
   /** One line of JSON per key; other layouts are read too. */
   NDJSON {
     @Override
-    ItemReader reader(InputStream in, LeftOut leftOut) throws IOException {
+    ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
+        throws IOException {
       return leftOut.isKept() ? new LineReader(in, leftOut) : new NdjsonReader(in);
     }
 
@@ -22,7 +24,7 @@ public enum Format {
   /** Tar archive with one file per value. */
   TAR {
     @Override
-    ItemReader reader(InputStream in, LeftOut leftOut) {
+    ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong) {
       return new TarReader(in, leftOut);
     }
 
@@ -34,19 +36,28 @@ public enum Format {
   /** Table of a spreadsheet; read only, as it has no place for siblings, types and expiry. */
   CSV {
     @Override
-    ItemReader reader(InputStream in, LeftOut leftOut) throws IOException {
-      return new CsvReader(in, ",;\t", leftOut);
+    ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
+        throws IOException {
+      return new CsvReader(in, ",;\t", leftOut, isStrong.getAsBoolean());
     }
   },
   /** The same with tabs between the cells. */
   TSV {
     @Override
-    ItemReader reader(InputStream in, LeftOut leftOut) throws IOException {
-      return new CsvReader(in, "\t", leftOut);
+    ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
+        throws IOException {
+      return new CsvReader(in, "\t", leftOut, isStrong.getAsBoolean());
     }
   };
 
-  abstract ItemReader reader(InputStream in, LeftOut leftOut) throws IOException;
+  /**
+   * Opens a reader.
+   *
+   * @param isStrong returns whether the target bucket is strong. Only tables call it, because it
+   *     costs a request.
+   */
+  abstract ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
+      throws IOException;
 
   ItemWriter writer(OutputStream out) {
     throw new UnsupportedOperationException(this + " is only read");

@@ -186,7 +186,8 @@ public final class Import {
             .get()) {
       String refusal =
           work.run(
-              format.reader(unpacked(in), leftOut),
+              format.reader(
+                  unpacked(in), leftOut, () -> client.buckets().properties(bucket).isStrong()),
               finished -> {
                 items += finished.size();
                 finished.forEach(item -> item.addTo(sum));

@@ -7,6 +7,7 @@ import aitta.client.BatchResult;
 import aitta.client.WriteOptions;
 import aitta.client.error.AittaException;
 import aitta.client.error.RefusedException;
+import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Writes items into a bucket. Each overwrites the versions of its key; the first field of an object
@@ -52,6 +54,7 @@ public final class Importer {
   private final InOrder<List<Item>> underWay;
   private final BegunObjects begun;
   private final Set<Key> clearing = new HashSet<>(); // objects begun in batches that are in flight
+  private final AtomicLong recordsWritten = new AtomicLong();
   private Group group = new Group();
   private long expired;
 
@@ -87,8 +90,13 @@ public final class Importer {
   /** Writes all remaining items of the reader. */
   public void run(ItemReader reader) throws IOException {
     Set<Key> keys = new HashSet<>(); // keys of this batch and of those in flight
+    boolean acceptsFields = false;
     for (Item item = reader.read(); item != null; item = reader.read()) {
       Key key = item.in(bucket);
+      if (key.isPart() && !acceptsFields) {
+        requireStrongBucket(item);
+        acceptsFields = true;
+      }
       boolean begins = begun.begins(key);
       boolean isTwice = keys.contains(key) || begins && keys.contains(key.object());
       if (group.isFull(item) || isTwice || item.versions().size() > 1) {
@@ -111,6 +119,26 @@ public final class Importer {
     }
     send();
     underWay.drain();
+  }
+
+  /**
+   * Finishes the records before the first field, and stops the import if the bucket is eventual.
+   *
+   * <p>The check is a read. Writing the field would first delete the value that is stored under its
+   * key, and the same batch would also write later records.
+   */
+  private void requireStrongBucket(Item firstField) throws IOException {
+    send();
+    underWay.drain();
+    try {
+      // Any field will do. The item itself may be a list element, which only a batch can name.
+      client.get(firstField.in(bucket).object().inMap("any"));
+    } catch (StrongBucketRequiredException e) {
+      throw new TransferException(
+          firstField.name(),
+          e,
+          "the import stopped here; records written: " + recordsWritten.get());
+    }
   }
 
   private void send() throws IOException {
@@ -158,7 +186,7 @@ public final class Importer {
       // in base64 a large value may not fit into a batch
       return cleared(group, now)
           .thenCompose(done -> writeAlone(items.get(0), 1))
-          .thenCompose(this::compared)
+          .thenCompose(this::countAndCompare)
           .thenApply(done -> items);
     }
     List<BatchOperation> puts = alive.stream().map(item -> put(item, now)).toList();
@@ -174,7 +202,7 @@ public final class Importer {
                   written.add(alive.get(i));
                 }
               }
-              return compared(written);
+              return countAndCompare(written);
             })
         .thenApply(done -> items);
   }
@@ -264,10 +292,11 @@ public final class Importer {
         .thenCompose(next -> next);
   }
 
-  private CompletionStage<List<Item>> compared(List<Item> group) {
-    return comparison == null || group.isEmpty()
-        ? CompletableFuture.completedFuture(group)
-        : comparison.of(group);
+  private CompletionStage<List<Item>> countAndCompare(List<Item> written) {
+    recordsWritten.addAndGet(written.size());
+    return comparison == null || written.isEmpty()
+        ? CompletableFuture.completedFuture(written)
+        : comparison.of(written);
   }
 
   private static boolean isAlive(Item.Version version, Instant now) {

@@ -16,7 +16,7 @@ import java.util.zip.Checksum;
  *
  * @param kind of the object that has the field; null for a key with a value
  * @param field its name; empty for a key with a value
- * @param versions one version, or several for siblings
+ * @param versions one version, or the siblings of a key with a value
  */
 public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versions) {
   public Item {
@@ -29,6 +29,12 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
     versions = List.copyOf(versions);
     if (versions.isEmpty()) {
       throw new IllegalArgumentException("an item has at least one value");
+    }
+    if (kind != null && versions.size() > 1) {
+      throw new IllegalArgumentException(
+          "the field has "
+              + versions.size()
+              + " siblings, but a field can have only one value; keep one of them");
     }
   }
 
@@ -82,9 +88,8 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
    */
   public static Item of(Field field, Instant expires) {
     Key key = field.key();
-    List<Version> versions =
-        field.values().stream().map(value -> new Version(value, expires)).toList();
-    return new Item(key.name(), key.kind(), key.part(), versions);
+    return new Item(
+        key.name(), key.kind(), key.part(), List.of(new Version(field.value(), expires)));
   }
 
   private static Version version(StoredVersion version) {

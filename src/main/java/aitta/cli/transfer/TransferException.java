@@ -9,6 +9,13 @@ public final class TransferException extends RuntimeException {
     super("key " + key + ": " + cause.getMessage(), cause);
   }
 
+  /**
+   * @param progress tells the user how far the transfer got
+   */
+  TransferException(String key, AittaException cause, String progress) {
+    super("key " + key + ": " + cause.getMessage() + " (" + progress + ")", cause);
+  }
+
   /** Reason of the failure. */
   public AittaException reason() {
     return (AittaException) getCause();

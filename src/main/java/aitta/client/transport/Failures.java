@@ -9,6 +9,7 @@ import aitta.client.error.CursorExpiredException;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.QuorumNotMetException;
 import aitta.client.error.RefusedException;
+import aitta.client.error.StrongBucketRequiredException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
@@ -54,6 +55,9 @@ public final class Failures {
     }
     if (type == ProblemType.QUORUM_NOT_MET) {
       return new QuorumNotMetException(problem, unsure);
+    }
+    if (type == ProblemType.STRONG_BUCKET_REQUIRED) {
+      return new StrongBucketRequiredException(problem);
     }
     return type == ProblemType.CURSOR_EXPIRED
         ? new CursorExpiredException(problem)

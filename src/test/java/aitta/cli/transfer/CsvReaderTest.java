@@ -3,6 +3,7 @@ package aitta.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.client.Value;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +26,7 @@ class CsvReaderTest {
 
   private static List<String> read(InputStream in, Format format, LeftOut leftOut)
       throws IOException {
-    ItemReader reader = format.reader(in, leftOut);
+    ItemReader reader = format.reader(in, leftOut, () -> true);
     List<String> items = new ArrayList<>();
     for (Item item = reader.read(); item != null; item = reader.read()) {
       items.add(item.name() + "=" + item.versions().get(0).value().asText());
@@ -54,7 +55,22 @@ class CsvReaderTest {
   }
 
   @Test
-  void otherColumnsAreFieldsOfAMap() throws IOException {
+  void otherColumnsAreOneJsonValueInAnEventualBucket() throws IOException {
+    byte[] table =
+        "name;key;price\n\"Rye \"\"A\"\"\";17;2,50\n;18;3\n".getBytes(StandardCharsets.UTF_8);
+    ItemReader reader =
+        Format.CSV.reader(new ByteArrayInputStream(table), new LeftOut(null), () -> false);
+    Item first = reader.read();
+    assertThat(first.name()).isEqualTo("17");
+    Value value = first.versions().get(0).value();
+    assertThat(value.contentType()).isEqualTo("application/json");
+    assertThat(value.asText()).isEqualTo("{\"name\":\"Rye \\\"A\\\"\",\"price\":\"2,50\"}");
+    assertThat(reader.read().versions().get(0).value().asText()).isEqualTo("{\"price\":\"3\"}");
+    assertThat(reader.read()).isNull();
+  }
+
+  @Test
+  void otherColumnsAreFieldsOfAMapInAStrongBucket() throws IOException {
     assertThat(read("key;name;price;value\n17;Rukiin jyvä;2,50;x\n18;;3;\n"))
         .containsExactly(
             "17/map/name=Rukiin jyvä", "17/map/price=2,50", "17/map/value=x", "18/map/price=3");

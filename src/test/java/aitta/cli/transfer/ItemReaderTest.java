@@ -37,7 +37,7 @@ class ItemReaderTest {
 
   private static List<Item> read(String json, Charset charset) throws IOException {
     InputStream in = new ByteArrayInputStream(json.getBytes(charset));
-    return read(Format.NDJSON.reader(in, new LeftOut(null)));
+    return read(Format.NDJSON.reader(in, new LeftOut(null), () -> true));
   }
 
   private static List<String> keys(List<Item> items) {
@@ -84,6 +84,7 @@ class ItemReaderTest {
         "{\"key\":\"a\\ud800\",\"value\":\"\"}",
         "{\"key\":\"\",\"value\":\"\"}",
         "{\"key\":\"k\",\"siblings\":[]}",
+        "{\"key\":\"k\",\"map\":\"f\",\"siblings\":[{\"value\":\"\"},{\"value\":\"MQ==\"}]}",
         "{\"key\":\"k\",\"value\":\"\",\"ttl\":\"soon\"}",
         "{\"key\":\"k\",\"value\":\"\",\"expires\":\"soon\"}"
       })
@@ -96,7 +97,7 @@ class ItemReaderTest {
     Path bad = folder.resolve("bad");
     LeftOut leftOut = new LeftOut(bad);
     InputStream in = new ByteArrayInputStream(all.getBytes(StandardCharsets.UTF_8));
-    assertThat(keys(read(Format.NDJSON.reader(in, leftOut)))).containsExactly("a", "b");
+    assertThat(keys(read(Format.NDJSON.reader(in, leftOut, () -> true)))).containsExactly("a", "b");
     assertThat(leftOut.count()).isEqualTo(1);
     assertThat(bad).hasContent(line + "\n");
   }
@@ -135,7 +136,7 @@ class ItemReaderTest {
     assertThat(shell.inheritIO().start().waitFor()).isZero();
     Map<String, String> values = new TreeMap<>();
     try (InputStream in = Files.newInputStream(here.resolve("a.tar"))) {
-      for (Item item : read(Format.TAR.reader(in, leftOut))) {
+      for (Item item : read(Format.TAR.reader(in, leftOut, () -> true))) {
         values.put(
             item.name(),
             new String(item.versions().get(0).value().bytes(), StandardCharsets.US_ASCII));

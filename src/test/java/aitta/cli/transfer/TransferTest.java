@@ -12,6 +12,7 @@ import aitta.client.ReadResult;
 import aitta.client.ScriptedNode.Answer;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
+import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.io.ByteArrayInputStream;
@@ -147,8 +148,9 @@ class TransferTest {
     assertThat(comparing.shown()).containsExactlyInAnyOrder("key-0007", "key-0008");
   }
 
-  /** Writes objects of all kinds, with names of any bytes, siblings, and more than a batch. */
+  /** Writes objects of all kinds, with names of any bytes, and more than a batch. */
   private void fillFields(String bucket) {
+    cluster.createStrong(bucket, "to");
     Key cart = Key.of(bucket, "cart");
     List<BatchOperation> puts = new ArrayList<>();
     puts.add(BatchOperation.put(cart.inMap(""), Value.text("")));
@@ -164,8 +166,7 @@ class TransferTest {
       puts.add(BatchOperation.put(member, Value.of(number, "text/plain")));
     }
     client.batch(puts);
-    client.put(cart.inMap("two"), Value.text("1"), WriteOptions.DEFAULT.beside());
-    client.put(cart.inMap("two"), Value.text("2"), WriteOptions.DEFAULT.beside());
+    client.put(cart.inMap("two"), Value.text("2"));
   }
 
   private List<String> fields(String bucket) {
@@ -176,10 +177,8 @@ class TransferTest {
         .map(
             field ->
                 field.key().toString().substring(bucket.length())
-                    + field.values().stream()
-                        .map(value -> value + Arrays.toString(value.bytes()))
-                        .sorted()
-                        .toList())
+                    + field.value()
+                    + Arrays.toString(field.value().bytes()))
         .toList();
   }
 
@@ -220,6 +219,31 @@ class TransferTest {
     cluster.first(asked -> null);
     assertThat(importing("to", format, false).from(file, NOTHING, note, false)).isNull();
     assertThat(fields("to")).isEqualTo(fields("from"));
+  }
+
+  @Test
+  void importIntoAnEventualBucketStopsAtTheFirstFieldEvenIfBadRecordsAreSkipped()
+      throws IOException {
+    client.put(Key.of("to", "cart"), Value.text("kept"));
+    Path file =
+        Files.writeString(
+            folder.resolve("file"),
+            """
+            {"key":"a","value":"MQ=="}
+            {"key":"b","siblings":[{"value":"MQ=="},{"value":"Mg=="}]}
+            {"key":"bygone","value":"","expires":"2001-01-01T00:00:00Z"}
+            {"key":"cart","map":"apples","number":"2"}
+            {"key":"later","value":"MQ=="}
+            """);
+    Path bad = folder.resolve("bad");
+    Import importing = new Import(client, "to", Format.NDJSON, false, new LeftOut(bad), bar);
+    assertThatThrownBy(() -> importing.from(file, NOTHING, null, false))
+        .hasCauseInstanceOf(StrongBucketRequiredException.class)
+        .hasMessage("key cart/map/apples: T: D (the import stopped here; records written: 2)");
+    assertThat(client.buckets().keys("to").map(listed -> listed.key().encodedName()))
+        .containsExactly("a", "b", "cart");
+    assertThat(client.get(Key.of("to", "cart")).single()).contains(Value.text("kept"));
+    assertThat(bad).doesNotExist();
   }
 
   @Test
@@ -358,6 +382,7 @@ class TransferTest {
   /** All first fields come before all second ones, and the import breaks off among these. */
   @Test
   void fieldsOfOneKeyNeedNotFollowEachOther() throws IOException {
+    cluster.createStrong("to");
     StringBuilder lines = new StringBuilder();
     for (String field : List.of("first", "second")) {
       for (int i = 0; i < 300; i++) {
