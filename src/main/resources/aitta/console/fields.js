@@ -3,7 +3,7 @@
 
 import { json } from './api.js';
 import { field, h } from './dom.js';
-import { bytes, many } from './format.js';
+import { bytes } from './format.js';
 import { fromBase64, href, isFolded, pathOf, showField, textOf } from './keys.js';
 import { typedNames } from './names.js';
 import { LIMIT, Pages } from './pages.js';
@@ -60,15 +60,14 @@ function table(bucket, key, kind, items) {
       h('th', { scope: 'col', role: 'columnheader', class: at > 0 ? figure : null }, column)))),
     h('tbody', { role: 'rowgroup' }, items.map((item) => h('tr', { role: 'row' },
       h('th', { scope: 'row', role: 'rowheader' },
-        h('a', { class: 'mono', href: href(bucket, `${key}/${kind}/${item.field}`), 'data-item': true }, h('bdi', {}, showField(item.field))),
-        item.siblings ? h('span', { class: 'badge warn' }, many(item.siblings.length, 'version')) : null),
+        h('a', { class: 'mono', href: href(bucket, `${key}/${kind}/${item.field}`), 'data-item': true }, h('bdi', {}, showField(item.field)))),
       columns[1] ? h('td', { role: 'cell', 'data-label': columns[1], class: figure }, valueOf(item)) : null))));
 }
 
 /** Value of a field in a few words. */
-function valueOf({ number, value, contentType, contentEncoding, siblings }) {
-  if (siblings || number !== undefined) {
-    return siblings ? '–' : number;
+function valueOf({ number, value, contentType, contentEncoding }) {
+  if (number !== undefined) {
+    return number;
   }
   const content = fromBase64(value ?? '');
   const text = contentEncoding ? null : textOf(content);

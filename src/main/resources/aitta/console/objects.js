@@ -1,7 +1,7 @@
 // Reads and writes one key, or one field of it: its path stands behind that of the key. Writes carry the context of the versions that were shown, so that they
 // supersede no others.
 
-import { ApiError, ask, single } from './api.js';
+import { ApiError, ask, json, single } from './api.js';
 import { fromBase64, isFolded, named, pathOf, toBase64 } from './keys.js';
 
 /** Bytes fetched of a larger value, until the user asks for all of it. */
@@ -151,7 +151,12 @@ export async function remove(bucket, key, context) {
   await ask(pathOf(bucket, key), { method: 'DELETE', headers: defined({ 'Aitta-Context': context }) });
 }
 
-/** Adds to a number, whatever it is by now. */
+/** Whether the bucket is strong. Only a strong bucket has fields, increments and touch. */
+export async function isStrong(bucket) {
+  return (await json(`/v1/buckets/${encodeURIComponent(bucket)}`)).consistency === 'strong';
+}
+
+/** Increments a counter in a strong bucket. */
 export async function add(bucket, key, number) {
   if (isFolded(key)) {
     await single({ op: 'add', ...named(bucket, key), number });
@@ -160,7 +165,7 @@ export async function add(bucket, key, number) {
   await ask(`${pathOf(bucket, key)}/add?number=${encodeURIComponent(number)}`, { method: 'POST' });
 }
 
-/** Gives the current version a new time to live. */
+/** Gives an object in a strong bucket a new time to live. */
 export async function touch(bucket, key, ttl, seen) {
   if (isFolded(key)) {
     await write(bucket, key, { ...seen, ttl }, seen.context);

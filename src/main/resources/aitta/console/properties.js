@@ -3,7 +3,8 @@
 import { ask, explain, json } from './api.js';
 import { announce, button, field, h, put } from './dom.js';
 
-export function properties(bucket) {
+/** @param changed called after the user has changed the properties */
+export function properties(bucket, changed) {
   const path = `/v1/buckets/${encodeURIComponent(bucket)}`;
   const place = h('div');
   const details = h('details', { class: 'card', ontoggle: () => details.open && load() },
@@ -31,6 +32,7 @@ export function properties(bucket) {
       put(problem);
       try {
         await ask(path, { method, ...(body && { body: JSON.stringify(body()), headers: { 'Content-Type': 'application/json' } }) });
+        changed();
         await load();
         place.querySelector('[type=submit]')?.focus(); // the pressed button is gone
         announce(told);

@@ -1,4 +1,4 @@
-// Siblings of a key or field, to keep one, delete the key or write a merge. The choice is written with the
+// Siblings of a key, to keep one, delete the key or write a merge. The choice is written with the
 // context of the shown versions, so it supersedes exactly these.
 
 import { explain } from './api.js';
@@ -8,11 +8,8 @@ import { ago, bytes, many, moment } from './format.js';
 import { remove, ttlLeft, write } from './objects.js';
 import { commonLines, formatted, show } from './value.js';
 
-/**
- * @param noun what the key is called: key, field or member
- * @param done called with a message when the conflict is resolved
- */
-export function siblings(bucket, key, noun, seen, done) {
+/** @param done called with a message when the conflict is resolved */
+export function siblings(bucket, key, seen, done) {
   const failed = h('p', { class: 'problem', role: 'alert' });
   const newest = seen.siblings.map((one) => one.lastModified).sort().at(-1);
   const live = seen.siblings.filter((one) => !one.deleted);
@@ -37,16 +34,16 @@ export function siblings(bucket, key, noun, seen, done) {
   function card(one, index) {
     const name = `Version ${index + 1}`;
     const keep = one.deleted
-      ? button(`Delete the ${noun}`, (event) => resolve(event, () => remove(bucket, key, seen.context), `Resolved: the ${noun} is deleted.`), 'danger')
+      ? button('Delete the key', (event) => resolve(event, () => remove(bucket, key, seen.context), 'Resolved: the key is deleted.'), 'danger')
       : button('Keep this one', (event) => resolve(event, () => write(bucket, key, { ...one, ttl: ttlLeft(one.expires) }, seen.context),
         `Resolved: version ${index + 1} is kept.`));
-    keep.setAttribute('aria-label', one.deleted ? `Delete the ${noun}, as ${name} says` : `Keep this one, ${name}`);
+    keep.setAttribute('aria-label', one.deleted ? `Delete the key, as ${name} says` : `Keep this one, ${name}`);
     return h('li', { class: 'card sibling' },
       h('h2', {}, name, one.lastModified === newest && seen.siblings.length > 1 ? h('span', { class: 'badge' }, 'newest') : null),
       h('p', { class: 'note', title: moment(one.lastModified) },
         one.deleted ? `deleted ${ago(one.lastModified)}` : [`${one.contentType}, ${bytes(one.bytes.length)}, written ${ago(one.lastModified)}`, one.expires ? `, expires ${ago(one.expires)}` : '']),
       one.deleted
-        ? h('p', { class: 'empty' }, `The ${noun} was deleted without knowledge of the other versions.`)
+        ? h('p', { class: 'empty' }, 'The key was deleted without knowledge of the other versions.')
         : show({ ...one, whole: true }, `Value of version ${index + 1}`, common),
       h('div', { class: 'buttons' }, keep));
   }
@@ -61,7 +58,7 @@ export function siblings(bucket, key, noun, seen, done) {
       const all = live.map((one) => readable(one) ?? editable(one.bytes).text).join('\n');
       starts.unshift({ name: 'All versions, one below the other', bytes: new TextEncoder().encode(all) });
     }
-    const form = editor({ bytes: starts[0]?.bytes ?? new Uint8Array(), contentType: live[0]?.contentType, ttl: noun === 'key' ? undefined : null }, 'Save the merge',
+    const form = editor({ bytes: starts[0]?.bytes ?? new Uint8Array(), contentType: live[0]?.contentType }, 'Save the merge',
       async (version) => {
         await write(bucket, key, version, seen.context);
         done('Resolved: the merge is saved.');
@@ -81,7 +78,7 @@ export function siblings(bucket, key, noun, seen, done) {
 
   return [
     h('p', { class: 'lead' },
-      `This ${noun} has ${many(seen.siblings.length, 'version')} that were written without knowledge of each other. Choose one, or write a merge; it replaces exactly these.`),
+      `This key has ${many(seen.siblings.length, 'version')} that were written without knowledge of each other. Choose one, or write a merge; it replaces exactly these.`),
     failed,
     h('ol', { class: 'siblings' }, cards),
     h('div', { class: 'buttons' }, open),

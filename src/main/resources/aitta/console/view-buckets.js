@@ -1,6 +1,6 @@
-// Buckets with their sizes, a form to open one by name, and all keys with siblings.
+// Buckets with their sizes, forms to open one by name and to create a strong one, and all keys with siblings.
 
-import { json } from './api.js';
+import { ask, explain, json } from './api.js';
 import { conflicts } from './conflicts.js';
 import { field, h, put } from './dom.js';
 import { poll } from './feed.js';
@@ -19,27 +19,40 @@ export function view(root) {
     (prefix) => (prefix ? `No bucket begins with ${prefix}.` : 'No bucket has been used yet. Open one by name, and write its first key.'),
     'bucket');
   const prefix = h('input', { type: 'search', spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off' });
-  const name = h('input', { type: 'text', spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off' });
   const problem = h('p', { class: 'problem', role: 'alert' });
   let waiting;
   prefix.addEventListener('input', () => {
     clearTimeout(waiting);
     waiting = setTimeout(() => pages.begin(prefix.value), 250);
   });
-  const open = h('form', { class: 'inline', novalidate: true, onsubmit: (event) => {
-    event.preventDefault();
-    if (!BUCKET.test(name.value)) {
-      problem.textContent = 'A bucket is 1 to 128 characters of A-Z a-z 0-9 . _ -, not beginning with a dot.';
-      name.focus();
-      return;
-    }
-    location.hash = href(name.value);
-  } }, field('Open by name', name), h('button', { type: 'submit' }, 'Open'));
+  /** Form that takes the name of a bucket, awaits `prepare(name)`, and then opens the bucket. */
+  function opener(label, action, prepare = async () => {}) {
+    const name = h('input', { type: 'text', spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off' });
+    return h('form', { class: 'inline', novalidate: true, onsubmit: async (event) => {
+      event.preventDefault();
+      const bucket = name.value;
+      put(problem);
+      if (!BUCKET.test(bucket)) {
+        put(problem, 'A bucket is 1 to 128 characters of A-Z a-z 0-9 . _ -, not beginning with a dot.');
+        name.focus();
+        return;
+      }
+      try {
+        await prepare(bucket);
+        location.hash = href(bucket);
+      } catch (error) {
+        put(problem, explain(error));
+      }
+    } }, field(label, name), h('button', { type: 'submit' }, action));
+  }
   const several = conflicts();
   put(root, h('h1', { tabindex: -1 }, 'Data'),
     h('section', { class: 'card', 'aria-labelledby': 'buckets-title' },
       h('h2', { id: 'buckets-title' }, 'Buckets'),
-      h('div', { class: 'finders' }, field('Beginning with', prefix), open), problem, pages.element),
+      h('div', { class: 'finders' }, field('Beginning with', prefix),
+        opener('Open by name', 'Open'), opener('Create a strong bucket', 'Create', createStrong)),
+      h('p', { class: 'hint' }, 'An eventual bucket exists as soon as you write to it. Fields and counters need a strong bucket.'),
+      problem, pages.element),
     several.card);
   pages.begin('');
   const unwatch = poll(() => [pages, several.pages].forEach((one) => one.refresh()));
@@ -47,6 +60,15 @@ export function view(root) {
     clearTimeout(waiting);
     unwatch();
   };
+}
+
+function createStrong(bucket) {
+  return ask(`/v1/buckets/${encodeURIComponent(bucket)}`, {
+    method: 'PUT',
+    headers: { 'Content-Type': 'application/json' },
+    body: JSON.stringify({ consistency: 'strong' }),
+    wait: 15_000, // The node takes up to 10 s to change all other nodes.
+  });
 }
 
 function table(buckets) {

@@ -6,6 +6,7 @@ import { watch } from './feed.js';
 import { ago, bytes, many, moment } from './format.js';
 import { href, show } from './keys.js';
 import { typedNames } from './names.js';
+import { isStrong } from './objects.js';
 import { LIMIT, Pages } from './pages.js';
 import { properties } from './properties.js';
 
@@ -23,8 +24,19 @@ export function view(root, bucket) {
     'key');
   const prefix = h('input', { type: 'search', spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off' });
   const names = typedNames(() => begin());
+  const consistency = h('p', { class: 'note consistency' });
   let waiting;
   let unwatch = () => {};
+
+  async function showConsistency() {
+    try {
+      put(consistency, await isStrong(bucket)
+        ? 'Strong bucket: all operations are linearizable.'
+        : 'Eventual bucket: it stores plain values. Fields and counters need a strong bucket.');
+    } catch {
+      put(consistency); // The list of keys reports the failure.
+    }
+  }
 
   function begin() {
     const wanted = names.given(prefix);
@@ -44,12 +56,13 @@ export function view(root, bucket) {
   });
 
   put(root, h('nav', { class: 'crumbs', 'aria-label': 'Path' }, h('a', { href: '#/data' }, 'Data')),
-    h('h1', { tabindex: -1 }, bucket),
+    h('h1', { tabindex: -1 }, bucket), consistency,
     h('section', { class: 'card', 'aria-labelledby': 'keys-title' },
       h('h2', { id: 'keys-title' }, 'Keys'),
       h('div', { class: 'finders' }, field('Beginning with', prefix), names.opener('key', 1, (key) => href(bucket, key))),
       names.choice, names.problem, pages.element),
-    properties(bucket));
+    properties(bucket, showConsistency));
+  showConsistency();
   list('');
   return () => {
     clearTimeout(waiting);

@@ -9,7 +9,7 @@ import { watch } from './feed.js';
 import { ago, bytes, moment } from './format.js';
 import { fields, KINDS } from './fields.js';
 import { href, isFolded, named, show as showKey, showField, textOf } from './keys.js';
-import { add, FIRST_BYTES, read, remove, touch, ttlLeft, write } from './objects.js';
+import { add, FIRST_BYTES, isStrong, read, remove, touch, ttlLeft, write } from './objects.js';
 import { siblings } from './siblings.js';
 import { show } from './value.js';
 
@@ -23,9 +23,7 @@ export function view(root, bucket, key) {
     h('h1', { tabindex: -1, class: 'key-title' }, h('bdi', {}, page.title)),
     page.told, page.next, page.place, page.held);
   page.load();
-  // A deleted object has no line for each of its fields.
-  const unwatch = watch(bucket, object, () => page.refresh(),
-    (change) => change.key === object && (!page.kind || !change.field || key.endsWith(`/${change.kind}/${change.field}`)));
+  const unwatch = watch(bucket, object, () => page.refresh(), (change) => change.key === object);
   return () => {
     unwatch();
     page.leave();
@@ -36,6 +34,7 @@ class ObjectPage {
   #bucket;
   #key;
   #gone = false;
+  #strong = false;
   #shown = '';
   #pages = null; // of its fields
   place = h('div', { class: 'object' });
@@ -67,7 +66,7 @@ class ObjectPage {
     }
     let seen;
     try {
-      seen = await read(this.#bucket, this.#key, whole);
+      [seen, this.#strong] = await Promise.all([read(this.#bucket, this.#key, whole), isStrong(this.#bucket)]);
     } catch (error) {
       if (!this.#gone) {
         put(this.place, h('div', { class: 'problem', role: 'alert' }, explain(error), ' ', button('Try again', () => this.load(), 'small')));
@@ -132,8 +131,8 @@ class ObjectPage {
         h('div', { class: 'head' }, h('h2', { id: 'value-title' }, 'Value'),
           h('div', { class: 'buttons small' },
             this.kind === 'set' ? null : button('Edit', () => this.#edit(seen)),
-            isNumber(seen) ? button('Add', () => this.#add()) : null,
-            this.kind ? null : button('Time to live', () => this.#timeToLive(seen)),
+            this.#strong && isNumber(seen) ? button('Add', () => this.#add()) : null,
+            this.#strong && !this.kind ? button('Time to live', () => this.#timeToLive(seen)) : null,
             this.kind === 'set' ? null : button('Download', () => this.#download(seen)),
             button('Delete', () => this.#delete(seen), 'danger'))),
         this.kind === 'set' ? h('p', { class: 'hint' }, 'It is in the set. Members have no value.') : show(seen, 'Value'), more),
@@ -152,7 +151,7 @@ class ObjectPage {
   }
 
   #several(seen) {
-    return siblings(this.#bucket, this.#key, this.noun, seen, async (told) => {
+    return siblings(this.#bucket, this.#key, seen, async (told) => {
       await this.load(told);
       put(this.next, await nextConflict(this.#bucket, this.#key).catch(() => null));
     });
@@ -168,7 +167,7 @@ class ObjectPage {
     return h('section', { class: 'card' }, empty(
       `This ${this.noun} does not exist: it was never written, was deleted, or has expired.`,
       button('Create it', create, 'primary'),
-      this.kind ? null : h('div', { class: 'buttons small' }, 'Or begin one with fields:', Object.keys(KINDS).map(begin))));
+      this.#strong && !this.kind ? h('div', { class: 'buttons small' }, 'Or begin one with fields:', Object.keys(KINDS).map(begin)) : null));
   }
 
   #add() {
@@ -233,7 +232,8 @@ class ObjectPage {
 
   #delete(seen) {
     const told = seen.of ? 'All its fields are deleted, also those that were written since it was shown.'
-      : 'A version written by somebody else meanwhile survives.';
+      : this.#strong ? 'It is deleted only if it has not changed since it was shown.'
+        : 'A version that another client has written meanwhile survives.';
     this.#ask(`Delete ${this.title}?`, [h('p', {}, told)], 'Delete', 'danger',
       () => remove(this.#bucket, this.#key, seen.context), 'Deleted.');
   }

@@ -117,13 +117,6 @@ class ConsoleDataIT {
     assertThat(edited.text()).isEqualTo("soup\nbread\nbeer");
     assertThat(edited.header("Aitta-Expires")).isPresent();
 
-    button("Time to live").press("Enter");
-    assertThat(page.getByLabel("From now")).isFocused();
-    page.getByLabel("From now").fill("7d");
-    page.keyboard().press("Enter");
-    done("The time to live is set.");
-    assertThat(page.getByText("in 7 d")).isVisible();
-
     button("Delete").press("Enter");
     page.keyboard().press("Escape");
     assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(0);
@@ -137,7 +130,50 @@ class ConsoleDataIT {
   }
 
   @Test
+  void eventualBucketOffersNothingThatNeedsAStrongOne() {
+    client.put(Paths.key(bucket, "visits"), "7", "Content-Type", "text/plain").expect(204);
+    open(hash("visits"));
+    assertThat(page.locator(".head button")).hasText(new String[] {"Edit", "Download", "Delete"});
+    browser.check(page, "eventual-number");
+    page.navigate(base + "/" + hash("missing"));
+    assertThat(page.locator(".object button")).hasText(new String[] {"Create it"});
+
+    page.navigate(base + "/#/data");
+    page.getByLabel("Create a strong bucket").fill(bucket);
+    page.keyboard().press("Enter");
+    assertThat(page.getByRole(AriaRole.ALERT).first()).containsText("has keys");
+    browser.check(page, "bucket-not-empty");
+    page.navigate(base + "/#/data/" + bucket);
+    assertThat(page.locator(".consistency")).containsText("Eventual bucket");
+  }
+
+  @Test
+  void strongBucketIsCreatedAndOffersFieldsIncrementsAndTouch() {
+    open("#/data");
+    page.getByLabel("Create a strong bucket").fill(bucket);
+    page.keyboard().press("Enter");
+    assertThat(heading(bucket)).isFocused();
+    assertThat(page.locator(".consistency")).containsText("Strong bucket");
+    browser.check(page, "strong-bucket");
+    page.navigate(base + "/" + hash("missing"));
+    assertThat(page.locator(".object button"))
+        .hasText(new String[] {"Create it", "Map", "Set", "Ranking"});
+
+    client.put(Paths.key(bucket, "visits"), "7", "Content-Type", "text/plain").expect(204);
+    page.navigate(base + "/" + hash("visits"));
+    assertThat(button("Add")).isVisible();
+    button("Time to live").press("Enter");
+    assertThat(page.getByLabel("From now")).isFocused();
+    browser.check(page, "time-to-live");
+    page.getByLabel("From now").fill("7d");
+    page.keyboard().press("Enter");
+    done("The time to live is set.");
+    assertThat(page.getByText("in 7\u202fd")).isVisible();
+  }
+
+  @Test
   void fieldsAreShownInOrderAddedToAndDeleted() {
+    client.putJson(Paths.bucket(bucket), "{\"consistency\":\"strong\"}").expect(200);
     String ann = Paths.key(bucket, "scores") + "/ranking/ann";
     client.put(ann + "?ttl=2d", "7").expect(204);
     client.put(Paths.key(bucket, "scores") + "/ranking/bob", "12").expect(204);

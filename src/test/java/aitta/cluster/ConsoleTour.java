@@ -79,13 +79,11 @@ final class ConsoleTour {
     enter(page.getByText("What each owner holds"));
     assertThat(page.locator(".replicas tbody tr:has-text('owner')")).hasCount(3);
     check("object");
-    for (String name : new String[] {"Time to live", "Delete"}) {
-      enter(button(name));
-      assertThat(page.getByRole(AriaRole.DIALOG)).isVisible();
-      check(name.replace(' ', '-').toLowerCase(java.util.Locale.ROOT));
-      press("Escape");
-      assertThat(button(name)).isFocused();
-    }
+    enter(button("Delete"));
+    assertThat(page.getByRole(AriaRole.DIALOG)).isVisible();
+    check("delete");
+    press("Escape");
+    assertThat(button("Delete")).isFocused();
     enter(button("Edit"));
     assertThat(page.locator("textarea")).isFocused();
     check("editor");
