@@ -4,13 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * Line of a feed, {@code GET /v1/buckets/{bucket}/changes}: a key or a field that has changed, as
- * it is now, or a cursor.
+ * Line of a feed, {@code GET /v1/buckets/{bucket}/changes}: the current state of a key that has
+ * changed, or a cursor.
  *
- * @param key percent-encoded; null beside a cursor
- * @param kind {@code map}, {@code set} or {@code ranking} for a field, and for an object with
- *     fields; null for a value
- * @param field its name, percent-encoded; null for an object
+ * @param key percent-encoded; null in a cursor line
+ * @param kind of an object with fields, such as {@code map}; null for a value
  * @param deleted true if it is gone, null otherwise
  * @param etag of the version, or of all siblings together; without quotes
  * @param lastModified RFC 3339
@@ -26,7 +24,6 @@ import java.util.List;
 public record FeedLine(
     String key,
     String kind,
-    String field,
     Boolean deleted,
     String etag,
     String lastModified,
@@ -39,12 +36,10 @@ public record FeedLine(
     String cursor) {
 
   public static FeedLine ofCursor(String cursor) {
-    return new FeedLine(
-        null, null, null, null, null, null, null, null, null, null, null, null, cursor);
+    return new FeedLine(null, null, null, null, null, null, null, null, null, null, null, cursor);
   }
 
-  public static FeedLine ofDeleted(String key, String kind, String field) {
-    return new FeedLine(
-        key, kind, field, true, null, null, null, null, null, null, null, null, null);
+  public static FeedLine ofDeleted(String key) {
+    return new FeedLine(key, null, true, null, null, null, null, null, null, null, null, null);
   }
 }

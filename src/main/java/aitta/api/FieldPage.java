@@ -23,8 +23,7 @@ public record FieldPage(String kind, List<Field> fields, String expires, String 
    *
    * @param field its name, percent-encoded
    * @param number of a member of a ranking, or of a field that was added to; null for others
-   * @param value base64 in JSON; null for a number, a member of a set, and where there are siblings
-   * @param siblings all versions if there are several, as in a 300
+   * @param value base64 in JSON; null for a number and for a member of a set
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Field(
@@ -33,6 +32,5 @@ public record FieldPage(String kind, List<Field> fields, String expires, String 
       String etag,
       String contentType,
       String contentEncoding,
-      byte[] value,
-      List<SiblingList.Sibling> siblings) {}
+      byte[] value) {}
 }

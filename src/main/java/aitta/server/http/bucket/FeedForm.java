@@ -85,14 +85,13 @@ enum FeedForm {
   static FeedLine line(Changed change, boolean whole, long nowMillis) {
     Key key = change.key();
     if (change.isDeleted()) {
-      return FeedLine.ofDeleted(key.encodedName(), null, null);
+      return FeedLine.ofDeleted(key.encodedName());
     }
     ListRequest.Show show = whole ? ListRequest.Show.VALUES : ListRequest.Show.META;
     KeyPage.Entry entry = ListAnswers.entry(change.entry(), show, nowMillis);
     return new FeedLine(
         key.encodedName(),
         entry.kind(),
-        null,
         null,
         entry.etag(),
         entry.siblings() == null ? entry.lastModified() : newest(entry),

@@ -93,7 +93,7 @@ final class FieldAnswers {
             || version.contentType().equals(Numbers.TYPE) && Numbers.parse(version.value()) != null;
     if (isNumber || key.kind() == PartKind.SET) {
       String number = isNumber ? new String(version.value(), StandardCharsets.US_ASCII) : null;
-      return new FieldPage.Field(name, number, version.etag(), null, null, null, null);
+      return new FieldPage.Field(name, number, version.etag(), null, null, null);
     }
     return new FieldPage.Field(
         name,
@@ -101,7 +101,6 @@ final class FieldAnswers {
         version.etag(),
         PartText.type(key, version.contentType()),
         version.contentEncoding().isEmpty() ? null : version.contentEncoding(),
-        PartText.shown(key, version.value()),
-        null);
+        PartText.shown(key, version.value()));
   }
 }
