@@ -12,15 +12,15 @@
  *       aitta.core.codec.Input#optional}. So a component is added at the end, and 0 or empty means
  *       "as before".
  *   <li><em>A record that others follow</em>, and that may grow, ends with {@link
- *       aitta.core.codec.Output#endRecord}: one byte, until something is added. These are the
- *       version of an object, the member of a ring, and its replica set.
- *   <li><em>Dots, contexts, digests, keys and changed rows never grow</em>, and have no end of
- *       their own. Replicas compare hashes of them, or write several with each event. What is to be
- *       said of them is a component of the record around them, if need be a list beside theirs.
- *   <li><em>What an older node stores and hands on, it keeps.</em> That holds for versions of
- *       objects: their unknown end goes wherever they go, so replicas stay equal. All else that is
- *       merged or kept for others gets a new component, kind or meaning only at a higher feature
- *       level ({@code aitta.server.membership.directory.FeatureLevel}), which all nodes know.
+ *       aitta.core.codec.Output#endRecord}: one byte, until something is added. These are a value
+ *       in a strong bucket, the member of a ring, and its replica set.
+ *   <li><em>Dots, contexts, digests, siblings, keys and changed rows never grow</em>, and have no
+ *       end of their own. Replicas compare hashes of them, or write several with each event. What
+ *       is to be said of them is a component of the record around them, if need be a list beside
+ *       theirs.
+ *   <li><em>Data that nodes merge or store for each other</em> gets a new component, kind or
+ *       meaning only at a higher {@link aitta.core.codec.FeatureLevel}, which all nodes know. An
+ *       older node would otherwise drop what it does not understand.
  *   <li><em>A component has one meaning.</em> A marker gets a component of its own, never a special
  *       value of another one.
  * </ul>

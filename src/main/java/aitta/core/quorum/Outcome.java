@@ -14,22 +14,18 @@ public sealed interface Outcome {
    *
    * @param answered replicas that had answered
    * @param n owners of the key's range
-   * @param hasFields whether an owner says that the key has live fields, and no newer value. It may
-   *     lack the newest one
+   * @param hasFields whether the key is an object with fields instead of a value; always false in
+   *     an eventual bucket
    */
   record ReadDone(Siblings siblings, int answered, int n, boolean hasFields) implements Outcome {}
 
   /**
-   * Merged fields of an object, deleted ones included.
+   * A page of the fields of an object in a strong bucket.
    *
-   * @param answered owners that had answered
-   * @param object what a reader has seen of the object itself, such as an earlier delete
+   * @param answered number of owners in a majority
+   * @param object context of the object's last change
    */
-  record PartsRead(PartPage page, int answered, int n, ClientContext object) implements Outcome {
-    public PartsRead(PartPage page, int answered, int n) {
-      this(page, answered, n, ClientContext.NOTHING);
-    }
-  }
+  record PartsRead(PartPage page, int answered, int n, ClientContext object) implements Outcome {}
 
   /**
    * The write is durable on w replicas.

@@ -15,8 +15,6 @@ public enum PartOrder {
   /** Just the reverse of {@link #LOWEST}. */
   HIGHEST;
 
-  private static final byte[] NOTHING = new byte[0];
-
   /** Position of a name; no field with a lower one is before it. */
   public static byte[] ofName(Key part) {
     return ByteBuffer.allocate(1 + part.part().length)
@@ -27,7 +25,7 @@ public enum PartOrder {
 
   /** Lowest position of all members with a number, or with a worse one. */
   public byte[] from(double number) {
-    return this == LOWEST ? of(number, NOTHING) : bytes(~sortable(number)).array();
+    return bytes(this == LOWEST ? sortable(number) : ~sortable(number)).array();
   }
 
   /** Lowest position behind all members with a number. */
@@ -35,19 +33,9 @@ public enum PartOrder {
     return bytes((this == LOWEST ? sortable(number) : ~sortable(number)) + 1).array();
   }
 
-  /** Position of a member with a number. */
-  public byte[] of(double number, byte[] name) {
-    if (this == LOWEST) {
-      byte[] position = Arrays.copyOf(bytes(sortable(number)).array(), 8 + name.length);
-      System.arraycopy(name, 0, position, 8, name.length);
-      return position;
-    }
-    byte[] position = Arrays.copyOf(bytes(~sortable(number)).array(), 9 + name.length);
-    for (int i = 0; i < name.length; i++) {
-      position[8 + i] = (byte) ~name[i];
-    }
-    position[8 + name.length] = -1; // a name comes before its own beginning
-    return position;
+  /** Position of a member in the order {@link #LOWEST}. */
+  public static byte[] ofMember(double number, byte[] name) {
+    return ByteBuffer.allocate(8 + name.length).putLong(sortable(number)).put(name).array();
   }
 
   /** Bits that have the order of the numbers, unsigned. */
@@ -60,16 +48,9 @@ public enum PartOrder {
     return ByteBuffer.allocate(8).putLong(0, bits);
   }
 
-  /** Name of the member at a position among numbers. */
-  public byte[] nameAt(byte[] position) {
-    if (this == LOWEST) {
-      return Arrays.copyOfRange(position, 8, position.length);
-    }
-    byte[] name = Arrays.copyOfRange(position, 8, position.length - 1);
-    for (int i = 0; i < name.length; i++) {
-      name[i] = (byte) ~name[i];
-    }
-    return name;
+  /** Name of the member at a position that {@link #ofMember} has returned. */
+  public static byte[] nameAt(byte[] position) {
+    return Arrays.copyOfRange(position, 8, position.length);
   }
 
   /** Lowest position behind another one. */

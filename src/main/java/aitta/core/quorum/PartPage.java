@@ -5,24 +5,16 @@ import aitta.core.version.Siblings;
 import java.util.List;
 
 /**
- * Fields that an owner has, deleted ones included, in their order; before them the object itself,
- * if it has siblings.
+ * A page of the fields of an object in a strong bucket, in the requested order.
  *
  * @param last position up to which it was read; empty if there are no more
  */
 public record PartPage(List<Part> parts, byte[] last) {
-  /** One field with its siblings. */
+  /** One field with its only version. */
   public record Part(Key key, Siblings siblings) {}
 
   public PartPage {
     parts = List.copyOf(parts);
-  }
-
-  /**
-   * @param nowMillis wall clock: decides what has expired
-   */
-  public boolean hasLive(long nowMillis) {
-    return parts.stream().anyMatch(part -> part.siblings().hasLive(nowMillis));
   }
 
   public boolean hasMore() {

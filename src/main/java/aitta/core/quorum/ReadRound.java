@@ -256,7 +256,6 @@ public final class ReadRound {
    */
   private boolean fetchesMissing(Siblings merged, boolean all, List<Ask> asks) {
     boolean missing = false;
-
     Context known = merged.context();
     for (Map.Entry<NodeId, Slot> entry : slots.entrySet()) {
       Slot slot = entry.getValue();

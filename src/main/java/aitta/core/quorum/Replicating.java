@@ -33,7 +33,6 @@ final class Replicating extends WritePhase {
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
     super(write);
     this.version = version;
-
     this.check = check;
     this.round = write.round();
     this.epoch = write.route.epoch();
@@ -110,7 +109,6 @@ final class Replicating extends WritePhase {
 
   private void assignAnother(ClientContext read) {
     next = Next.VERSION;
-
     write.assign(read.join(new ClientContext(Context.ofDot(version.dot()), newerTimestamp)));
   }
 
@@ -185,7 +183,7 @@ final class Replicating extends WritePhase {
       next = Next.NOTHING;
     }
     if (round.isMet()) {
-      write.add(new WriteStep.Succeed(version, round.count()));
+      write.add(new WriteStep.Succeed(round.count()));
       write.become(new Answered(write, round)).settle();
     } else if (next == Next.NOTHING && !round.catchingUp().isEmpty() && write.isTimeForOwners()) {
       next = Next.OWNERS;

@@ -155,14 +155,11 @@ public sealed interface Request {
   record Read(Key key, ConsistencyLevel r, boolean strict, Duration timeout) implements Request {}
 
   /**
-   * Reads fields of an object.
+   * Reads fields of an object in a strong bucket.
    *
    * @param key of the object
-   * @param r has no effect, because fields exist only in strong buckets
-   * @param strict has no effect either
    */
-  record ReadParts(Key key, PartRange range, ConsistencyLevel r, boolean strict, Duration timeout)
-      implements Request {}
+  record ReadParts(Key key, PartRange range, Duration timeout) implements Request {}
 
   /**
    * Writes a value or a tombstone.

@@ -33,8 +33,8 @@ public sealed interface WriteStep
    */
   record Replicate(AssignedVersion version, boolean isStored) implements WriteStep {}
 
-  /** Tells the client that {@code count} nodes have the version on disk. */
-  record Succeed(AssignedVersion version, int count) implements WriteStep {}
+  /** Reports to the client that {@code count} nodes have the last version on disk. */
+  record Succeed(int count) implements WriteStep {}
 
   /**
    * Tells the client that only {@code count} have it.

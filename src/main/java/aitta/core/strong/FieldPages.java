@@ -45,7 +45,7 @@ final class FieldPages {
   private static byte[] position(PartOrder order, Key part, Field field) {
     return switch (order) {
       case NAME -> PartOrder.ofName(part);
-      case LOWEST -> order.of(Ranking.scoreOf(field.value()), field.name());
+      case LOWEST -> PartOrder.ofMember(Ranking.scoreOf(field.value()), field.name());
       case HIGHEST -> Layout.joined(order.from(Ranking.scoreOf(field.value())), field.name());
     };
   }

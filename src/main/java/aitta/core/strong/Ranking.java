@@ -69,7 +69,7 @@ public final class Ranking extends Fields {
         reversed,
         row -> {
           byte[] position = Layout.restOf(row.name());
-          return new Field(PartOrder.LOWEST.nameAt(position), StoredValue.decode(row.value()));
+          return new Field(PartOrder.nameAt(position), StoredValue.decode(row.value()));
         });
   }
 
@@ -130,7 +130,7 @@ public final class Ranking extends Fields {
 
   /** Place of a member with a score. */
   public static byte[] position(double score, byte[] name) {
-    return PartOrder.LOWEST.of(score, name);
+    return PartOrder.ofMember(score, name);
   }
 
   /** Score of a member, as it is compared. */

@@ -70,8 +70,7 @@ public record RequestJudge(ObjectStore objects, int n) {
   private Outcome readWhole(Request.Read read) {
     Outcome outcome = run(read);
     return outcome instanceof Outcome.ReadDone done && done.hasFields()
-        ? run(
-            new Request.ReadParts(read.key(), FIRST_PAGE, read.r(), read.strict(), read.timeout()))
+        ? run(new Request.ReadParts(read.key(), FIRST_PAGE, read.timeout()))
         : outcome;
   }
 

@@ -59,7 +59,6 @@ public final class SiblingsFormat {
     out.putVarint(entry).putVarint(context.entryAt(entry).counter() - version.dot().counter());
     boolean typed = !version.contentType().equals(Version.DEFAULT_TYPE);
     boolean encoded = !version.contentEncoding().isEmpty();
-
     out.putByte(
         (version.deleted() ? DELETED : 0)
             | (version.latest() ? LATEST : 0)

@@ -50,7 +50,6 @@ final class ContextReader {
     Route route = write.route();
     this.shared = shared;
     this.key = key;
-
     this.range = route.range();
     this.epoch = route.epoch();
     this.running = running;

@@ -306,7 +306,6 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   }
 
   private Behavior<Command> onEnd() {
-
     running.forEach(this::abort);
     settle();
     admission.leave(running.size() - lingering);

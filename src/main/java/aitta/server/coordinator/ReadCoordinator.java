@@ -89,10 +89,8 @@ final class ReadCoordinator implements Coordinator {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
     if (message.reply() instanceof PeerMessage.DataReply data) {
-
       round.replied(from, data.siblings(), data.caughtUp());
     } else if (message.reply() instanceof PeerMessage.DigestReply digested) {
-
       round.replied(from, digested.digest(), digested.caughtUp());
     } else if (ReadMemory.isTooLarge(message.reply())) {
       ask(new ReadRound.Ask(from, false, true));

@@ -25,7 +25,6 @@ class WriteCoordinator implements Coordinator {
 
   /** This write, as the replica sees it that assigns its version. */
   private final class Waiting implements WaitingWrite {
-
     /** The client may have written something newer elsewhere since it gave this one up. */
     @Override
     public boolean isWanted() {

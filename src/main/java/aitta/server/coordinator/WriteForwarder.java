@@ -50,10 +50,6 @@ final class WriteForwarder implements Coordinator {
       long patience = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
       return isWorking ? this : new Asked(owner, patienceMillis, true, nowNanos + patience, before);
     }
-
-    Asked until(long nanos) {
-      return new Asked(owner, patienceMillis, isWorking, nanos, before);
-    }
   }
 
   private final CoordinatorContext shared;

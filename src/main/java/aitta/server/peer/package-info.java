@@ -14,6 +14,6 @@
  * Handshake}).
  *
  * <p>Invariants: a question gets one reply, or none once its deadline has passed; a message that
- * cannot be read affects no other; every version reads the formats of older ones.
+ * cannot be read affects no other; an envelope with an unknown format number is refused.
  */
 package aitta.server.peer;

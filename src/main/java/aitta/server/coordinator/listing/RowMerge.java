@@ -49,7 +49,6 @@ final class RowMerge {
       this.range = range;
       this.table = table;
       this.scan = scan;
-
       this.prefix = isStrong() ? strongIndex() : index;
     }
 

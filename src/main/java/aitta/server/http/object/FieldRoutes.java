@@ -48,9 +48,7 @@ public record FieldRoutes(Backend backend, EdgeSettings settings, BackendCall ba
     Request.Read options =
         RequestOptions.of(query, settings.replicas())
             .read(key, properties, query.timeout(settings.defaultTimeout()));
-    Request.ReadParts read =
-        new Request.ReadParts(
-            key, range(key, kind, query), options.r(), options.strict(), options.timeout());
+    Request.ReadParts read = new Request.ReadParts(key, range(key, kind, query), options.timeout());
     StrongBuckets.check(read, properties);
     return backendCall.run(
         read.timeout(),
@@ -132,9 +130,7 @@ public record FieldRoutes(Backend backend, EdgeSettings settings, BackendCall ba
       Request.Read read, long deadlineNanos, Caller caller) {
     Key key = read.key();
     return backend
-        .submit(
-            new Request.ReadParts(key, FIRST_PAGE, read.r(), read.strict(), until(deadlineNanos)),
-            caller)
+        .submit(new Request.ReadParts(key, FIRST_PAGE, until(deadlineNanos)), caller)
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.PartsRead first && first.page().parts().isEmpty()
