@@ -8,7 +8,6 @@ import aitta.core.model.NodeId;
 import aitta.server.antientropy.ComparedEpochs;
 import aitta.server.antientropy.RangeSteward;
 import aitta.server.antientropy.RecoverySupervisor;
-import aitta.server.antientropy.RepairAnswers;
 import aitta.server.antientropy.RepairScheduler;
 import aitta.server.antientropy.TombstoneCollector;
 import aitta.server.config.Settings;

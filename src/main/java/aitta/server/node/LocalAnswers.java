@@ -1,7 +1,6 @@
 package aitta.server.node;
 
 import aitta.core.model.NodeId;
-import aitta.server.antientropy.RepairAnswers;
 import aitta.server.coordinator.Coordinators;
 import aitta.server.hint.HintStore;
 import aitta.server.log.RangeLogs;

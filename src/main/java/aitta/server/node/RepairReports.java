@@ -7,7 +7,6 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.NeededNodes;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
-import aitta.server.antientropy.RepairAnswers;
 import aitta.server.concurrent.Stages;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;

@@ -10,7 +10,6 @@ import aitta.core.ring.NeededNodes;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.server.antientropy.RepairAnswers;
 import aitta.server.clock.NodeClock;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.Peers;

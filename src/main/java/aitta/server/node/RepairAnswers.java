@@ -1,6 +1,9 @@
-package aitta.server.antientropy;
+package aitta.server.node;
 
 import aitta.core.model.NodeId;
+import aitta.server.antientropy.LocalReplicas;
+import aitta.server.antientropy.RepairScheduler;
+import aitta.server.antientropy.VerificationAnswer;
 import aitta.server.log.RangeLogs;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
@@ -13,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers other nodes' questions about repair and recovery that need no replica. Safe for use by
- * many threads.
+ * Handles requests about repair and recovery that no single replica can answer. They concern both
+ * the replicas of eventual buckets and the Raft logs of strong buckets. Thread-safe.
  *
  * @param repairs runs this node's exchanges
  * @param positions how far other nodes' replicas were ever seen
