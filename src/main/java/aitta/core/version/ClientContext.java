@@ -15,8 +15,14 @@ package aitta.core.version;
 public record ClientContext(Context context, long timestamp, boolean abbreviated) {
   public static final ClientContext NOTHING = new ClientContext(Context.EMPTY, 0);
 
-  /** Number of entries above which a context is abbreviated. An entry takes 9 to 17 bytes. */
-  public static final int MAX_ENTRIES = 16;
+  /**
+   * Number of entries above which a context is abbreviated. An entry takes 9 to 17 bytes.
+   *
+   * <p>Without restarts, a key with three owners stays below this limit: each owner adds at most
+   * two vector entries and eight single dots. That matters for concurrent writers, because a digest
+   * cannot supply their history while it has a sibling that they have not seen.
+   */
+  public static final int MAX_ENTRIES = 32;
 
   /** Creates a context that is not abbreviated. */
   public ClientContext(Context context, long timestamp) {
