@@ -32,7 +32,7 @@ class GrowingFormatsTest {
           Map.entry(
               "core.feed.KnownPlaces#decode", "01050100000000000000070901000000000000000b0c0800"),
           Map.entry("core.strong.BucketSize#decode", "0301"),
-          Map.entry("core.strong.EntryEffects#decode", "05010161010102"),
+          Map.entry("core.strong.EntryEffects#decode", "0105010161010102"),
           Map.entry("core.strong.StoredValue#decode", "070903612f62000000"),
           Map.entry("core.version.SiblingsFormat#decode", "0300000000"),
           Map.entry("server.hint.Hint#decode", "01050300000000"),
@@ -113,6 +113,7 @@ class GrowingFormatsTest {
   @MethodSource("decoders")
   void whatLaterVersionsAddIsPassedOver(String decoder) {
     byte[] bytes = HexFormat.of().parseHex(SAMPLES.get(decoder));
+    assertThat(decode(decoder, bytes)).as("the sample").isNotInstanceOf(MalformedException.class);
     byte[] grown = new Output(0).putRaw(bytes).putRaw(new byte[] {1, 9}).toBytes();
     assertThat(decode(decoder, grown)).usingRecursiveComparison().isEqualTo(decode(decoder, bytes));
   }

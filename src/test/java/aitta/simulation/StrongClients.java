@@ -165,7 +165,7 @@ final class StrongClients {
     PartRange whole = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 100);
     return switch (kind) {
       case READ -> new Request.Read(key, quorum, true, TIMEOUT);
-      case READ_ALL -> new Request.ReadParts(key, whole, quorum, true, TIMEOUT);
+      case READ_ALL -> new Request.ReadParts(key, whole, TIMEOUT);
       default -> new Request.Write(key, content, all, condition, quorum, true, false, TIMEOUT);
     };
   }

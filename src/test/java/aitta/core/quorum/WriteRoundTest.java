@@ -36,12 +36,12 @@ class WriteRoundTest {
   void sendsToTheOtherOwnersAndIsMetAtW() {
     WriteRound round = round("a", Set.copyOf(OWNERS), List.of(), 2);
     assertThat(round.start()).containsExactly(new SendStore(node("b")), new SendStore(node("c")));
-    round.replied(new Stored(node("c"), true, false, false, 0));
+    round.replied(new Stored(node("c"), true, false, 0));
     assertThat(round.isMet()).isFalse();
-    round.replied(new Stored(node("a"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
     assertThat(round.isMet()).isTrue();
     assertThat(round.isSettled()).isFalse();
-    round.replied(new Stored(node("b"), true, false, false, 0));
+    round.replied(new Stored(node("b"), true, false, 0));
     assertThat(round.isSettled()).isTrue();
   }
 
@@ -50,8 +50,8 @@ class WriteRoundTest {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b", "x")), nodes("x"), 3);
     assertThat(round.start())
         .containsExactly(new SendStore(node("b")), new SendHint(node("x"), Set.of(node("c"))));
-    round.replied(new Stored(node("a"), true, false, false, 0));
-    round.replied(new Stored(node("b"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
+    round.replied(new Stored(node("b"), true, false, 0));
     round.replied(new HintStored(node("x"), Set.of(node("c"))));
     assertThat(round.isMet()).isTrue();
     assertThat(round.isSettled()).isTrue();
@@ -63,7 +63,7 @@ class WriteRoundTest {
     assertThat(round.start())
         .containsExactly(
             new SendHint(node("a"), Set.of(node("b"))), new SendHint(node("a"), Set.of(node("c"))));
-    round.replied(new Stored(node("a"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
     round.replied(new HintStored(node("a"), Set.of(node("b"))));
     round.replied(new HintStored(node("a"), Set.of(node("c"))));
     assertThat(round.count()).isEqualTo(1);
@@ -75,7 +75,7 @@ class WriteRoundTest {
   void aSlowOwnerGetsAFallbackNode_evenThisNodeItself() {
     WriteRound round = round("a", Set.copyOf(OWNERS), nodes("x", "y"), 2);
     round.start();
-    round.replied(new Stored(node("b"), true, false, false, 0));
+    round.replied(new Stored(node("b"), true, false, 0));
     assertThat(round.slow())
         .containsExactly(
             new SendHint(node("x"), Set.of(node("a"))), new SendHint(node("y"), Set.of(node("c"))));
@@ -88,8 +88,8 @@ class WriteRoundTest {
   void aSilentFallbackNodeIsReplacedUntilAHintIsOnDisk() {
     WriteRound round = round("a", Set.copyOf(OWNERS), nodes("x", "y"), 1);
     round.start();
-    round.replied(new Stored(node("a"), true, false, false, 0));
-    round.replied(new Stored(node("b"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
+    round.replied(new Stored(node("b"), true, false, 0));
     assertThat(round.slow()).containsExactly(new SendHint(node("x"), Set.of(node("c"))));
     assertThat(round.holdersAreSilent())
         .containsExactly(new SendHint(node("y"), Set.of(node("c"))));
@@ -107,7 +107,7 @@ class WriteRoundTest {
         new WriteRound(
             new Plan(node("a"), OWNERS, Set.copyOf(nodes("a", "x")), nodes("x"), 2, true, 0));
     round.start();
-    round.replied(new Stored(node("a"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
     round.replied(new HintStored(node("x"), Set.of(node("b"))));
     assertThat(round.count()).isEqualTo(1);
     round.slow();
@@ -125,13 +125,13 @@ class WriteRoundTest {
   @Test
   void ifOwnersMustHaveCaughtUpOnlyThoseCount() {
     WriteRound round = roundOfCaughtUp(2, 2);
-    round.replied(new Stored(node("a"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
     assertThat(round.catchingUp()).isEmpty();
-    round.replied(new Stored(node("b"), false, false, false, 0));
+    round.replied(new Stored(node("b"), false, false, 0));
     assertThat(round.count()).isEqualTo(1);
     assertThat(round.catchingUp()).containsExactly(node("b"));
     assertThat(round.isHopeless()).isFalse();
-    round.replied(new Stored(node("c"), true, false, false, 0));
+    round.replied(new Stored(node("c"), true, false, 0));
     assertThat(round.isMet()).isTrue();
     assertThat(round.count()).isEqualTo(3);
     assertThat(round.catchingUp()).isEmpty();
@@ -140,18 +140,17 @@ class WriteRoundTest {
   @Test
   void aQuorumThatHasCaughtUpIsEnoughForAHigherLevel() {
     WriteRound round = roundOfCaughtUp(3, 2);
-    round.replied(new Stored(node("a"), true, false, false, 0));
-    round.replied(new Stored(node("b"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
+    round.replied(new Stored(node("b"), true, false, 0));
     assertThat(round.isMet()).isFalse();
-    round.replied(new Stored(node("c"), false, false, false, 0));
+    round.replied(new Stored(node("c"), false, false, 0));
     assertThat(round.isMet()).isTrue();
   }
 
   @Test
   void tooFewThatHaveCaughtUpAreHopeless() {
     WriteRound round = roundOfCaughtUp(2, 2);
-    OWNERS.forEach(
-        owner -> round.replied(new Stored(owner, owner.equals(node("c")), false, false, 0)));
+    OWNERS.forEach(owner -> round.replied(new Stored(owner, owner.equals(node("c")), false, 0)));
     assertThat(round.isHopeless()).isTrue();
     assertThat(round.isSettled()).isTrue();
   }
@@ -174,8 +173,8 @@ class WriteRoundTest {
     assertThat(round.replied(new HintNotStored(node("x"))))
         .containsExactly(new SendHint(node("a"), Set.of(node("c"))));
     assertThat(round.replied(new HintNotStored(node("a")))).isEmpty();
-    round.replied(new Stored(node("a"), true, false, false, 0));
-    round.replied(new Stored(node("b"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
+    round.replied(new Stored(node("b"), true, false, 0));
     assertThat(round.isMet()).isTrue();
     assertThat(round.isSettled()).isFalse();
   }
@@ -184,10 +183,10 @@ class WriteRoundTest {
   void aHintHeldByAnOwnerIsNotItsReplica() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b")), List.of(), 2);
     round.start();
-    round.replied(new Stored(node("b"), true, false, false, 0));
+    round.replied(new Stored(node("b"), true, false, 0));
     round.replied(new HintStored(node("a"), Set.of(node("c"))));
     assertThat(round.isMet()).isFalse();
-    round.replied(new Stored(node("a"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
     assertThat(round.isMet()).isTrue();
   }
 
@@ -195,7 +194,7 @@ class WriteRoundTest {
   void aRefusedHintForOneOwnerSaysNothingOfAnother() {
     WriteRound round = round("a", Set.copyOf(nodes("a")), List.of(), 1);
     round.start();
-    round.replied(new Stored(node("a"), true, false, false, 0));
+    round.replied(new Stored(node("a"), true, false, 0));
     round.replied(new HintStored(node("a"), Set.of(node("b"))));
     assertThat(round.isSettled()).isFalse();
   }
@@ -235,7 +234,7 @@ class WriteRoundTest {
           open.addAll(round.replied(new NotStored(send.to())));
         } else {
           replicas.add(send.to());
-          round.replied(new Stored(send.to(), true, false, false, 0));
+          round.replied(new Stored(send.to(), true, false, 0));
         }
         Set<NodeId> durable = new HashSet<>(replicas);
         if (!strict) {

@@ -104,8 +104,6 @@ class RequestJudgeTest {
         new Request.ReadParts(
             KEY,
             new PartRange(PartOrder.NAME, new byte[0], new byte[0], 10),
-            ConsistencyLevel.QUORUM,
-            true,
             Duration.ofSeconds(1));
     assertThat(read(KEY).hasFields()).isTrue();
     assertThat(((Outcome.PartsRead) run(parts)).page().parts())
@@ -259,8 +257,7 @@ class RequestJudgeTest {
   private Outcome.PartsRead pageOfFields() {
     PartRange all = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 10);
     Duration second = Duration.ofSeconds(1);
-    return (Outcome.PartsRead)
-        run(new Request.ReadParts(KEY, all, ConsistencyLevel.QUORUM, false, second));
+    return (Outcome.PartsRead) run(new Request.ReadParts(KEY, all, second));
   }
 
   @Test
@@ -320,8 +317,7 @@ class RequestJudgeTest {
     PartPage page;
     do {
       PartRange range = new PartRange(order, from, new byte[0], 2);
-      Request request =
-          new Request.ReadParts(KEY, range, ConsistencyLevel.QUORUM, false, Duration.ofSeconds(1));
+      Request request = new Request.ReadParts(KEY, range, Duration.ofSeconds(1));
       page = ((Outcome.PartsRead) run(request)).page();
       assertThat(page.parts()).hasSizeLessThanOrEqualTo(2);
       page.parts().forEach(part -> read.add(new String(part.key().part(), StandardCharsets.UTF_8)));

@@ -2,7 +2,6 @@ package aitta.core.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,19 +29,6 @@ class ClientViewTest {
     }
   }
 
-  /** It is read so after the policy of its bucket was changed. */
-  @Test
-  void aConditionalFieldThatHasLostByItsTimeIsNoSiblingWhetherOrNotItsObjectHasARow() {
-    Version lost =
-        new Version(new Dot(Dot.CONDITIONAL, 1), 5, false, false, 0, "", "", new byte[1]);
-    Version winner = new Version(new Dot(98, 1), 6, true, false, 0, "", "", new byte[2]);
-    Siblings field = Siblings.of(lost).join(Siblings.of(winner));
-    Siblings object = Siblings.of(Version.tombstone(new Dot(99, 1), 1, false));
-    for (Siblings held : List.of(field, field.withObject(object))) {
-      assertThat(ClientView.of(held, false, NOW)).isEqualTo(new ClientView.One(winner));
-    }
-  }
-
   @Test
   void onlyTombstonesOrExpiredVersionsAreNothing() {
     Siblings gone = siblings(deleted(1, 5), expiring(2, 6, NOW), deleted(3, 7));
@@ -60,27 +46,6 @@ class ClientViewTest {
     assertThat(after.versions()).extracting(Version::deleted).containsExactly(false, true, true);
     assertThat(after.versions().get(2).value()).as("of what has expired").isEmpty();
     assertThat(after.etag()).as("a version has expired").isNotEqualTo(before.etag());
-  }
-
-  @Test
-  void aSumExpiresWithItsLastPart() {
-    Version total =
-        number(1, NOW - 2, 0, "1")
-            .with(new Additions.Total(dotOf(1)))
-            .inLife(ObjectEnd.Ended.NOTHING, HybridTime.ofMillis(NOW - 2), NOW + 900);
-    Siblings both = siblings(total, number(2, NOW - 3, NOW + 100, "2"));
-    Version sum = ((ClientView.One) ClientView.of(both, false, NOW)).version();
-    Version rest = ((ClientView.One) ClientView.of(both, false, NOW + 100)).version();
-    assertThat(sum.value()).asString().isEqualTo("3");
-    assertThat(rest.value()).asString().isEqualTo("1");
-    assertThat(sum.expiresAtMillis()).isEqualTo(NOW + 900);
-    assertThat(ClientView.of(both, false, NOW + 900)).isEqualTo(ClientView.Nothing.INSTANCE);
-  }
-
-  private static Version number(long writer, long millis, long expires, String value) {
-    byte[] bytes = value.getBytes(StandardCharsets.US_ASCII);
-    return new Version(
-        dotOf(writer), HybridTime.ofMillis(millis), false, false, expires, "text/plain", "", bytes);
   }
 
   private static List<Dot> dots(Siblings siblings) {
@@ -168,7 +133,6 @@ class ClientViewTest {
         dotOf(writer), timestamp, false, false, atMillis, "text/plain", "", new byte[1]);
   }
 
-  /** Dot of a replica: the lowest writer ids are those of conditional and decided writes. */
   private static Dot dotOf(long writer) {
     return new Dot(Dot.FIRST_RANDOM + writer, 1);
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares {@link Context} with a plain set of dots, for four writers. */
 class ContextTest {
-  private static final long[] WRITERS = {Dot.CONDITIONAL, 2, Long.MAX_VALUE, -5}; // -5 is large
+  private static final long[] WRITERS = {1, 2, Long.MAX_VALUE, -5}; // -5 is large
   private static final int COUNTERS = 6;
   private static final List<Dot> WORLD = world();
   private final SplittableRandom random = new SplittableRandom(1);

@@ -10,7 +10,6 @@ import aitta.core.model.Key;
 import aitta.core.version.ContextTokens.InvalidContextException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -38,30 +37,11 @@ class ContextTokensTest {
       String token = tokens.encode(KEY, siblings.seen());
       assertThat(token).matches("[A-Za-z0-9_-]+");
       assertThat(tokens.decode(KEY, token)).isEqualTo(siblings.seen());
+      assertThat(tokens.decode(KEY, tokens.encode(KEY, siblings.abbreviated())))
+          .isEqualTo(siblings.abbreviated());
     }
     assertThat(tokens.decode(KEY, tokens.encode(KEY, ClientContext.NOTHING)))
         .isEqualTo(ClientContext.NOTHING);
-  }
-
-  @Test
-  void aTokenTellsOfTheExpiryThatItsReaderHasSeen() throws InvalidContextException {
-    Dot dot = new Dot(Dot.FIRST_RANDOM, 1);
-    Siblings row = ObjectLife.updated(Siblings.EMPTY, Siblings.EMPTY, () -> dot, 1000, 0, 900);
-    assertThat(tokens.decode(KEY, tokens.encode(KEY, row.seen(999))).ended().millis()).isZero();
-    ClientContext seen = tokens.decode(KEY, tokens.encode(KEY, row.seen(1000)));
-    assertThat(seen.ended().millis()).isEqualTo(1000);
-  }
-
-  @Test
-  void aThousandFieldsMakeATokenThatIsAccepted() throws InvalidContextException {
-    List<Dot> dots = new ArrayList<>();
-    for (int i = 0; i < 1000; i++) {
-      dots.add(new Dot(-1L - i % 6, 1_000_000 + 100L * i));
-    }
-    Context many = Context.upTo(Dot.FIRST_RANDOM, 5).join(Context.ofDots(dots));
-    String token = tokens.encode(KEY, new ClientContext(many, 7));
-    assertThat(tokens.accepts(token)).isTrue();
-    assertThat(tokens.decode(KEY, token)).isEqualTo(new ClientContext(many, 7));
   }
 
   @Test
@@ -174,15 +154,26 @@ class ContextTokensTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"02", "01", "0100000000000000000000ff", "01000000000000000001", "00"})
+  @ValueSource(
+      strings = {"04", "03", "0300", "0300000000000000000000ff", "0300000000000000000001", "00"})
   void aSignedTokenWithInvalidContentIsRefused(String hex) throws GeneralSecurityException {
     byte[] content = HexFormat.of().parseHex(hex);
     refuses(KEY, signed(content));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aSignedTokenOfAnEarlierFormatIsRefused(int format) throws GeneralSecurityException {
+    String token = signed(new Output(0).putByte(format).putLong(77).putRaw(new byte[3]).toBytes());
+    assertThatThrownBy(() -> tokens.decode(KEY, token))
+        .isInstanceOf(InvalidContextException.class)
+        .hasMessageContainingAll("format " + format, "reads format 3");
+  }
+
   @Test
   void theChecksumIsAsDocumented() throws GeneralSecurityException {
-    Output content = new Output(0).putByte(1).putLong(77).putVarint(1).putLong(5).putVarint(6);
+    Output content = new Output(0).putByte(3).putByte(0).putLong(77);
+    content.putVarint(1).putLong(5).putVarint(6);
     byte[] bytes = content.putVarint(0).toBytes();
     assertThat(tokens.encode(KEY, new ClientContext(Context.upTo(5, 6), 77)))
         .isEqualTo(signed(bytes));

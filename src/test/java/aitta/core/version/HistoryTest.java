@@ -40,4 +40,21 @@ class HistoryTest {
       }
     }
   }
+
+  @ParameterizedTest
+  @EnumSource(History.Policy.class)
+  void aVersionIsLackingOnlyIfItsDotWasNeverSeen(History.Policy policy) {
+    for (long seed = 1; seed <= 20; seed++) {
+      History history = new History(seed, policy).run(60);
+      for (History.State x : history.states) {
+        for (History.State y : history.states) {
+          boolean lacks = !x.model().known().containsAll(y.model().alive(history.ledger));
+          assertThat(x.real().digest().lacksVersionOf(y.real().digest()))
+              .as(history.where())
+              .isEqualTo(lacks);
+          assertThat(lacks && x.real().includes(y.real())).as(history.where()).isFalse();
+        }
+      }
+    }
+  }
 }

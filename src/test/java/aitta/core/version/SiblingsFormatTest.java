@@ -8,26 +8,20 @@ import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Encoding of siblings and digests, intact and damaged. For round trips see also {@link
- * HistoryTest}.
+ * SiblingsLawsTest}.
  */
 class SiblingsFormatTest {
-  private static final List<Siblings> SAMPLES = samples();
-
-  private static List<Siblings> samples() {
-    List<Siblings> samples = new ArrayList<>(VersionSamples.sets().values());
-    Version conditional = Version.tombstone(new Dot(Dot.CONDITIONAL, 4), 8, false);
-    samples.add(samples.get(1).write(Context.EMPTY, conditional).renewed(1L << 62));
-    return samples;
-  }
+  private static final List<Siblings> SAMPLES = List.copyOf(VersionSamples.sets().values());
 
   @Test
   void siblingsAreReadBackAndWithinTheSizeBound() {
@@ -94,7 +88,7 @@ class SiblingsFormatTest {
             (byte) random.nextInt(3); // otherwise decoding ends at once
       }
       if (bytes.length > 0) {
-        bytes[0] = 1;
+        bytes[0] = 3; // the format number
       }
       decodeDamaged(bytes, Siblings.EMPTY);
       readDamagedDigest(bytes);
@@ -114,26 +108,14 @@ class SiblingsFormatTest {
         });
   }
 
-  /** So replicas stay equal although one of them got the version from an older node. */
-  @Test
-  void anOlderNodeKeepsAndPassesOnWhatLaterVersionsSayOfAVersion() {
-    Dot dot = new Dot(0x10000, 1);
-    byte[] more = {7, 0, 8};
-    Version grown =
-        new Version(dot, dot, 9, false, false, 0, "a/b", "", null, new byte[] {1}, more);
-    Siblings written = Siblings.of(grown);
-    Siblings passedOn = SiblingsFormat.decode(SiblingsFormat.encode(written));
-    assertThat(passedOn).isEqualTo(written);
-    assertThat(passedOn.join(written)).isEqualTo(written.join(passedOn)).isEqualTo(written);
-    assertThat(passedOn.versions().get(0).expiringAt(1).more()).containsExactly(7, 0, 8);
-    assertThat(passedOn.versions().get(0).withoutValue().more()).containsExactly(7, 0, 8);
-  }
-
-  @Test
-  void anotherFormatIsNamed() {
+  @ParameterizedTest
+  @ValueSource(bytes = {1, 2, 4})
+  void earlierAndLaterFormatsAreRefusedByNumber(byte format) {
     byte[] bytes = SiblingsFormat.encode(Siblings.EMPTY);
-    bytes[0] = 9;
-    assertThatThrownBy(() -> SiblingsFormat.decode(bytes)).hasMessageContaining("format 9");
+    bytes[0] = format;
+    assertThatThrownBy(() -> SiblingsFormat.decode(bytes))
+        .isInstanceOf(MalformedException.class)
+        .hasMessageContainingAll("format " + format, "reads format 3");
   }
 
   @Test

@@ -1,9 +1,9 @@
 package aitta.server.coordinator;
 
+import static aitta.server.coordinator.FakeReplicas.after;
 import static aitta.server.coordinator.FakeReplicas.beside;
 import static aitta.server.coordinator.FakeReplicas.latest;
 import static aitta.server.coordinator.FakeReplicas.put;
-import static aitta.server.coordinator.FakeReplicas.putIf;
 import static aitta.server.coordinator.FakeReplicas.read;
 import static aitta.server.coordinator.FakeReplicas.within;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +12,6 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.Dot;
-import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +55,7 @@ class DisturbedNetworkTest {
       case 1:
         return within(latest("latest " + number), timeout);
       case 2:
-        return within(putIf("if " + number, Precondition.SomethingLive.INSTANCE), timeout);
+        return within(after("after " + number, Siblings.EMPTY.abbreviated()), timeout);
       case 3:
         return new Request.Read(
             FakeReplicas.KEY,

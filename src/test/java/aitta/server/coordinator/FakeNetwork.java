@@ -101,8 +101,6 @@ final class FakeNetwork {
   }
 
   static boolean isStore(Envelope envelope) {
-    return envelope.message() instanceof PeerMessage.Store
-        || envelope.message() instanceof PeerMessage.OfLeader led
-            && led.question() instanceof PeerMessage.Store;
+    return envelope.message() instanceof PeerMessage.Store;
   }
 }

@@ -1,13 +1,11 @@
 package aitta.server.coordinator;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.PartPage;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
-import aitta.core.version.Related;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
 import aitta.server.peer.PeerMessage;
@@ -28,6 +26,8 @@ import java.util.random.RandomGenerator;
  * is slow on request.
  */
 final class FakeReplica {
+  static final int MAX_SIBLINGS = 100;
+
   private record Acknowledgement(Runnable stored, Runnable failed) {}
 
   private final NodeClock clock;
@@ -38,7 +38,6 @@ final class FakeReplica {
   private List<Acknowledgement> waiting = new ArrayList<>();
   private List<Acknowledgement> writing = new ArrayList<>();
   private int starts;
-  private Related fields = Related.NOTHING;
   private Reason refusal; // null while it works
   private boolean caughtUp = true;
 
@@ -54,7 +53,7 @@ final class FakeReplica {
     starts++;
     waiting = new ArrayList<>();
     writing = new ArrayList<>();
-    ReplicaState.Limits limits = new ReplicaState.Limits(100, 16L << 20);
+    ReplicaState.Limits limits = new ReplicaState.Limits(MAX_SIBLINGS, 16L << 20);
     state = new ReplicaState(Dot.drawWriter(random), RangeStatistics.NONE, limits);
   }
 
@@ -77,11 +76,6 @@ final class FakeReplica {
     restart();
   }
 
-  /** Answers from now on as if the object were a number with these fields beside it. */
-  synchronized void hasFields(Related beside) {
-    fields = beside;
-  }
-
   synchronized Siblings stored(Key key) {
     return stored.getOrDefault(key, Siblings.EMPTY);
   }
@@ -95,16 +89,7 @@ final class FakeReplica {
       Siblings found = stored(fetch.key());
       reply.accept(fetch.answer(found, caughtUp));
     } else if (question instanceof PeerMessage.FetchContext fetch) {
-      Siblings found = stored(fetch.key());
-      reply.accept(
-          fetch.whole() || fields != Related.NOTHING || found.hasAdditions()
-              ? new PeerMessage.DataReply(fetch.id(), found.with(fields), caughtUp)
-              : new PeerMessage.DigestReply(fetch.id(), found.digest(), caughtUp));
-    } else if (question instanceof PeerMessage.FetchParts fetch) {
-      List<PartPage.Part> rows =
-          fetch.parts().stream().map(key -> new PartPage.Part(key, stored(key))).toList();
-      reply.accept(
-          new PeerMessage.PartsReply(fetch.id(), new PartPage(rows, new byte[0]), caughtUp));
+      reply.accept(fetch.answer(stored(fetch.key()), caughtUp));
     } else {
       PeerMessage.Store store = (PeerMessage.Store) question;
       join(store.key(), store.siblings(), store.id(), reply);
@@ -125,24 +110,22 @@ final class FakeReplica {
     }
     long floor = Math.max(message.replaced().timestamp(), clock.hybrid());
     Siblings current = newest(write.key());
-    NextVersion outcome = null;
-    if (message.prepared() != null) {
-      outcome = state.prepareAgain(current, current, write, message.prepared());
-    } else if (message.storeNow()) {
+    NextVersion outcome;
+    boolean stores;
+    if (message.mode() instanceof RangeReplica.Mode.StorePrepared again
+        && state.isStorable(current, again.version())) {
+      outcome = state.prepareAgain(current, write, again.version());
+      stores = true;
+    } else {
       outcome = state.prepare(current, current, write, context, floor, clock.millis());
-    }
-    if (outcome == null) {
-      waiting.assigned(
-          new WaitingWrite.Assigned(
-              state.prepare(current, current, write, context, floor, clock.millis())));
-      return;
+      stores = message.mode() == RangeReplica.Mode.Store.INSTANCE;
     }
     waiting.assigned(new WaitingWrite.Assigned(outcome));
-    if (message.storeNow() && outcome instanceof AssignedVersion version) {
+    if (stores && outcome instanceof AssignedVersion version) {
       state.store(write.key(), current, version);
       clock.observe(version.timestamp());
       PeerMessage.Stored stored =
-          new PeerMessage.Stored(0, version.timestamp(), caughtUp, false, false, 0, 0);
+          new PeerMessage.Stored(0, version.timestamp(), caughtUp, false, 0, 0);
       await(() -> waiting.stored(stored), () -> failed(0, waiting::stored));
     }
   }
@@ -152,13 +135,7 @@ final class FakeReplica {
     Siblings joined = state.join(key, newest(key), incoming);
     PeerMessage.Stored stored =
         new PeerMessage.Stored(
-            id,
-            joined.timestampToExceed(incoming),
-            caughtUp,
-            joined.versions().size() > 1,
-            !key.isPart() && joined.hasOtherEndThan(incoming),
-            0,
-            0);
+            id, joined.timestampToExceed(incoming), caughtUp, joined.versions().size() > 1, 0, 0);
     await(() -> reply.accept(stored), () -> failed(id, reply));
   }
 

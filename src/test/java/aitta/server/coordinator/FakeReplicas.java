@@ -6,19 +6,15 @@ import aitta.PassingTime;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.LeaderTurn;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
-import aitta.core.version.ClientView;
-import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
 import aitta.server.coordinator.CoordinatorPool.Admission;
 import aitta.server.hint.HintStore;
-import aitta.server.log.LogRequest;
 import aitta.server.peer.LocalHandlers;
 import aitta.server.peer.OwnerMessage;
 import aitta.server.peer.PeerMessage;
@@ -38,12 +34,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -53,7 +51,11 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class FakeReplicas implements AutoCloseable {
   static final Key KEY = Key.of("bucket", "key");
+  static final Key STRONG_KEY = Key.of("redis-0", "key");
   static final Duration TIMEOUT = Duration.ofSeconds(20); // of requests that should succeed
+
+  /** What the fake leader returns for every request on a strong bucket. */
+  static final Outcome LEADERS_OUTCOME = new Outcome.PreconditionFailed(Siblings.EMPTY);
 
   /** Node with its coordinators, replica and hints. */
   final class Node implements LocalHandlers, VersionAssigner {
@@ -66,7 +68,6 @@ final class FakeReplicas implements AutoCloseable {
     final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
     volatile ReplicaSet replicaSet; // the newest that this node knows
     volatile boolean sealed;
-    volatile boolean isUnaware; // of the present leader
     private int healths;
     private volatile ActorRef<Coordinators.Command> coordinators;
     private volatile Admission admission;
@@ -136,7 +137,7 @@ final class FakeReplicas implements AutoCloseable {
               new CoordinatorStatistics(clock),
               reads,
               new Leaders(1),
-              bucket -> bucket.equals("redis-0"));
+              bucket -> bucket.equals(STRONG_KEY.bucket()));
       admission = new Admission(maxRunning);
       coordinators = kit.spawn(Coordinators.create(shared, admission));
     }
@@ -183,21 +184,12 @@ final class FakeReplicas implements AutoCloseable {
         } else {
           replica.answer(ofReplica, deadlineNanos, reply);
         }
-      } else if (question instanceof PeerMessage.OfLeader led) {
-        if (led.term() == term && !isUnaware) {
-          answer(from, led.question(), deadlineNanos, reply);
-        } else {
-          reply.accept(new PeerMessage.LeaderIs(led.id(), List.of()));
-        }
       } else if (question instanceof PeerMessage.AskLeader ask) {
         if (id.equals(leader)) {
-          coordinators.tell(
-              new Coordinators.Lead(
-                  new LogRequest(ask.id(), from, ask.request(), deadlineNanos, reply),
-                  new LeaderTurn(replicaSet.epoch(), term, ++turns),
-                  clock.nanos()));
+          executedBy.add(id.value());
+          reply.accept(new PeerMessage.Forwarded(ask.id(), LEADERS_OUTCOME));
         } else {
-          reply.accept(new PeerMessage.LeaderIs(ask.id(), List.of(leader)));
+          reply.accept(new PeerMessage.LeaderIs(ask.id(), Stream.ofNullable(leader).toList()));
         }
       } else if (question instanceof PeerMessage.OfHints ofHints) {
         hints.answer(ofHints, reply);
@@ -287,12 +279,11 @@ final class FakeReplicas implements AutoCloseable {
   final FakeNetwork network;
   final AtomicInteger asked = new AtomicInteger();
   final AtomicInteger answers = new AtomicInteger(); // callbacks, at most one per request
+  final List<String> executedBy = new CopyOnWriteArrayList<>(); // one leader per execution
   private final AtomicLong skippedNanos = new AtomicLong();
   private final int maxRunning;
   private final Duration fallbackAfter;
-  private volatile NodeId leader; // of the range's log
-  private volatile long term;
-  private volatile long turns; // of conditional writes in this term
+  private volatile NodeId leader; // of the Raft log; null for none
 
   FakeReplicas(int size, int ownerCount) {
     this(size, ownerCount, 1, 1000);
@@ -316,11 +307,13 @@ final class FakeReplicas implements AutoCloseable {
     elect("a");
   }
 
-  /** Lets an owner lead the range from now on. */
-  synchronized void elect(String id) {
-    leader = new NodeId(id);
-    turns = 0;
-    term++;
+  /**
+   * Makes a node the leader of the range.
+   *
+   * @param id null leaves the range without a leader
+   */
+  void elect(String id) {
+    leader = id == null ? null : new NodeId(id);
   }
 
   Node node(String id) {
@@ -384,46 +377,28 @@ final class FakeReplicas implements AutoCloseable {
 
   static Request.Write put(String value) {
     return write(
-        value, Request.Supersedes.AllKnown.INSTANCE, null, ConsistencyLevel.QUORUM, false, false);
+        value, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.QUORUM, false, false);
   }
 
   static Request.Write putAt(String value, ConsistencyLevel w, boolean strict) {
-    return write(value, Request.Supersedes.AllKnown.INSTANCE, null, w, strict, false);
+    return write(value, Request.Supersedes.AllKnown.INSTANCE, w, strict, false);
   }
 
   static Request.Write beside(String value) {
-    return write(
-        value, Request.Supersedes.Nothing.INSTANCE, null, ConsistencyLevel.QUORUM, false, false);
+    return write(value, Request.Supersedes.Nothing.INSTANCE, ConsistencyLevel.QUORUM, false, false);
   }
 
   static Request.Write after(String value, ClientContext seen) {
     var exactly = new Request.Supersedes.Exactly(seen);
-    return write(value, exactly, null, ConsistencyLevel.QUORUM, false, false);
+    return write(value, exactly, ConsistencyLevel.QUORUM, false, false);
   }
 
   static Request.Write latest(String value) {
-    return write(
-        value, Request.Supersedes.AllKnown.INSTANCE, null, ConsistencyLevel.QUORUM, false, true);
+    return write(value, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.QUORUM, false, true);
   }
 
   static Request.Write strictLatest(String value) {
-    return write(
-        value, Request.Supersedes.AllKnown.INSTANCE, null, ConsistencyLevel.QUORUM, true, true);
-  }
-
-  static Request.Write add(int number) {
-    var own = Request.Supersedes.OwnTotal.INSTANCE;
-    return write("" + number, own, null, ConsistencyLevel.QUORUM, false, false);
-  }
-
-  static Request.Write putIf(String value, Precondition precondition) {
-    var all = Request.Supersedes.AllKnown.INSTANCE;
-    return write(value, all, precondition, ConsistencyLevel.QUORUM, false, false);
-  }
-
-  static Request.Write deleteIf(Precondition precondition) {
-    var all = Request.Supersedes.AllKnown.INSTANCE;
-    return write(null, all, precondition, ConsistencyLevel.QUORUM, true, true);
+    return write(value, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.QUORUM, true, true);
   }
 
   static Request.Write within(Request.Write write, Duration timeout) {
@@ -441,7 +416,6 @@ final class FakeReplicas implements AutoCloseable {
   static Request.Write write(
       String value,
       Request.Supersedes supersedes,
-      Precondition precondition,
       ConsistencyLevel w,
       boolean strict,
       boolean latest) {
@@ -449,7 +423,7 @@ final class FakeReplicas implements AutoCloseable {
         value == null
             ? null
             : new Request.Content(value.getBytes(StandardCharsets.UTF_8), "text/plain", "", 0);
-    return new Request.Write(KEY, content, supersedes, precondition, w, strict, latest, TIMEOUT);
+    return new Request.Write(KEY, content, supersedes, null, w, strict, latest, TIMEOUT);
   }
 
   static Request.Read read(ConsistencyLevel r, boolean strict) {
@@ -468,10 +442,6 @@ final class FakeReplicas implements AutoCloseable {
         .filter(version -> !version.deleted())
         .map(version -> new String(version.value(), StandardCharsets.UTF_8))
         .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  static String etagOf(Outcome.WriteDone done) {
-    return ClientView.of(done.siblings(), false, 0).currentEtag();
   }
 
   @Override

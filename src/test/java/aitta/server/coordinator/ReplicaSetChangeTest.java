@@ -5,7 +5,6 @@ import static aitta.server.coordinator.FakeReplicas.beside;
 import static aitta.server.coordinator.FakeReplicas.latest;
 import static aitta.server.coordinator.FakeReplicas.put;
 import static aitta.server.coordinator.FakeReplicas.putAt;
-import static aitta.server.coordinator.FakeReplicas.putIf;
 import static aitta.server.coordinator.FakeReplicas.read;
 import static aitta.server.coordinator.FakeReplicas.valuesOf;
 import static aitta.server.coordinator.FakeReplicas.within;
@@ -19,7 +18,6 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
-import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.peer.PeerMessage;
@@ -136,16 +134,6 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void conditionalWritesGoToAPresentOwner() {
-    change(FIRST_REPLACED, "b", "c", "d");
-    cluster.elect("b");
-    Outcome outcome = cluster.node("a").ask(putIf("first", Precondition.NothingLive.INSTANCE));
-    assertThat(outcome).isInstanceOf(Outcome.WriteDone.class);
-    Outcome second = cluster.node("c").ask(putIf("second", Precondition.NothingLive.INSTANCE));
-    assertThat(second).isInstanceOf(Outcome.PreconditionFailed.class);
-  }
-
-  @Test
   void requestsWaitUntilASealEnds() {
     cluster.node("a").ask(putAt("value", ConsistencyLevel.ALL, true));
     seal(true);
@@ -160,18 +148,6 @@ class ReplicaSetChangeTest {
     assertThat(cluster.get(forwarded)).isInstanceOf(Outcome.WriteDone.class);
     cluster.settle();
     cluster.assertEveryRequestWasAnsweredOnce();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"a", "d"})
-  void conditionalWritesWaitUntilASealEnds(String through) {
-    seal(true);
-    Request.Write write = putIf("value", Precondition.NothingLive.INSTANCE);
-    CompletableFuture<Outcome> writing = cluster.node(through).submit(write);
-    cluster.pass(Duration.ofMillis(50));
-    assertThat(writing).isNotDone();
-    change(LAST_REPLACED, "a", "b", "c", "d");
-    assertThat(cluster.get(writing)).isInstanceOf(Outcome.WriteDone.class);
   }
 
   @Test

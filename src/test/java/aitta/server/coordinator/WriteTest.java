@@ -6,7 +6,6 @@ import static aitta.server.coordinator.FakeReplicas.beside;
 import static aitta.server.coordinator.FakeReplicas.latest;
 import static aitta.server.coordinator.FakeReplicas.put;
 import static aitta.server.coordinator.FakeReplicas.putAt;
-import static aitta.server.coordinator.FakeReplicas.putIf;
 import static aitta.server.coordinator.FakeReplicas.strictLatest;
 import static aitta.server.coordinator.FakeReplicas.valuesOf;
 import static aitta.server.coordinator.FakeReplicas.within;
@@ -16,7 +15,6 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.version.Precondition;
 import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
@@ -91,8 +89,7 @@ class WriteTest {
   void aWriteWhoseClientHasGoneIsNotDone(String node) {
     done(cluster.node("b").ask(put("newer")));
     Caller gone = new Caller(RequestTrace.NONE, () -> false);
-    for (Request.Write late :
-        List.of(put("late"), latest("late"), putIf("late", Precondition.SomethingLive.INSTANCE))) {
+    for (Request.Write late : List.of(put("late"), latest("late"))) {
       assertThat(cluster.get(cluster.node(node).submit(late, gone)))
           .isInstanceOf(Outcome.NotReady.class);
     }
@@ -102,17 +99,10 @@ class WriteTest {
   /** No clock shows the pause: that of the whole machine stood still. */
   @Test
   void aForwardedWriteThatComesLateIsNotDone() {
-    for (Request.Write late :
-        List.of(
-            put("late"),
-            latest("late"),
-            beside("late"),
-            putIf("late", Precondition.SomethingLive.INSTANCE))) {
+    for (Request.Write late : List.of(put("late"), latest("late"), beside("late"))) {
       AtomicBoolean waits = new AtomicBoolean(true);
       cluster.network.holdWhere(
-          (to, envelope) ->
-              envelope.message() instanceof PeerMessage.Forward
-                  || envelope.message() instanceof PeerMessage.AskLeader);
+          (to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
       CompletableFuture<Outcome> outcome =
           cluster.node("d").submit(late, new Caller(RequestTrace.NONE, waits::get));
       cluster.passUntil(() -> cluster.network.heldCount() == 1);
@@ -183,8 +173,7 @@ class WriteTest {
   /** The forwarding node has given the write to another owner by then. */
   @Test
   void aConfirmationThatComesLateIsOverdue() {
-    for (Request.Write late :
-        List.of(put("late"), putIf("late", Precondition.SomethingLive.INSTANCE))) {
+    for (Request.Write late : List.of(put("late"), beside("late"))) {
       AtomicReference<NodeId> working = holdConfirmations();
       done(cluster.node("a").ask(put("before")));
       CompletableFuture<Outcome> outcome = cluster.node("d").submit(late);
@@ -240,7 +229,7 @@ class WriteTest {
         (to, envelope) ->
             to.equals(A)
                 && (FakeNetwork.isStore(envelope)
-                    || envelope.message() instanceof PeerMessage.DigestReply));
+                    || envelope.message() instanceof PeerMessage.ContextReply));
     AtomicBoolean waits = new AtomicBoolean(true);
     done(cluster.node("b").ask(put("missed")));
     CompletableFuture<Outcome> outcome =
@@ -272,6 +261,21 @@ class WriteTest {
     Outcome.WriteDone written = done(cluster.node("a").ask(latest("now")));
     assertThat(valuesOf(written.siblings())).containsExactly("now");
     assertThat(cluster.readAt("c")).containsExactly("now");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "d"}) // the stale owner, and a node that forwards the delete
+  void aLatestDeleteWinsOverAnAcknowledgedValueWithALaterTimestamp(String through) {
+    cluster.node("b").wallOffsetMillis.set(3_600_000);
+    cluster.network.silence(A);
+    Outcome.WriteDone value = done(cluster.node("b").ask(latest("from the future")));
+    cluster.settle();
+    cluster.network.wake(A);
+    cluster.node("d").unreachable.addAll(List.of(B, C)); // so that it forwards to a
+    Outcome.WriteDone deleted = done(cluster.node(through).ask(latest(null)));
+    assertThat(deleted.siblings().highestTimestamp())
+        .isGreaterThan(value.siblings().highestTimestamp());
+    cluster.owners.forEach(owner -> assertThat(cluster.readAt(owner.value())).isEmpty());
   }
 
   /** Leaves a newer version on c alone: b has lost its data, and a never got it. */
@@ -368,6 +372,63 @@ class WriteTest {
     cluster.node("b").replica.refuse(Reason.STARTING);
     done(cluster.node("e").ask(put("v")));
     assertThat(holds(C, "v")).isTrue();
+  }
+
+  /** The refusal of the first owner arrives late and twice, while the second owner writes. */
+  @Test
+  void aDuplicatedRefusalDoesNotRestartAForwardedWrite() {
+    FakeReplicas.Node d = cluster.node("d");
+    AtomicReference<Envelope> refusal = new AtomicReference<>();
+    cluster.node("b").sealed = true;
+    cluster.network.holdWhere(
+        (to, envelope) ->
+            envelope.message() instanceof PeerMessage.Refused
+                ? refusal.compareAndSet(null, envelope)
+                : envelope.message() instanceof PeerMessage.Forwarded);
+    CompletableFuture<Outcome> outcome = d.submit(beside("v"));
+    cluster.passUntil(() -> refusal.get() != null);
+    cluster.node("b").sealed = false;
+    cluster.passUntil(() -> cluster.network.heldCount() == 2);
+    d.peers.received(refusal.get());
+    d.peers.received(refusal.get());
+    cluster.pass(Duration.ofMillis(100));
+    cluster.network.release();
+    done(cluster.get(outcome));
+    assertThat(d.shared.statistics().forwards()).isEqualTo(2);
+  }
+
+  @Test
+  void anOwnerThatGetsAForwardedWriteLateDoesNotStoreASecondVersion() {
+    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
+    CompletableFuture<Outcome> outcome = cluster.node("d").submit(beside("v"));
+    cluster.passUntil(() -> cluster.network.heldCount() == 2);
+    cluster.network.release();
+    done(cluster.get(outcome));
+    cluster.settle();
+    assertThat(cluster.node("a").replica.stored(KEY).versions()).hasSize(1);
+  }
+
+  /** The first owner finds too many siblings, which are merged before the second one is asked. */
+  @Test
+  void aLateRefusalIsNotReturnedOnceAnotherOwnerMayHaveWritten() {
+    for (int i = 0; i < FakeReplica.MAX_SIBLINGS; i++) {
+      done(cluster.node("c").ask(beside("v" + i)));
+    }
+    AtomicBoolean isApproved = new AtomicBoolean();
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          if (envelope.message() instanceof PeerMessage.GoOn) {
+            cluster.network.silence(to);
+            isApproved.set(true);
+          }
+          return envelope.message() instanceof PeerMessage.Forwarded;
+        });
+    CompletableFuture<Outcome> outcome = cluster.node("d").submit(beside("one too many"));
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    done(cluster.node("c").ask(putAt("merged", ConsistencyLevel.ALL, true)));
+    cluster.passUntil(isApproved::get);
+    cluster.network.release();
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
   }
 
   @Test
@@ -508,7 +569,7 @@ class WriteTest {
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.DigestReply);
+        (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
     CompletableFuture<Outcome> outcome =
         cluster.node("a").submit(within(put("newest"), Duration.ofSeconds(20)));
     cluster.passUntil(() -> cluster.network.heldCount() >= 2);
@@ -527,7 +588,7 @@ class WriteTest {
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.DigestReply);
+        (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
     CompletableFuture<Outcome> outcome =
         cluster
             .node("a")
@@ -622,7 +683,7 @@ class WriteTest {
   @Test
   void noVersionIsAssignedAfterTheDeadline() {
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.DigestReply);
+        (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
     CompletableFuture<Outcome> outcome =
         cluster
             .node("a")

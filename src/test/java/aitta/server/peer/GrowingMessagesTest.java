@@ -132,7 +132,8 @@ class GrowingMessagesTest {
               sent.message() instanceof PeerMessage.Fetch
                   || sent.message() instanceof PeerMessage.Store
                   || sent.message() instanceof PeerMessage.DataReply
-                  || sent.message() instanceof PeerMessage.DigestReply;
+                  || sent.message() instanceof PeerMessage.DigestReply
+                  || sent.message() instanceof PeerMessage.ContextReply;
           assertThat(whole > 0 || !endsWithOptional).as(name).isTrue();
         });
   }
@@ -149,9 +150,7 @@ class GrowingMessagesTest {
     boolean isRefusal = read instanceof PeerMessage.Refused; // may say that it cannot be read
     for (RecordComponent component : sent.getClass().getRecordComponents()) {
       Object value = valueOf(component, read);
-      if (value instanceof PeerMessage inner) {
-        assertSameButMissing(name, (PeerMessage) valueOf(component, sent), inner);
-      } else if (!isRefusal && !isEmpty(value)) {
+      if (!isRefusal && !isEmpty(value)) {
         assertThat(value)
             .as("%s: %s", name, component.getName())
             .usingRecursiveComparison()

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Sample messages of every kind. The file {@code messages-1.txt} has their bytes. */
+/** Sample messages of every kind. The file {@code messages-2.txt} has their bytes. */
 final class MessageSamples {
   private static final NodeId NODE = new NodeId("node-2");
   private static final Key KEY = new Key("bucket", new byte[] {0, -1, '/'});
@@ -64,17 +64,8 @@ final class MessageSamples {
   private static Map<String, PeerMessage> messages() {
     Map<String, PeerMessage> all = new LinkedHashMap<>();
     all.put("fetch", new PeerMessage.Fetch(1, KEY, true, 3));
-    all.put("fetch-context", new PeerMessage.FetchContext(1, KEY, 3, false));
-    Key field = KEY.part(PartKind.MAP, new byte[] {0, -1});
-    PartRange range = new PartRange(PartOrder.HIGHEST, new byte[] {7}, new byte[0], 10);
-    all.put("fetch-parts", new PeerMessage.FetchParts(34, KEY, range, List.of(field), 3));
-    all.put(
-        "parts",
-        new PeerMessage.PartsReply(
-            34, new PartPage(List.of(new PartPage.Part(field, SET)), new byte[] {8}), true));
+    all.put("fetch-context", new PeerMessage.FetchContext(1, KEY, 3));
     all.put("store", new PeerMessage.Store(2, KEY, SET, -3, 400, 3));
-    all.put("leader-fetch", new PeerMessage.OfLeader(9, new PeerMessage.Fetch(3, KEY, true, 3)));
-    all.put("leader-store", new PeerMessage.OfLeader(300, new PeerMessage.Store(4, KEY, SET, 3)));
     all.put("fetch-hint", new PeerMessage.FetchHint(5, KEY, List.of(NODE), false));
     all.put("keep", new PeerMessage.StoreHint(6, KEY, Set.of(NODE), SET));
     List<RangeTransfer> transfers =
@@ -90,10 +81,10 @@ final class MessageSamples {
                 all.put("forward-" + name, new PeerMessage.Forward(7, write, 1500, SEEN)));
     all.put("full", new PeerMessage.DataReply(8, SET, true));
     all.put("known", new PeerMessage.DigestReply(9, SET.digest(), false));
-    all.put("stored", new PeerMessage.Stored(10, 1L << 41, true, false, false, -3, 400));
-    all.put("stored-behind", new PeerMessage.Stored(10, 1L << 41, false, false, false, -3, 400));
-    all.put("stored-concurrent", new PeerMessage.Stored(10, 1L << 41, true, true, false, -3, 400));
-    all.put("stored-lost-expiry", new PeerMessage.Stored(10, 1L << 41, true, false, true, -3, 400));
+    all.put("context", new PeerMessage.ContextReply(9, SEEN, true));
+    all.put("stored", new PeerMessage.Stored(10, 1L << 41, true, false, -3, 400));
+    all.put("stored-behind", new PeerMessage.Stored(10, 1L << 41, false, false, -3, 400));
+    all.put("stored-concurrent", new PeerMessage.Stored(10, 1L << 41, true, true, -3, 400));
     all.put("kept", new PeerMessage.HintStored(11, Set.of(NODE)));
     all.putAll(ofRanges());
     all.putAll(ofOwners());
@@ -149,6 +140,10 @@ final class MessageSamples {
     all.put(
         "ask-leader-read",
         new PeerMessage.AskLeader(37, 17, new Request.Read(KEY, ConsistencyLevel.ONE, true, time)));
+    PartRange range = new PartRange(PartOrder.HIGHEST, new byte[] {7}, new byte[0], 10);
+    all.put(
+        "ask-leader-parts",
+        new PeerMessage.AskLeader(37, 17, new Request.ReadParts(KEY, range, time)));
     all.put(
         "ask-leader-run",
         new PeerMessage.AskLeader(
@@ -332,6 +327,7 @@ final class MessageSamples {
   private static Map<String, Outcome> outcomes() {
     Map<String, Outcome> outcomes = new LinkedHashMap<>();
     outcomes.put("done", new Outcome.WriteDone(SET, DOT, SET.seen(), 2, 3));
+    outcomes.put("done-abbreviated", new Outcome.WriteDone(SET, DOT, SET.abbreviated(), 2, 3));
     outcomes.put("precondition-failed", new Outcome.PreconditionFailed(SET));
     outcomes.put("quorum-not-met", new Outcome.QuorumNotMet(2, 1, "too few"));
     outcomes.put("too-many", new Outcome.TooManySiblings(101, 1L << 24));
@@ -345,7 +341,7 @@ final class MessageSamples {
     outcomes.put(
         "parts",
         new Outcome.PartsRead(
-            new PartPage(List.of(new PartPage.Part(KEY, SET)), new byte[1]), 2, 3));
+            new PartPage(List.of(new PartPage.Part(KEY, SET)), new byte[1]), 2, 3, SEEN));
     Outcome refused = new Outcome.WrongKind("a set");
     outcomes.put("all", new Outcome.AllDone(List.of(refused, new Outcome.PreconditionFailed(SET))));
     outcomes.put("one", new Outcome.OneRefused(7, refused));

@@ -1,6 +1,7 @@
 package aitta.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.model.NodeId;
@@ -115,16 +116,25 @@ class PeerFormatTest {
         });
   }
 
-  /** The samples are messages of version 1. A change of their bytes needs a new version. */
+  /** The samples are messages of format 2. A change of their bytes needs a new format number. */
   @Test
-  void versionOneIsRead() throws IOException {
+  void theSamplesAreRead() throws IOException {
     Map<String, Envelope> read = new LinkedHashMap<>();
     golden().forEach((name, bytes) -> read.put(name, PeerFormat.decode(bytes)));
     assertThat(read).usingRecursiveComparison().isEqualTo(samples);
   }
 
+  @Test
+  void anEnvelopeOfFormatOneIsRefused() {
+    byte[] bytes = PeerFormat.encode(samples.get("go-on"));
+    bytes[0] = 1;
+    assertThatThrownBy(() -> PeerFormat.decode(bytes))
+        .isInstanceOf(MalformedException.class)
+        .hasMessageContainingAll("format 1", "reads format 2");
+  }
+
   private static Map<String, byte[]> golden() throws IOException {
-    try (InputStream in = PeerFormatTest.class.getResourceAsStream("messages-1.txt")) {
+    try (InputStream in = PeerFormatTest.class.getResourceAsStream("messages-2.txt")) {
       Map<String, byte[]> golden = new LinkedHashMap<>();
       for (String line : new String(in.readAllBytes(), StandardCharsets.US_ASCII).split("\n")) {
         String[] parts = line.split(" ");

@@ -7,7 +7,6 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartPage;
 import aitta.core.quorum.Request;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
@@ -37,48 +36,28 @@ class DisputedKeysTest {
     return new DisputedKeys(
             request,
             read -> {
-              if (read instanceof Request.ReadParts) {
-                Siblings field = read.key().encodedName().equals("set") ? WRITTEN : DELETED;
-                List<PartPage.Part> fields =
-                    List.of(new PartPage.Part(read.key().inMap("f"), field));
-                return CompletableFuture.completedFuture(
-                    new Outcome.PartsRead(new PartPage(fields, new byte[0]), 2, 3));
-              }
               assertThat(((Request.Read) read).strict()).isTrue();
               return CompletableFuture.completedFuture(reads.get(read.key().encodedName()));
             },
             request::timeout,
             1)
-        .settle(new ListOutcome.Page(entries, "b\0z"), Set.of("b\0written", "b\0deleted", "b\0set"))
+        .settle(new ListOutcome.Page(entries, "b\0z"), Set.of("b\0written", "b\0deleted"))
         .toCompletableFuture()
         .join();
   }
 
-  private static Outcome read(Siblings found, boolean hasFields) {
-    return new Outcome.ReadDone(found, 2, 3, hasFields);
+  private static Outcome read(Siblings found) {
+    return new Outcome.ReadDone(found, 2, 3, false);
   }
 
   @Test
   void aQuorumDecidesWhatIsThere() {
-    Map<String, Outcome> reads =
-        Map.of(
-            "written", read(WRITTEN, false),
-            "deleted", read(DELETED, false),
-            "set", read(Siblings.EMPTY, true));
-    ListOutcome.Page names =
-        (ListOutcome.Page) settle(Show.KEYS, reads, "a", "deleted", "set", "written");
-    assertThat(names.entries())
-        .extracting(ListEntry::name)
-        .containsExactly("b\0a", "b\0set", "b\0written");
+    Map<String, Outcome> reads = Map.of("written", read(WRITTEN), "deleted", read(DELETED));
+    ListOutcome.Page names = (ListOutcome.Page) settle(Show.KEYS, reads, "a", "deleted", "written");
+    assertThat(names.entries()).extracting(ListEntry::name).containsExactly("b\0a", "b\0written");
     assertThat(names.next()).isEqualTo("b\0z");
     ListOutcome.Page values = (ListOutcome.Page) settle(Show.VALUES, reads, "written");
     assertThat(values.entries().get(0).versions()).containsExactly(VALUE);
-  }
-
-  @Test
-  void fieldsOfWhichOnlyOneOwnerSpeaksAreNotListed() {
-    Map<String, Outcome> reads = Map.of("deleted", read(DELETED, true));
-    assertThat(((ListOutcome.Page) settle(Show.KEYS, reads, "deleted")).entries()).isEmpty();
   }
 
   @Test

@@ -233,17 +233,6 @@ class RowMergeTest {
   }
 
   @Test
-  void fieldsAreNotReadWhereTheirCountSaysThatAllAreDead() {
-    Key object = Key.of("b", "cart");
-    apply(0, RowNames.of(object.inMap("rye")), new byte[] {-1}); // cannot be read
-    apply(0, RowNames.partCount(object), new byte[] {1});
-    put(0, "b", "k", "v");
-    ListingMessage.Rows rows = list(ListRequest.Show.KEYS, "", "", 100, 100);
-    assertThat(rows.missing()).containsExactly(3);
-    assertThat(names(rows)).containsExactly("b\0k");
-  }
-
-  @Test
   void aLeaderListsAStrongBucketWhileItsReplicaCatchesUp() {
     WrittenLog log = new WrittenLog(store, 3);
     log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], 0));

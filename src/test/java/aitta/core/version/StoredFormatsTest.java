@@ -18,33 +18,36 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that format 1, as it is in data directories and clients' tokens, stays readable. The
+ * Checks that format 3, as it is in data directories and clients' tokens, stays readable. The
  * sample file never changes: a new format gets its own.
  */
-class FormatOneTest {
+class StoredFormatsTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final Key KEY = Key.of("bucket", "key");
-  private final Map<String, String> file = read("format-1.txt");
+  private final Map<String, String> file = read("format-3.txt");
   private final ContextTokens tokens =
       new ContextTokens(List.of("0123456789abcdef".getBytes(StandardCharsets.US_ASCII)));
 
   @Test
-  void siblingsDigestsAndTokensOfFormatOneAreRead() throws InvalidContextException {
+  void siblingsDigestsAndTokensAreReadFromTheSamples() throws InvalidContextException {
     for (Map.Entry<String, Siblings> sample : VersionSamples.sets().entrySet()) {
       String name = sample.getKey();
       Siblings siblings = sample.getValue();
-      byte[] bytes = HEX.parseHex(file.get("set " + name));
+      byte[] bytes = HEX.parseHex(file.get("siblings " + name));
       assertThat(SiblingsFormat.decode(bytes)).as(name).isEqualTo(siblings);
-      Input digest = new Input(HEX.parseHex(file.get("summary " + name)));
+      Input digest = new Input(HEX.parseHex(file.get("digest " + name)));
       assertThat(Digest.readFrom(digest)).as(name).isEqualTo(siblings.digest());
       assertThat(tokens.decode(KEY, file.get("token " + name))).as(name).isEqualTo(siblings.seen());
+      assertThat(tokens.decode(KEY, file.get("abbreviated " + name)))
+          .as(name)
+          .isEqualTo(siblings.abbreviated());
     }
-    assertThat(file).hasSize(3 * VersionSamples.sets().size());
+    assertThat(file).hasSize(4 * VersionSamples.sets().size());
   }
 
   /** To be removed once a newer format is written. */
   @Test
-  void formatOneIsWritten() {
+  void theSamplesAreWrittenByteForByte() {
     assertThat(written()).isEqualTo(file);
   }
 
@@ -55,9 +58,10 @@ class FormatOneTest {
             (name, siblings) -> {
               Output digest = new Output(0);
               siblings.digest().writeTo(digest);
-              written.put("set " + name, HEX.formatHex(SiblingsFormat.encode(siblings)));
-              written.put("summary " + name, HEX.formatHex(digest.toBytes()));
+              written.put("siblings " + name, HEX.formatHex(SiblingsFormat.encode(siblings)));
+              written.put("digest " + name, HEX.formatHex(digest.toBytes()));
               written.put("token " + name, tokens.encode(KEY, siblings.seen()));
+              written.put("abbreviated " + name, tokens.encode(KEY, siblings.abbreviated()));
             });
     return written;
   }
@@ -67,7 +71,7 @@ class FormatOneTest {
     try (BufferedReader in =
         new BufferedReader(
             new InputStreamReader(
-                FormatOneTest.class.getResourceAsStream(name), StandardCharsets.UTF_8))) {
+                StoredFormatsTest.class.getResourceAsStream(name), StandardCharsets.UTF_8))) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         if (!line.isBlank() && !line.startsWith("#")) {
           int at = line.indexOf(" = ");
