@@ -2,83 +2,127 @@ package aitta.core.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.model.NodeId;
+import aitta.core.quorum.HistoryRound;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Laws of the join as a least upper bound, over all states of random histories. */
+/**
+ * Verifies the convergence guarantee: the join is a least upper bound for all {@linkplain
+ * ReachableStates states that replicas can reach}. Repeat a run with {@code -Daitta.seed}, and
+ * extend it with {@code -Daitta.histories}.
+ */
 class SiblingsLawsTest {
-  private static final int HISTORIES = 20;
+  private static final long SEED = Long.getLong("aitta.seed", System.nanoTime());
+  private static final int HISTORIES = Integer.getInteger("aitta.histories", 200);
+  private static final int STEPS = 150;
+  private static final int TRIPLES = 200;
+  private static final List<ReachableStates> histories = new ArrayList<>();
 
-  @ParameterizedTest
-  @EnumSource(History.Policy.class)
-  void joinIsCommutativeAssociativeAndIdempotent(History.Policy policy) {
+  private interface Law {
+    void check(Siblings x, Siblings y, Siblings z);
+  }
+
+  @BeforeAll
+  static void generate() {
+    System.out.println("laws of siblings: -Daitta.seed=" + SEED);
+    SplittableRandom random = new SplittableRandom(SEED);
+    for (int i = 0; i < HISTORIES; i++) {
+      histories.add(new ReachableStates(random.split(), STEPS));
+    }
+  }
+
+  @Test
+  void theHistoriesContainEveryCase() {
+    Set<ReachableStates.Case> missing = EnumSet.allOf(ReachableStates.Case.class);
+    histories.forEach(history -> missing.removeAll(history.cases));
+    assertThat(missing).as("-Daitta.seed=%d", SEED).isEmpty();
+  }
+
+  @Test
+  void joinIsCommutative() {
+    forTriples((x, y, z) -> assertThat(x.join(y)).isEqualTo(y.join(x)));
+  }
+
+  @Test
+  void joinIsAssociative() {
+    forTriples((x, y, z) -> assertThat(x.join(y).join(z)).isEqualTo(x.join(y.join(z))));
+  }
+
+  @Test
+  void joinIsIdempotent() {
+    // The copy bypasses the shortcut that join takes for the same instance.
+    forStates(x -> assertThat(x.join(decoded(x))).isEqualTo(x));
+    forTriples((x, y, z) -> assertThat(x.join(y).join(y)).isEqualTo(x.join(y)));
+  }
+
+  @Test
+  void anUnwrittenKeyIsTheIdentity() {
+    forStates(
+        x -> assertThat(x.join(Siblings.EMPTY)).isEqualTo(Siblings.EMPTY.join(x)).isEqualTo(x));
+  }
+
+  @Test
+  void statesAndTheirJoinsSurviveEncoding() {
+    forStates(x -> assertThat(decoded(x)).isEqualTo(x));
+    forTriples((x, y, z) -> assertThat(decoded(x.join(y))).isEqualTo(x.join(y)));
+  }
+
+  @Test
+  void includesIsTheOrderOfTheJoin() {
     forTriples(
-        policy,
-        (history, states) -> {
-          Siblings x = states.get(0).real();
-          Siblings y = states.get(1).real();
-          Siblings z = states.get(2).real();
-          String where = history.where();
-          assertThat(x.join(y)).as(where).isEqualTo(y.join(x));
-          assertThat(x.join(y).join(z)).as(where).isEqualTo(x.join(y.join(z)));
-          assertThat(x.join(x)).as(where).isEqualTo(x);
-          assertThat(x.join(y).join(y)).as(where).isEqualTo(x.join(y));
-          assertThat(x.join(Siblings.EMPTY)).isEqualTo(x);
-          assertThat(Siblings.EMPTY.join(x)).isEqualTo(x);
+        (x, y, z) -> {
+          assertThat(x.includes(y)).isEqualTo(x.join(y).equals(x));
+          assertThat(x.join(y).includes(x) && x.join(y).includes(y)).isTrue();
+          assertThat(x.join(z).join(y).includes(y.join(z))).isTrue();
+          assertThat(x.includes(y) && y.includes(x)).isEqualTo(x.equals(y));
         });
   }
 
-  @ParameterizedTest
-  @EnumSource(History.Policy.class)
-  void includesIsTheOrderOfTheJoin(History.Policy policy) {
+  @Test
+  void aDigestHasTheEffectOfAJoinUnlessItHasUnknownVersions() {
     forTriples(
-        policy,
-        (history, states) -> {
-          Siblings x = states.get(0).real();
-          Siblings y = states.get(1).real();
-          Siblings z = states.get(2).real();
-          String where = history.where();
-          assertThat(x.includes(y)).as(where).isEqualTo(x.join(y).equals(x));
-          assertThat(x.digest().includes(y.digest())).as(where).isEqualTo(x.includes(y));
-          assertThat(x.join(y).includes(x)).as(where).isTrue();
-          assertThat(x.join(y).includes(y)).as(where).isTrue();
-          assertThat(x.join(z).join(y).includes(y.join(z))).as(where).isTrue();
-          if (x.includes(y) && y.includes(x)) {
-            assertThat(x).as(where).isEqualTo(y);
+        (x, y, z) ->
+            assertThat(x.informedBy(y.digest()))
+                .isEqualTo(x.digest().lacksVersionOf(y.digest()) ? x : x.join(y)));
+  }
+
+  @Test
+  void aTokenCoversAllVersionsThatWereShownAndNothingUnknown() {
+    forStates(
+        x -> {
+          for (ClientContext seen : List.of(x.seen(), x.abbreviated())) {
+            assertThat(x.versions()).allMatch(version -> seen.context().covers(version.dot()));
+            assertThat(x.context().covers(seen.context())).isTrue();
           }
         });
   }
 
-  @ParameterizedTest
-  @EnumSource(History.Policy.class)
-  void aVersionIsLackingOnlyIfItsDotWasNeverSeen(History.Policy policy) {
+  /** A client has read x, and the coordinator of its write asks an owner that has y. */
+  @Test
+  void completingAContextSupersedesNoFurtherVersionThatWouldSurviveAJoin() {
+    NodeId owner = new NodeId("owner");
     forTriples(
-        policy,
-        (history, states) -> {
-          History.State x = states.get(0);
-          History.State y = states.get(1);
-          boolean lacks = !x.model().known().containsAll(y.model().alive(history.ledger));
-          assertThat(x.real().digest().lacksVersionOf(y.real().digest()))
-              .as(history.where())
-              .isEqualTo(lacks);
-          if (lacks) {
-            assertThat(x.real().includes(y.real())).as(history.where()).isFalse();
+        (x, y, z) -> {
+          HistoryRound round = new HistoryRound(x.abbreviated(), owner, List.of(owner));
+          round.replied(owner, y.digest());
+          for (Version version : y.join(z).versions()) {
+            assertThat(round.context().context().covers(version.dot()))
+                .isEqualTo(x.abbreviated().context().covers(version.dot()));
           }
         });
   }
 
-  @ParameterizedTest
-  @EnumSource(History.Policy.class)
-  void accessorsAgreeWithTheVersions(History.Policy policy) {
-    forTriples(
-        policy,
-        (history, states) -> {
-          Siblings x = states.get(0).real();
+  @Test
+  void accessorsAgreeWithTheVersions() {
+    forStates(
+        x -> {
           List<Version> versions = x.versions();
           assertThat(x.valueBytes())
               .isEqualTo(versions.stream().mapToLong(version -> version.value().length).sum());
@@ -89,88 +133,37 @@ class SiblingsLawsTest {
         });
   }
 
-  /** The one law that numbers lose: a marker is made only if no other version says the same. */
-  @Test
-  void joinOfNumbersIsAssociativeUpToMarkers() {
-    forNumbers(
-        (x, y, z) -> {
-          assertThat(x.join(y)).isEqualTo(y.join(x));
-          assertThat(x.join(x)).isEqualTo(x);
-          assertThat(x.join(y).join(y)).isEqualTo(x.join(y));
-          assertThat(x.includes(y)).isEqualTo(x.join(y).equals(x));
-          assertThat(written(x.join(y).join(z))).isEqualTo(written(x.join(y.join(z))));
-        });
+  private static Siblings decoded(Siblings siblings) {
+    return SiblingsFormat.decode(SiblingsFormat.encode(siblings));
   }
 
-  @Test
-  void oneExchangeMakesEqualWhatWasJoinedInAnotherOrder() {
-    forNumbers(
-        (x, y, z) -> {
-          Siblings left = x.join(y).join(z);
-          Siblings right = x.join(y.join(z));
-          Siblings met = left.join(right);
-          assertThat(right.join(left)).isEqualTo(met);
-          for (Siblings late : List.of(x, y, z, left, right)) {
-            assertThat(met.join(late)).isEqualTo(met);
-          }
-        });
+  private static void forStates(Consumer<Siblings> law) {
+    for (ReachableStates history : histories) {
+      history.states.forEach(state -> check((x, y, z) -> law.accept(x), state, state, state));
+    }
   }
 
-  /** Value, expiry and entity tag; also once the bucket's policy is {@code siblings}. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void clientsSeeTheSameNumberInAnyOrderOfJoins(boolean latest) {
-    forNumbers(
-        (x, y, z) -> {
-          for (long now = 0; now <= 2 * NumberHistory.MILLIS; now += NumberHistory.MILLIS / 2) {
-            assertThat(ClientView.of(x.join(y).join(z), latest, now))
-                .isEqualTo(ClientView.of(x.join(y.join(z)), latest, now));
-          }
-        });
-  }
-
-  private static List<Version> written(Siblings siblings) {
-    return siblings.versions().stream().filter(one -> NumberHistory.isWritten(one.dot())).toList();
-  }
-
-  private interface Law {
-    void check(Siblings x, Siblings y, Siblings z);
-  }
-
-  private static void forNumbers(Law law) {
-    int dependOnOrder = 0;
-    for (long seed = 1; seed <= 10 * HISTORIES; seed++) {
-      SplittableRandom random = new SplittableRandom(seed);
-      List<Siblings> states = NumberHistory.states(random);
-      for (int i = 0; i < 200; i++) {
-        Siblings x = states.get(random.nextInt(states.size()));
-        Siblings y = states.get(random.nextInt(states.size()));
-        Siblings z = states.get(random.nextInt(states.size()));
-        try {
-          law.check(x, y, z);
-        } catch (AssertionError e) {
-          throw new AssertionError("seed " + seed + " triple " + i + ": " + e.getMessage(), e);
-        }
-        dependOnOrder += x.join(y).join(z).equals(x.join(y.join(z))) ? 0 : 1;
+  /** Half of the triples are close together in their history, where states conflict most often. */
+  private static void forTriples(Law law) {
+    SplittableRandom random = new SplittableRandom(SEED);
+    for (ReachableStates history : histories) {
+      for (int i = 0; i < TRIPLES; i++) {
+        int all = history.states.size();
+        int size = random.nextBoolean() ? all : Math.min(all, 12);
+        int from = random.nextInt(all - size + 1);
+        List<Siblings> three =
+            random.ints(3, from, from + size).mapToObj(history.states::get).toList();
+        check(law, three.get(0), three.get(1), three.get(2));
       }
     }
-    assertThat(dependOnOrder).as("rows that differ by their markers").isPositive();
   }
 
-  private static void forTriples(
-      History.Policy policy, BiConsumer<History, List<History.State>> law) {
-    for (long seed = 1; seed <= HISTORIES; seed++) {
-      History history = new History(seed, policy).run(60);
-      SplittableRandom random = new SplittableRandom(seed);
-      List<History.State> states = history.states;
-      for (int i = 0; i < 200; i++) {
-        law.accept(
-            history,
-            List.of(
-                states.get(random.nextInt(states.size())),
-                states.get(random.nextInt(states.size())),
-                states.get(random.nextInt(states.size()))));
-      }
+  private static void check(Law law, Siblings x, Siblings y, Siblings z) {
+    try {
+      law.check(x, y, z);
+    } catch (AssertionError | RuntimeException e) {
+      throw new AssertionError(
+          String.format("-Daitta.seed=%d%nx = %s%ny = %s%nz = %s", SEED, x, y, z), e);
     }
   }
 }
