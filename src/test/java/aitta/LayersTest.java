@@ -1,5 +1,10 @@
 package aitta;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -7,6 +12,12 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import aitta.cli.Rehearsal;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.transfer.Restorer;
+import aitta.server.coordinator.CoordinatorContext;
+import aitta.server.coordinator.Leaders;
+import aitta.server.coordinator.WaitingClients;
+import aitta.server.peer.PeerMessage;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -89,6 +100,47 @@ class LayersTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("aitta.server..")
+        .check(tree);
+  }
+
+  /**
+   * All coordinator classes count as eventual, except those that serve strong buckets and the two
+   * through which a request is dispatched to either engine.
+   */
+  @Test
+  void codeForEventualBucketsDoesNotDependOnRaft() {
+    DescribedPredicate<JavaClass> leaderClasses =
+        belongToAnyOf(
+                Leaders.class,
+                WaitingClients.class,
+                PeerMessage.AskLeader.class,
+                PeerMessage.DoubtLeader.class,
+                PeerMessage.LeaderIs.class,
+                PeerMessage.OfLog.class,
+                PeerMessage.FetchObjects.class,
+                PeerMessage.Objects.class)
+            .or(nameMatching(".*\\.LeaderCoordinator(\\$.*)?"));
+    DescribedPredicate<JavaClass> dispatch =
+        belongToAnyOf(CoordinatorContext.class).or(name("aitta.server.coordinator.Coordinator"));
+    DescribedPredicate<JavaClass> eventual =
+        resideInAnyPackage(
+                "aitta.core.version..",
+                "aitta.core.quorum..",
+                "aitta.core.merkle..",
+                "aitta.server.replica..",
+                "aitta.server.hint..",
+                "aitta.server.antientropy..",
+                "aitta.server.coordinator")
+            .and(not(leaderClasses))
+            .and(not(dispatch));
+    noClasses()
+        .that(eventual)
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("aitta.core.log..", "aitta.core.strong..", "aitta.server.log..")
+                .or(leaderClasses))
+        .orShould()
+        .callMethod(CoordinatorContext.class, "leaders")
         .check(tree);
   }
 
