@@ -1,21 +1,22 @@
 package aitta.core.quorum;
 
-import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
-import java.util.HashSet;
-import java.util.Set;
 
-/** A version is on its way to the owners, and the client waits until w nodes have it on disk. */
+/**
+ * Second phase of a write: a version is on its way to the owners, and the client waits until w
+ * nodes have it on disk. If the version turns out not to replace enough, another one is assigned,
+ * which gets its own instance of this phase.
+ */
 final class Replicating extends WritePhase {
-  /** What the client waits for beside acknowledgements. */
+  /** What the write waits for, in addition to acknowledgements. */
   private enum Next {
     NOTHING,
-    /** Sending it again: the owners change, or are catching up. */
+    /** A moment to send the version again, because the owners are changing or catching up. */
     OWNERS,
-    /** What another version has to replace, as this one has not replaced enough. */
+    /** The context that another version has to replace. */
     CONTEXT,
     /** That other version. */
     VERSION
@@ -56,11 +57,11 @@ final class Replicating extends WritePhase {
     if (!reply.from().equals(write.self)) {
       check.replied(reply);
     }
-    boolean isOutdated = false;
+
     if (write.request.latest()
         && reply instanceof WriteRound.Stored stored
         && newer.isAt(stored, version.timestamp())) {
-      isOutdated = true;
+
       // Kept until the check has passed, because each owner is considered only once.
       newerTimestamp = Math.max(newerTimestamp, stored.newestTimestamp());
     }
@@ -68,7 +69,7 @@ final class Replicating extends WritePhase {
       return;
     }
     if (!check.isPassed()) {
-      if (next == Next.NOTHING && (isOutdated || check.isFailed())) {
+      if (next == Next.NOTHING && (newerTimestamp != 0 || check.isFailed())) {
         readContext();
       }
     } else if (newerTimestamp != 0) {
@@ -203,97 +204,5 @@ final class Replicating extends WritePhase {
   @Override
   public boolean isReading() {
     return next == Next.CONTEXT;
-  }
-
-  /**
-   * Detects owners that hold a newer version of a {@code latest} bucket than the one being written.
-   * Considers each owner once, and once more after it has caught up: it then knows all writes
-   * acknowledged before this one began. Newer versions that arrive later are concurrent, and either
-   * may win; so writers of one key do not keep assigning ever newer ones.
-   */
-  static final class NewerVersions {
-    private record Answer(NodeId owner, boolean caughtUp) {}
-
-    private final Set<Answer> considered = new HashSet<>();
-
-    /** Whether that owner holds a newer version than {@code timestamp}, and is considered. */
-    boolean isAt(WriteRound.Stored reply, long timestamp) {
-      return considered.add(new Answer(reply.from(), reply.caughtUp()))
-          && reply.newestTimestamp() > timestamp;
-    }
-  }
-
-  /**
-   * Finds out whether a plain overwrite has replaced all that a quorum of owners knows, although it
-   * got its version from the coordinator's replica alone. Nearly always it has: then no round of
-   * questions is needed before it. An owner with other versions beside it says so when it has
-   * stored it.
-   */
-  static final class OverwriteCheck {
-    private int wanted; // owners beside the coordinator that make a quorum with it
-    private final Set<NodeId> waiting; // owners that have not answered
-    private final boolean isNeeded;
-    private int agreeing;
-
-    private OverwriteCheck(int wanted, Set<NodeId> waiting, boolean isNeeded) {
-      this.wanted = wanted;
-      this.waiting = waiting;
-      this.isNeeded = isNeeded;
-    }
-
-    /**
-     * Creates the check of a version that is assigned without asking others. It has failed if too
-     * few owners would answer, or the coordinator's replica may lack too much: then the context has
-     * to be read first.
-     *
-     * @param isCaughtUp whether that replica has caught up
-     */
-    static OverwriteCheck of(NodeId self, Route route, int w, boolean isCaughtUp) {
-      int n = route.owners().size();
-      Set<NodeId> others = new HashSet<>(route.owners());
-      boolean isPossible = others.remove(self) && w > n / 2 && isCaughtUp;
-      others.retainAll(route.reachable());
-      return new OverwriteCheck(isPossible ? n / 2 : n, others, true);
-    }
-
-    /**
-     * Creates the check of a version whose context came from fewer owners than a quorum, as no more
-     * could be reached. It has passed unless one of those that store it has something beside it.
-     */
-    static OverwriteCheck ofLatecomers() {
-      return new OverwriteCheck(0, new HashSet<>(), true);
-    }
-
-    /** Returns the check of a version that replaces all that it has to: it has passed. */
-    static OverwriteCheck passed() {
-      return new OverwriteCheck(0, Set.of(), false);
-    }
-
-    /** Returns, once this has passed, the check of a version that only has a later timestamp. */
-    OverwriteCheck ofSameContext() {
-      return isNeeded && wanted == 0 ? ofLatecomers() : passed();
-    }
-
-    void replied(WriteRound.Reply reply) {
-      if (!isNeeded) {
-        return;
-      }
-      if (!(reply instanceof WriteRound.Stored stored)) {
-        waiting.remove(reply.from());
-      } else if (wanted == 0 && stored.concurrent()) {
-        wanted = 1; // a latecomer has a sibling; nobody is awaited, so the check has failed
-      } else if (waiting.remove(stored.from()) && stored.caughtUp() && !stored.concurrent()) {
-        agreeing++;
-      }
-    }
-
-    /** Whether a quorum knows nothing beside the new version. */
-    boolean isPassed() {
-      return agreeing >= wanted;
-    }
-
-    boolean isFailed() {
-      return agreeing + waiting.size() < wanted;
-    }
   }
 }

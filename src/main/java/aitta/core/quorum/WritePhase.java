@@ -1,6 +1,5 @@
 package aitta.core.quorum;
 
-import aitta.core.quorum.Replicating.OverwriteCheck;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;

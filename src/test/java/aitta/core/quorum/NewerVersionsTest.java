@@ -3,7 +3,6 @@ package aitta.core.quorum;
 import static aitta.core.quorum.SiblingsSamples.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.Replicating.NewerVersions;
 import org.junit.jupiter.api.Test;
 
 class NewerVersionsTest {
