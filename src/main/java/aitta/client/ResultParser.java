@@ -76,11 +76,9 @@ final class ResultParser {
     return new Value(value, type, field.contentEncoding());
   }
 
-  /** Parses the answer to an addition: the new number, or nothing if it has already ended. */
+  /** Parses the response to an increment, which is the new number. */
   static BigDecimal toNumber(HttpCall call, HttpReply reply) {
-    if (reply.status() == 204) {
-      return BigDecimal.ZERO;
-    }
+
     if (reply.status() == 404) {
       throw Failures.failure(call, reply, false);
     }

@@ -91,8 +91,6 @@ class FieldsTest {
     assertThatThrownBy(() -> client.add(CART, 1)).isInstanceOf(RefusedException.class);
     node.script(asked -> Answer.of(200).body("<html>"));
     assertThatThrownBy(() -> client.add(CART, 1)).isInstanceOf(BadAnswerException.class);
-    node.script(asked -> Answer.of(204)); // expired at once
-    assertThat(client.add(CART, 1)).isZero();
   }
 
   @Test

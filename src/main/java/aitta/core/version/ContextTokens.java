@@ -54,11 +54,6 @@ public final class ContextTokens {
     return text(out.toBytes());
   }
 
-  /** Whether a token is short enough to be accepted. */
-  public boolean accepts(String token) {
-    return token.length() <= maxCharacters;
-  }
-
   /**
    * Checks and decodes a token.
    *

@@ -51,7 +51,16 @@ public final class RowNames {
 
   private RowNames() {}
 
+  /**
+   * Returns the name of a key's row.
+   *
+   * @throws IllegalArgumentException for the key of a field, which exists only in strong buckets
+   */
   public static byte[] of(Key key) {
+    if (key.isPart()) {
+      throw new IllegalArgumentException(
+          "a replica of eventual buckets has no row for the field " + key);
+    }
     byte[] bucket = key.bucket().getBytes(StandardCharsets.US_ASCII);
     byte[] row = new byte[bucket.length + 1 + key.name().length];
     System.arraycopy(bucket, 0, row, 0, bucket.length);
