@@ -5,6 +5,7 @@ import aitta.core.ring.Route;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,8 +13,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Replication of one version to the owners of its range: who was sent it, who has it durably, who
- * holds a hint for whom. Dynamo, SOSP 2007, sections 4.5 and 4.6. For one thread.
+ * Tracks the replication of one version: which owners were sent it, which have it on disk, and
+ * which nodes hold a hint for them. Dynamo, SOSP 2007, sections 4.5 and 4.6. Not thread-safe.
+ *
+ * <p>A hint counts towards w only in place of an owner that is not counted otherwise. Suppose that
+ * B is slow, so D gets a hint for B, and then both acknowledge. D deletes its hint as soon as it
+ * has delivered it, so B and D are one copy and not two. If the write still needs a copy, D is
+ * asked to hold a hint for an owner that has none.
  */
 public final class WriteRound {
   /** Message to send. */
@@ -93,10 +99,10 @@ public final class WriteRound {
   private final Set<NodeId> storingHints = new HashSet<>(); // holders that may still store the hint
   private final Set<NodeId> replicas = new HashSet<>(); // owners that have it on disk
   private final Set<NodeId> caughtUp = new HashSet<>(); // those of them that have caught up
-  private final Set<NodeId> holders = new HashSet<>(); // nodes with a hint on disk
+  private final Map<NodeId, Set<NodeId>> storedHints = new LinkedHashMap<>(); // holder -> targets
+  private final Set<NodeId> refusingHints = new HashSet<>();
   private final Deque<NodeId> fallbacks;
   private boolean slow;
-  private boolean selfRefusesHints;
 
   public WriteRound(Plan plan) {
     this.plan = plan;
@@ -143,17 +149,22 @@ public final class WriteRound {
   /**
    * Records a reply.
    *
-   * @return hints to send instead
+   * @return hints to send because of it
    */
   public List<Send> replied(Reply reply) {
+    List<Send> sends = new ArrayList<>();
     if (reply instanceof Stored stored) {
       stored(stored.from(), stored.caughtUp());
     } else if (reply instanceof HintStored hint) {
       hintStored(hint.from(), hint.targets());
+    } else if (reply instanceof NotStored) {
+      notStored(reply.from(), sends);
     } else {
-      return reply instanceof NotStored ? notStored(reply.from()) : hintNotStored(reply.from());
+      refusingHints.add(reply.from());
+      replaceHolder(reply.from(), sends);
     }
-    return List.of();
+    useSpareHolders(sends);
+    return sends;
   }
 
   private void startAsOwner(List<Send> sends) {
@@ -198,34 +209,28 @@ public final class WriteRound {
   }
 
   private void hintStored(NodeId holder, Set<NodeId> targets) {
-    holders.add(holder);
+    storedHints.computeIfAbsent(holder, any -> new HashSet<>()).addAll(targets);
     targets.forEach(target -> places.replace(target, Place.DONE));
-    Set<NodeId> hintedFor = hinted.getOrDefault(holder, Set.of());
-    if (hintedFor.stream().allMatch(target -> places.get(target) == Place.DONE)) {
+    if (storedHints.get(holder).containsAll(hinted.getOrDefault(holder, Set.of()))) {
       storingHints.remove(holder);
     }
   }
 
-  private List<Send> notStored(NodeId owner) {
+  private void notStored(NodeId owner, List<Send> sends) {
     storing.remove(owner);
-    List<Send> sends = new ArrayList<>();
     if (places.get(owner) == Place.SENT) {
       hint(owner, sends);
     }
-    return sends;
   }
 
-  private List<Send> hintNotStored(NodeId holder) {
+  private void replaceHolder(NodeId holder, List<Send> sends) {
     storingHints.remove(holder);
-    selfRefusesHints |= holder.equals(plan.self());
-    List<Send> sends = new ArrayList<>();
     Set<NodeId> orphans = hinted.remove(holder);
     for (NodeId owner : plan.owners()) {
       if (orphans != null && orphans.contains(owner) && places.get(owner) == Place.HINTED) {
         hint(owner, sends);
       }
     }
-    return sends;
   }
 
   /** Sends a hint to a fallback node for each owner that has not answered. */
@@ -237,6 +242,7 @@ public final class WriteRound {
         hint(owner, sends);
       }
     }
+    useSpareHolders(sends);
     return sends;
   }
 
@@ -245,15 +251,18 @@ public final class WriteRound {
     List<Send> sends = new ArrayList<>();
     for (NodeId holder : List.copyOf(storingHints)) {
       if (!holder.equals(plan.self())) {
-        sends.addAll(hintNotStored(holder));
+        replaceHolder(holder, sends);
       }
     }
+    useSpareHolders(sends);
     return sends;
   }
 
   private void hint(NodeId owner, List<Send> sends) {
     places.put(owner, Place.HINTED);
-    if (!spread(owner, sends) && !owner.equals(plan.self()) && !selfRefusesHints) {
+    if (!spread(owner, sends)
+        && !owner.equals(plan.self())
+        && !refusingHints.contains(plan.self())) {
       addHint(
           plan.self(),
           owner,
@@ -280,14 +289,78 @@ public final class WriteRound {
   }
 
   /**
-   * Number of nodes that have it durably and count. An owner counts for its replica only, not for
-   * hints that it holds for others. While too few owners have caught up, only those count.
+   * Asks fallback nodes whose hints do not count to hold a hint for an owner that nothing counts
+   * for.
+   */
+  private void useSpareHolders(List<Send> sends) {
+    if (plan.strict() || hinted.isEmpty() && storedHints.isEmpty() || isMet()) {
+      return;
+    }
+    Map<NodeId, Set<NodeId>> expected = new LinkedHashMap<>(storedHints);
+    hinted.forEach((holder, targets) -> expected.merge(holder, targets, WriteRound::union));
+    Map<NodeId, NodeId> holderOf = match(expected);
+    Deque<NodeId> spare = new ArrayDeque<>(expected.keySet());
+    spare.removeIf(
+        node ->
+            plan.owners().contains(node)
+                || holderOf.containsValue(node)
+                || refusingHints.contains(node));
+    for (NodeId owner : plan.owners()) {
+      boolean isCovered =
+          replicas.contains(owner)
+              || holderOf.containsKey(owner)
+              || places.get(owner) == Place.SENT;
+      if (!isCovered && !spare.isEmpty()) {
+        addHint(spare.remove(), owner, sends);
+      }
+    }
+  }
+
+  /**
+   * Pairs as many owners without the version as possible with a fallback node that has a hint for
+   * them, using each node once. This is a maximum bipartite matching.
+   *
+   * @param hints the targets of each holder
+   * @return the holder of each paired owner
+   */
+  private Map<NodeId, NodeId> match(Map<NodeId, Set<NodeId>> hints) {
+    Map<NodeId, NodeId> holderOf = new HashMap<>();
+    for (NodeId holder : hints.keySet()) {
+      if (!plan.owners().contains(holder)) {
+        pair(holder, hints, holderOf, new HashSet<>(replicas));
+      }
+    }
+    return holderOf;
+  }
+
+  /** Pairs a holder with one of its targets, moving other holders to other targets if necessary. */
+  private boolean pair(
+      NodeId holder,
+      Map<NodeId, Set<NodeId>> hints,
+      Map<NodeId, NodeId> holderOf,
+      Set<NodeId> excluded) {
+    for (NodeId owner : plan.owners()) {
+      if (hints.get(holder).contains(owner)
+          && excluded.add(owner)
+          && (!holderOf.containsKey(owner)
+              || pair(holderOf.get(owner), hints, holderOf, excluded))) {
+        holderOf.put(owner, holder);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the number of copies on disk that count towards w. An owner counts only for its
+   * replica, not for hints that it holds. While too few owners have caught up, only those count.
    */
   public int count() {
     if (lacksCaughtUp()) {
       return caughtUp.size();
     }
-    return plan.strict() ? replicas.size() : union(replicas, fallbacksAmong(holders)).size();
+    return replicas.size()
+        + (plan.strict() || storedHints.isEmpty() ? 0 : match(storedHints).size());
   }
 
   private boolean lacksCaughtUp() {
@@ -313,12 +386,14 @@ public final class WriteRound {
 
   /** Whether w can no longer be met: the usual time is over, and too few nodes may still answer. */
   public boolean isHopeless() {
+    if (storing.isEmpty() && storingHints.isEmpty()) {
+      return !isMet();
+    }
     Set<NodeId> possible = union(replicas, storing);
     if (!plan.strict()) {
-      possible = union(possible, fallbacksAmong(union(holders, storingHints)));
+      possible = union(possible, fallbacksAmong(union(storedHints.keySet(), storingHints)));
     }
-    boolean waited = slow || storing.isEmpty() && storingHints.isEmpty();
-    return waited
+    return slow
         && (possible.size() < plan.w() || union(caughtUp, storing).size() < plan.caughtUp());
   }
 

@@ -2,6 +2,7 @@ package aitta.server.hint;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
+import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import java.util.HashMap;
@@ -56,14 +57,23 @@ final class HintExpiry {
             null,
             (id, hint, bytes) -> {
               readBytes += bytes;
-              if (setup.clock().millis() - hint.sinceMillis()
-                  > setup.limits().maxAge().toMillis()) {
+              if (isPastItsAge(hint)) {
                 ask(id, hint.siblings());
               }
               return open.size() < setup.throttling().get().batchCount()
                   && readBytes < MAX_READ_BYTES;
             });
     after = last == null ? START : last;
+  }
+
+  /**
+   * A write that joins an old hint relies on it as one of its w copies, so the newest version has
+   * to be old too.
+   */
+  private boolean isPastItsAge(Hint hint) {
+    long newest =
+        Math.max(hint.sinceMillis(), HybridTime.millis(hint.siblings().highestTimestamp()));
+    return setup.clock().millis() - newest > setup.limits().maxAge().toMillis();
   }
 
   private void ask(HintId id, Siblings siblings) {

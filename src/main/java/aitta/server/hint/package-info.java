@@ -10,12 +10,14 @@
  *
  * <ul>
  *   <li>A hint is acknowledged once it is on disk, and then counts towards {@code w}, unless the
- *       write is strict or this node is an owner. A full store refuses.
+ *       write is strict, this node is an owner, or its target is already counted. A full store
+ *       refuses.
  *   <li>Except as said below, a hint is deleted only after its target, or an owner that takes its
  *       place, has acknowledged siblings that include it. A node that leaves the ring may pass it
  *       on to another node.
- *   <li>Past its age a hint is dropped once a majority of the owners, or this node as an owner, has
- *       its version and is caught up, and kept otherwise.
+ *   <li>Once a hint and its newest version are past the maximum age, the hint is dropped if a
+ *       majority of the owners, or this node as an owner, has its version and is caught up, and
+ *       kept otherwise.
  *   <li>Copied directories and damaged tables may have hints that tombstone garbage collection did
  *       not see. Those older than the retention of tombstones are dropped, or deleted keys would
  *       return.

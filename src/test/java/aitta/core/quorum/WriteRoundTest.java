@@ -199,6 +199,37 @@ class WriteRoundTest {
     assertThat(round.isSettled()).isFalse();
   }
 
+  /** X deletes its hint once B has the version, which would leave two copies. */
+  @Test
+  void aHintDoesNotCountInAdditionToItsTarget_andItsHolderCoversAnotherOwner() {
+    WriteRound round = round("a", Set.copyOf(nodes("a", "b", "c", "x")), nodes("x"), 3);
+    round.start();
+    round.replied(new Stored(node("a"), true, false, 0));
+    assertThat(round.slow())
+        .containsExactly(
+            new SendHint(node("x"), Set.of(node("b"))), new SendHint(node("a"), Set.of(node("c"))));
+    round.replied(new HintStored(node("x"), Set.of(node("b"))));
+    round.replied(new HintStored(node("a"), Set.of(node("c"))));
+    assertThat(round.replied(new Stored(node("b"), true, false, 0)))
+        .containsExactly(new SendHint(node("x"), Set.of(node("c"))));
+    assertThat(round.count()).isEqualTo(2);
+    assertThat(round.isHopeless()).isFalse();
+    round.replied(new HintStored(node("x"), Set.of(node("c"))));
+    assertThat(round.isMet()).isTrue();
+  }
+
+  @Test
+  void twoHintsForOneOwnerCountOnce() {
+    WriteRound round = round("a", Set.copyOf(nodes("a", "c", "x", "y")), nodes("x", "y"), 3);
+    round.start();
+    round.replied(new Stored(node("a"), true, false, 0));
+    assertThat(round.holdersAreSilent())
+        .containsExactly(new SendHint(node("y"), Set.of(node("b"))));
+    round.replied(new HintStored(node("x"), Set.of(node("b"))));
+    round.replied(new HintStored(node("y"), Set.of(node("b"))));
+    assertThat(round.count()).isEqualTo(2);
+  }
+
   /** Settled always means that every owner has the version, or a holder has a hint for it. */
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14})
@@ -228,25 +259,42 @@ class WriteRoundTest {
             open.addAll(round.replied(new HintNotStored(hint.to())));
           } else {
             hints.computeIfAbsent(hint.to(), k -> new HashSet<>()).addAll(hint.targets());
-            round.replied(new HintStored(hint.to(), hint.targets()));
+            open.addAll(round.replied(new HintStored(hint.to(), hint.targets())));
           }
         } else if (fate == 1) {
           open.addAll(round.replied(new NotStored(send.to())));
         } else {
           replicas.add(send.to());
-          round.replied(new Stored(send.to(), true, false, 0));
+          open.addAll(round.replied(new Stored(send.to(), true, false, 0)));
         }
-        Set<NodeId> durable = new HashSet<>(replicas);
-        if (!strict) {
-          hints.keySet().stream().filter(holder -> !OWNERS.contains(holder)).forEach(durable::add);
-        }
-        assertThat(round.count()).as("seed %d run %d", seed, run).isEqualTo(durable.size());
-        assertThat(round.isMet()).isEqualTo(durable.size() >= w);
+        int copies =
+            strict ? replicas.size() : copiesAfterDelivery(replicas, hints, nodes("x", "y"));
+        assertThat(round.count()).as("seed %d run %d", seed, run).isEqualTo(copies);
+        assertThat(round.isMet()).isEqualTo(copies >= w);
         Set<NodeId> safe = new HashSet<>(replicas);
         hints.values().forEach(safe::addAll);
         assertThat(round.isSettled()).isEqualTo(safe.containsAll(OWNERS));
       }
     }
+  }
+
+  /**
+   * Returns the most owners that have the version after each of these holders has delivered one
+   * hint.
+   */
+  private static int copiesAfterDelivery(
+      Set<NodeId> replicas, Map<NodeId, Set<NodeId>> hints, List<NodeId> holders) {
+    if (holders.isEmpty()) {
+      return replicas.size();
+    }
+    List<NodeId> others = holders.subList(1, holders.size());
+    int most = copiesAfterDelivery(replicas, hints, others);
+    for (NodeId target : hints.getOrDefault(holders.get(0), Set.of())) {
+      Set<NodeId> more = new HashSet<>(replicas);
+      more.add(target);
+      most = Math.max(most, copiesAfterDelivery(more, hints, others));
+    }
+    return most;
   }
 
   private static void addTo(Set<NodeId> reachable, NodeId node, SplittableRandom random) {

@@ -5,7 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import aitta.server.replica.TestJournal;
 import aitta.server.replica.TestSystem;
 import aitta.server.replica.Writes;
@@ -58,6 +61,23 @@ class OldHintsTest {
     assertThat(hints.statistics.expiredCount()).isEqualTo(1);
     targets.hold(OTHER, LONELY, SET); // as anti-entropy would
     hints.awaitCounts(Map.of());
+  }
+
+  /** The new version has counted the hint towards w, however long the hint has existed. */
+  @Test
+  void anOldHintStaysWhileItsNewestVersionIsYoung() {
+    HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
+    long timestamp = HybridTime.ofMillis(hints.clock.millis() + Duration.ofDays(1).toMillis());
+    Siblings young =
+        SET.write(SET.context(), Version.tombstone(new Dot(1L << 21, 1), timestamp, false));
+    targets.hold(OWNER, HELD, young);
+    targets.hold(OTHER, HELD, young);
+    holdAtBoth(LONELY);
+    HintsUnderTest.get(hints.store(HELD, young, TARGET));
+    HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
+    await().atMost(HintsUnderTest.PATIENCE).until(() -> hints.statistics.expiredCount() > 0);
+    awaitWalks(hints);
+    assertThat(hints.fetch(HELD, TARGET)).isEqualTo(young);
   }
 
   /** The hint adds no disk to the one that has its version already. */
