@@ -3,7 +3,6 @@ package aitta.simulation;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.version.ClientContext;
-import aitta.core.version.ClientView;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import java.util.ArrayList;
@@ -13,38 +12,37 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** What clients were shown of each key: the contexts and entity tags with which they write. */
+/** Remembers the contexts that clients have received, so that they can write with them later. */
 final class ClientMemory {
-  /** Context and versions that a client was once shown for a key. */
-  record Session(ClientContext seen, Set<Dot> shown) {}
+  /**
+   * A context, and what it stands for according to the {@link WriteLedger}.
+   *
+   * @param shown versions that the client was shown
+   * @param history versions that those had replaced
+   */
+  record Session(ClientContext seen, Set<Dot> shown, Set<Dot> history) {}
 
-  private static final int MOST = 8;
+  private static final int MAX_SESSIONS = 8;
 
-  private final WriteLedger ledger;
+  private final SimulatedCluster cluster;
   private final Map<Key, List<Session>> sessions = new HashMap<>();
-  private final Map<Key, List<String>> etags = new HashMap<>();
 
-  ClientMemory(WriteLedger ledger) {
-    this.ledger = ledger;
+  ClientMemory(SimulatedCluster cluster) {
+    this.cluster = cluster;
   }
 
-  void shown(Key key, Siblings siblings) {
-    remember(key, new Session(siblings.seen(), ledger.shown(key, siblings)));
-    String etag = ClientView.of(siblings, false, 0).currentEtag();
-    if (etag != null) {
-      etags.computeIfAbsent(key, k -> new ArrayList<>()).add(etag);
-    }
+  void read(Key key, Siblings siblings) {
+    remember(key, cluster.contextOfRead(siblings), Set.copyOf(siblings.digest().dots()));
   }
 
-  /** Remembers what the acknowledgement of a write shows. */
   void written(Key key, Outcome.WriteDone done) {
-    remember(key, new Session(done.seen(), ledger.shownByWrite(key, done.dot())));
+    remember(key, done.seen(), Set.of(done.dot()));
   }
 
-  private void remember(Key key, Session session) {
+  private void remember(Key key, ClientContext seen, Set<Dot> shown) {
     List<Session> known = sessions.computeIfAbsent(key, k -> new ArrayList<>());
-    known.add(session);
-    if (known.size() > MOST) {
+    known.add(new Session(seen, shown, cluster.ledger().historyOf(key, shown)));
+    if (known.size() > MAX_SESSIONS) {
       known.remove(0);
     }
   }
@@ -62,10 +60,5 @@ final class ClientMemory {
   Session newestOf(Key key) {
     List<Session> known = sessions.get(key);
     return known.get(known.size() - 1);
-  }
-
-  /** Entity tags that were shown, the newest last. */
-  List<String> etags(Key key) {
-    return etags.getOrDefault(key, List.of());
   }
 }

@@ -4,7 +4,6 @@ import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,9 +18,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Clients that read and write, and remember what they were shown. Keys of {@code beside} are only
- * written with contexts, those of {@code register} only conditionally, those of {@code plain} in
- * any other way.
+ * Clients of eventual buckets. The bucket of a key decides how they write it: {@code beside} only
+ * with contexts, {@code register} only by strict overwrites, {@code plain} in both ways, and {@code
+ * latest} by overwrites where the last write wins.
  */
 final class Clients {
   /** Request without an answer yet. */
@@ -31,12 +30,11 @@ final class Clients {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final SimulatedCluster cluster;
-  private final SimulatedFaults faults;
+
   private final ListingClients listings;
-  private final FieldClients fields;
-  private final CounterClients counters;
+
   private final CartClients carts;
-  private final LifeClients lives;
+
   private final LoneClient lone;
   private final boolean isQuiet;
   private final List<Key> keys;
@@ -44,21 +42,16 @@ final class Clients {
   private int written;
   private final List<Open> waiting = new ArrayList<>();
   private final Set<Open> givenUp = new HashSet<>();
-  private final boolean clientsGiveUp;
 
-  Clients(SimulatedCluster cluster, Plan plan, SimulatedFaults faults) {
+  Clients(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
-    this.faults = faults;
     this.isQuiet = plan.isQuiet();
-    this.clientsGiveUp = plan.clientsGiveUp();
+
     this.keys = plan.keys();
-    this.fields = new FieldClients(cluster);
-    this.counters = new CounterClients(cluster);
-    this.carts = new CartClients(cluster, keys.get(0));
-    this.lives = new LifeClients(cluster);
+    this.carts = new CartClients(cluster);
     this.lone = new LoneClient(cluster);
     this.listings = new ListingClients(cluster, keys);
-    this.memory = new ClientMemory(cluster.ledger());
+    this.memory = new ClientMemory(cluster);
   }
 
   /** Sends a request. Returns null if the node is down. */
@@ -85,9 +78,12 @@ final class Clients {
                       if (givenUp.remove(open)) {
                         return;
                       }
-                      if (!waiting.remove(open)) {
-                        cluster.wrong("a request was answered twice: " + what.get());
-                      }
+                      cluster
+                          .audit()
+                          .require(
+                              Check.ONE_RESPONSE,
+                              waiting.remove(open),
+                              () -> what.get() + " got two responses");
                       cluster.tell(() -> "  " + what.get() + ": " + describe(outcome));
                       requireQuorum(request, outcome);
                       then.accept(outcome);
@@ -96,20 +92,24 @@ final class Clients {
   }
 
   /** Sends a write. Some clients close their connection soon, and write something newer. */
-  private void send(Plan.Action action, SplittableRandom random, Request.Write write) {
+  private Open send(Plan.Action action, SplittableRandom random, Request.Write write) {
     long asked = cluster.timeline().now();
-    GoneHints before = new GoneHints(cluster.deliveries(), cluster.expiredHints());
+    List<SimulatedNode> owners = cluster.ownersOf(write.key());
     Open open =
         submit(
             action,
             random,
             write,
             () -> describe(write),
-            outcome -> done(write, asked, before, outcome));
-    if (clientsGiveUp && open != null && write.content() != null && random.nextInt(3) == 0) {
-      long patience = random.nextLong(1_000_000, random.nextBoolean() ? 20_000_000 : 600_000_000);
-      cluster.timeline().after(patience, () -> giveUp(open, write, random));
+            outcome -> done(write, asked, owners, outcome));
+    if (cluster.has(Option.IMPATIENT_CLIENTS)
+        && open != null
+        && write.content() != null
+        && random.nextInt(3) == 0) {
+      long timeout = random.nextLong(1_000_000, random.nextBoolean() ? 20_000_000 : 600_000_000);
+      cluster.timeline().after(timeout, () -> giveUp(open, write, random));
     }
+    return open;
   }
 
   private void giveUp(Open open, Request.Write write, SplittableRandom random) {
@@ -123,7 +123,7 @@ final class Clients {
     }
   }
 
-  private static String describe(Outcome outcome) {
+  static String describe(Outcome outcome) {
     if (outcome instanceof Outcome.WriteDone done) {
       return "done as " + done.dot() + " by " + done.answered();
     } else if (outcome instanceof Outcome.ReadDone read) {
@@ -141,19 +141,18 @@ final class Clients {
             ? read.answered() >= ((Request.Read) request).r().of(read.n())
             : !(outcome instanceof Outcome.WriteDone write)
                 || write.answered() >= ((Request.Write) request).w().of(write.n());
-    if (!enough) {
-      cluster.wrong("fewer replicas than requested: " + outcome);
-    }
+    cluster
+        .audit()
+        .require(Check.QUORUM_SIZE, enough, () -> "fewer replicas than requested: " + outcome);
   }
 
   void act(Plan.Action action, SplittableRandom random) {
     Key key = cluster.keyOf(action, random);
     switch (action.kind()) {
       case WRITE -> write(action, random, key);
-      case CONDITIONAL -> {
-        boolean any = action.key() == Plan.ANY;
-        writeConditionally(action, random, any ? register(random, key) : key);
-      }
+      case OVERWRITE ->
+          write(action, random, action.key() == Plan.ANY ? register(random, key) : key);
+      case WRITE_TO_ALL -> write(action, random, key, false, ConsistencyLevel.ALL, false);
       case STRICT_WRITE -> writeStrictly(action, random, key, false);
       case STRICT_DELETE -> writeStrictly(action, random, key, true);
       case READ -> {
@@ -167,17 +166,9 @@ final class Clients {
             one ? ConsistencyLevel.ONE : all ? ConsistencyLevel.ALL : ConsistencyLevel.QUORUM,
             strict);
       }
-      case ADD, WRITE_FIELD, DELETE_OBJECT -> fields.act(action, random, key);
+
       case FILL_CART -> carts.act(cluster.nodeOf(action, random), random);
-      case USE_LIFE -> {
-        if (key.equals(FieldScenes.COUNTER)) {
-          counters.act(random);
-        } else if (FieldScenes.haveOneClient(cluster.seed())) {
-          lone.act(random);
-        } else {
-          lives.act(random);
-        }
-      }
+      case LONE_REQUEST -> lone.act(random);
       case LIST, LIST_STRICTLY, DELETE_ALL -> listings.act(action, random, key.bucket());
       case STRICT_READ -> read(action, random, key, ConsistencyLevel.QUORUM, true);
       default -> throw new IllegalArgumentException(action.kind() + " is not an action of clients");
@@ -194,7 +185,7 @@ final class Clients {
         () -> (strict ? "strict " : "") + r + " read of " + key,
         outcome -> {
           if (outcome instanceof Outcome.ReadDone done) {
-            memory.shown(key, done.siblings());
+            memory.read(key, done.siblings());
             if (strict && r.of(done.n()) > done.n() / 2) {
               cluster.ledger().readStrictly(key, done.siblings(), asked);
             }
@@ -209,7 +200,7 @@ final class Clients {
 
   private void write(Plan.Action action, SplittableRandom random, Key key) {
     if (key.bucket().equals("register")) {
-      writeConditionally(action, random, key);
+      writeStrictly(action, random, key, false);
       return;
     }
     boolean delete = random.nextInt(4) == 0;
@@ -221,11 +212,7 @@ final class Clients {
   }
 
   private void writeStrictly(Plan.Action action, SplittableRandom random, Key key, boolean delete) {
-    if (key.bucket().equals("register") && !delete) {
-      writeConditionally(action, random, key);
-    } else {
-      write(action, random, key, delete, ConsistencyLevel.QUORUM, true);
-    }
+    write(action, random, key, delete, ConsistencyLevel.QUORUM, true);
   }
 
   private void write(
@@ -236,23 +223,27 @@ final class Clients {
       ConsistencyLevel w,
       boolean strict) {
     boolean register = key.bucket().equals("register");
-    boolean plain = register || key.bucket().equals("plain") && random.nextInt(2) == 0;
-    boolean latest = key.bucket().equals("latest") || isLatestRegister(key);
+    boolean latest = key.bucket().equals("latest");
+    boolean overwrites =
+        register || latest || key.bucket().equals("plain") && random.nextInt(2) == 0;
     ClientMemory.Session session = memory.someOf(key, random);
     Request.Supersedes supersedes =
-        plain || key.bucket().equals("latest")
-            ? Request.Supersedes.AllKnown.INSTANCE
-            : session == null
-                ? Request.Supersedes.Nothing.INSTANCE
-                : new Request.Supersedes.Exactly(session.seen());
-    Precondition condition = register ? Precondition.SomethingLive.INSTANCE : null;
-    Request.Write write =
-        new Request.Write(
-            key, delete ? null : content(), supersedes, condition, w, strict, latest, TIMEOUT);
-    if (session != null && supersedes instanceof Request.Supersedes.Exactly) {
-      cluster.ledger().writes(key, supersedes, session.shown());
+        overwrites ? Request.Supersedes.AllKnown.INSTANCE : Request.Supersedes.Nothing.INSTANCE;
+    if (!overwrites && session != null) {
+      supersedes = new Request.Supersedes.Exactly(session.seen());
+      cluster.ledger().writesWith(key, session);
     }
-    send(action, random, write);
+    Open open =
+        send(
+            action,
+            random,
+            new Request.Write(
+                key, delete ? null : content(), supersedes, null, w, strict, latest, TIMEOUT));
+    if (register && open != null) {
+      // This starts the range's Raft log, which then has to survive the faults of eventual
+      // scenarios too.
+      readFromLeader(open.node(), key, outcome -> {});
+    }
   }
 
   private String describe(Request.Write write) {
@@ -261,110 +252,36 @@ final class Clients {
             ? "delete"
             : "put " + new String(write.content().value(), StandardCharsets.US_ASCII);
     String with =
-        write.precondition() != null
-            ? " if " + write.precondition()
-            : write.supersedes() instanceof Request.Supersedes.Exactly exactly
-                ? " after " + exactly.seen().context()
-                : " " + write.supersedes().getClass().getSimpleName();
+        write.supersedes() instanceof Request.Supersedes.Exactly exactly
+            ? " after "
+                + exactly.seen().context()
+                + (exactly.seen().abbreviated() ? ", abbreviated" : "")
+            : " " + write.supersedes().getClass().getSimpleName();
     return (write.strict() ? "strict " : "") + write.w() + " " + what + " of " + write.key() + with;
   }
 
-  /** Hints that have left their nodes so far. */
-  private record GoneHints(List<Long> deliveries, long expired) {}
-
-  private void done(Request.Write write, long asked, GoneHints before, Outcome outcome) {
+  private void done(
+      Request.Write write, long asked, List<SimulatedNode> ownersBefore, Outcome outcome) {
     if (outcome instanceof Outcome.WriteDone done) {
-      long now = cluster.timeline().now();
-      boolean quorate = write.strict() && write.w().of(done.n()) > done.n() / 2;
-      boolean knows = isQuiet || quorate && !faults.hasLostDisk();
-      cluster.ledger().acknowledged(write, done, asked, now, knows, isQuiet);
-      requireDurable(write, done, before);
+      cluster.ledger().acknowledged(write, done, asked, isQuiet);
+      cluster.copies().check(write, done, asked, ownersBefore);
       cluster.watch().look(write.key());
-      if (write.precondition() == null) {
-        memory.written(write.key(), done);
-      } else {
-        memory.shown(write.key(), done.siblings());
-      }
-    } else if (outcome instanceof Outcome.PreconditionFailed failed) {
-      if (write.content() != null) {
-        cluster.ledger().refused(write);
-      }
-      memory.shown(write.key(), failed.current());
-      cluster.ledger().readStrictly(write.key(), failed.current(), asked);
-    } else if (outcome instanceof Outcome.InvalidContext invalid) {
-      cluster.wrong("a context was refused that had been given out: " + invalid.detail());
+      memory.written(write.key(), done);
+    }
+    if (write.supersedes() instanceof Request.Supersedes.Exactly) {
+      cluster
+          .audit()
+          .require(
+              Check.CONTEXT_ACCEPTED,
+              !(outcome instanceof Outcome.InvalidContext),
+              () -> describe(write) + " was refused: " + outcome);
     }
   }
 
-  /** Checks that as many nodes as promised have the version on disk when the client is answered. */
-  private void requireDurable(Request.Write write, Outcome.WriteDone done, GoneHints before) {
-    int holders = faults.hasLostDisk() ? 1 : 0;
-    // A former owner may have dropped its replica since.
-    int wanted = Math.min(write.w().of(done.n()), cluster.ownersOf(write.key()).size());
-    if (!write.strict() && cluster.expiredHints() != before.expired()) {
-      // It may have joined an old hint, which goes once a majority of the owners has it.
-      wanted = Math.min(wanted, done.n() / 2 + 1);
-    }
-    for (SimulatedNode node : cluster.nodes()) {
-      boolean known =
-          node.isUp() && node.process().hasStarted() && node.process().state().isReady();
-      holders +=
-          !known || node.process().state().holds(write.key(), done.dot(), write.strict()) ? 1 : 0;
-    }
-    // Two hints for one owner become one version in its replica.
-    boolean hintsMayBeDelivered =
-        !write.strict() && !cluster.deliveries().equals(before.deliveries());
-    if (holders < wanted && !hintsMayBeDelivered) {
-      cluster.wrong(
-          done.dot()
-              + " of "
-              + write.key()
-              + " was acknowledged by "
-              + wanted
-              + ", and "
-              + holders
-              + " have it on disk");
-    }
-  }
-
-  /** Chooses a register, since conditions are only for these; {@code other} if there is none. */
+  /** Chooses a register; {@code other} if the run has none. */
   private Key register(SplittableRandom random, Key other) {
     List<Key> registers = keys.stream().filter(k -> k.bucket().equals("register")).toList();
     return registers.isEmpty() ? other : registers.get(random.nextInt(registers.size()));
-  }
-
-  /** Half of the registers lie in a bucket where the latest version wins. */
-  private static boolean isLatestRegister(Key key) {
-    return key.bucket().equals("register") && key.hashCode() % 2 == 0;
-  }
-
-  private void writeConditionally(Plan.Action action, SplittableRandom random, Key key) {
-    if (!key.bucket().equals("register")) {
-      write(action, random, key);
-      return;
-    }
-    List<String> known = memory.etags(key);
-    Precondition precondition;
-    if (known.isEmpty() || random.nextInt(6) == 0) {
-      precondition = Precondition.NothingLive.INSTANCE;
-    } else if (random.nextInt(5) == 0) {
-      precondition = Precondition.SomethingLive.INSTANCE;
-    } else {
-      int back = random.nextInt(4) == 0 ? random.nextInt(known.size()) : 0;
-      precondition = new Precondition.Matches(Set.of(known.get(known.size() - 1 - back)));
-    }
-    Request.Write write =
-        new Request.Write(
-            key,
-            content(),
-            Request.Supersedes.AllKnown.INSTANCE,
-            precondition,
-            ConsistencyLevel.QUORUM,
-            false,
-            isLatestRegister(key),
-            TIMEOUT);
-    cluster.ledger().asks(write);
-    send(action, random, write);
   }
 
   /**
@@ -387,7 +304,7 @@ final class Clients {
           () -> "read of the siblings of " + key,
           outcome -> {
             if (outcome instanceof Outcome.ReadDone done) {
-              memory.shown(key, done.siblings());
+              memory.read(key, done.siblings());
               overwrite(read, random, key);
             }
           });
@@ -400,47 +317,46 @@ final class Clients {
     Request.Write write =
         new Request.Write(
             key, content(), supersedes, null, ConsistencyLevel.QUORUM, true, false, TIMEOUT);
-    cluster.ledger().writes(key, supersedes, newest.shown());
+    cluster.ledger().writesWith(key, newest);
     send(action, random, write);
   }
 
-  /** Checks that a conditional write finds the leader of its range in time, whoever is asked. */
+  /**
+   * Checks that the leader of each range responds in time, through whichever node a client asks.
+   */
   void requireLeaders(List<SimulatedNode> nodes) {
     askLeaders(nodes)
         .forEach(
-            (asked, outcome) -> {
-              boolean isOfValue = // the object of a field may be one
-                  outcome instanceof Outcome.WrongKind && FieldScenes.haveResets(cluster.seed());
-              if (!(outcome instanceof Outcome.PreconditionFailed) && !isOfValue) {
-                cluster.wrong("a conditional write " + asked + " found no leader: " + outcome);
-              }
-            });
+            (asked, outcome) ->
+                cluster
+                    .audit()
+                    .require(
+                        Check.LEADER_AT_REST,
+                        outcome instanceof Outcome.ReadDone,
+                        () -> "a strong read " + asked + " found no leader: " + outcome));
   }
 
-  /** Returns the outcomes of writes whose condition does not hold, by what was asked. */
+  /**
+   * Sends a strong read for each range through each node, and returns the outcomes by description.
+   */
   Map<String, Outcome> askLeaders(List<SimulatedNode> nodes) {
     Map<String, Outcome> outcomes = new TreeMap<>();
     for (Key key : keys) {
-      Request.Write write =
-          new Request.Write(
-              key,
-              content(),
-              Request.Supersedes.AllKnown.INSTANCE,
-              new Precondition.Matches(Set.of("none")),
-              ConsistencyLevel.QUORUM,
-              false,
-              false,
-              TIMEOUT);
       for (SimulatedNode node : nodes) {
-        String asked = "of " + key + " through " + node.id;
-        outcomes.put(asked, new Outcome.Overloaded("no answer"));
-        node.run(
-            () ->
-                node.process().submit(write, () -> true, outcome -> outcomes.put(asked, outcome)));
+        String asked = "in the range of " + key + " through " + node.id;
+        outcomes.put(asked, new Outcome.Overloaded("no response"));
+        readFromLeader(node, key, outcome -> outcomes.put(asked, outcome));
       }
     }
     cluster.timeline().runUntil(cluster.timeline().now() + 2 * TIMEOUT.toNanos());
     return outcomes;
+  }
+
+  /** Reads a strong object that hashes to the same range as {@code key}. */
+  private static void readFromLeader(SimulatedNode node, Key key, Consumer<Outcome> then) {
+    node.submit(
+        new Request.Read(StrongScenarios.history(key), ConsistencyLevel.QUORUM, true, TIMEOUT),
+        then);
   }
 
   /**
@@ -453,24 +369,18 @@ final class Clients {
   }
 
   void checkAtRest(Key key, Siblings held) {
-    if (FieldScenes.haveOneClient(cluster.seed())) {
+    if (key.equals(LoneClient.KEY)) {
       lone.checkAtRest();
-    } else if (key.equals(FieldScenes.LIFE)) {
-      lives.checkAtRest();
-    } else if (key.equals(FieldScenes.COUNTER)) {
-      counters.checkAtRest(held);
-    } else if (CartScenes.areOf(cluster.seed())) {
+    } else if (key.equals(CartScenarios.CART)) {
       carts.checkAtRest(held);
-    } else if (key.bucket().equals(FieldScenes.BUCKET)) {
-      fields.checkAtRest(key);
-    }
-    if (key.bucket().equals("register") && held.versions().size() > 1) {
-      cluster.wrong("conditional writes left siblings of " + key + ": " + held.versions());
     }
     int writers = held.context().size();
     int starts = cluster.nodes().stream().mapToInt(SimulatedNode::starts).sum();
-    if (writers > Math.max(40, 4 * starts)) { // no client here uses more writer ids of a start
-      cluster.wrong("the context of " + key + " has grown to " + writers + " entries");
-    }
+    cluster
+        .audit()
+        .require(
+            Check.CONTEXT_SIZE,
+            writers <= Math.max(40, 4 * starts),
+            () -> "the context of " + key + " has grown to " + writers + " entries");
   }
 }

@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import java.util.Map;
@@ -12,16 +13,16 @@ import java.util.function.Consumer;
  */
 final class DecidedReplicaSets {
   private final Map<Integer, TreeMap<Integer, ReplicaSet>> decided = new TreeMap<>();
-  private final Consumer<String> wrong;
+  private final Audit audit;
   private final Consumer<ReplicaSet> onDecision;
 
   /**
    * @param ranges ranges with keys of the run
-   * @param news receives each newly decided replica set
+   * @param onDecision receives each newly decided replica set
    */
   DecidedReplicaSets(
-      int[] ranges, Ring bootstrapped, Consumer<String> wrong, Consumer<ReplicaSet> onDecision) {
-    this.wrong = wrong;
+      int[] ranges, Ring bootstrapped, Audit audit, Consumer<ReplicaSet> onDecision) {
+    this.audit = audit;
     this.onDecision = onDecision;
     for (int range : ranges) {
       ReplicaSet first = bootstrapped.replicaSetOf(range);
@@ -41,8 +42,11 @@ final class DecidedReplicaSets {
         byEpoch == null ? replicaSet : byEpoch.putIfAbsent(replicaSet.epoch(), replicaSet);
     if (before == null) {
       onDecision.accept(replicaSet);
-    } else if (!before.equals(replicaSet)) {
-      wrong.accept("two replica sets were decided for one epoch: " + before + " and " + replicaSet);
+    } else {
+      audit.require(
+          Check.ONE_REPLICA_SET,
+          before.equals(replicaSet),
+          () -> "two replica sets were decided for one epoch: " + before + " and " + replicaSet);
     }
   }
 
@@ -53,5 +57,10 @@ final class DecidedReplicaSets {
   /** Number of replica sets decided since the beginning. */
   int changes() {
     return decided.values().stream().mapToInt(byEpoch -> byEpoch.size() - 1).sum();
+  }
+
+  /** Whether a node has owned the range in any epoch. */
+  boolean hasOwned(NodeId node, int range) {
+    return decided.get(range).values().stream().anyMatch(one -> one.isOwner(node));
   }
 }

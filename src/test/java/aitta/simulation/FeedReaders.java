@@ -3,7 +3,6 @@ package aitta.simulation;
 import aitta.core.feed.Place;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListRequest;
 import aitta.core.version.ClientView;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
@@ -15,10 +14,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Readers that follow buckets. Each goes on from any cursor that it ever had, at any owner. At rest
@@ -57,7 +58,7 @@ final class FeedReaders {
 
   private final SimulatedCluster cluster;
   private final List<Key> keys;
-  private final LostChanges lost;
+
   private final SplittableRandom random;
   private final List<Reader> readers = new ArrayList<>();
   private boolean isAtRest;
@@ -66,7 +67,7 @@ final class FeedReaders {
   FeedReaders(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
     this.keys = plan.keys();
-    this.lost = new LostChanges(cluster);
+
     this.random = new SplittableRandom(~plan.seed());
     Set<String> followed = new HashSet<>();
     for (Key key : keys) {
@@ -75,9 +76,9 @@ final class FeedReaders {
         readers.add(new Reader(range, key.bucket()));
       }
     }
-    if (cluster.isStrong()) {
-      Key strong = StrongScenes.history(keys.get(0));
-      readers.add(new Reader(StrongScenes.rangeOf(strong), strong.bucket()));
+    if (cluster.has(Option.STRONG_BUCKET)) {
+      Key strong = StrongScenarios.history(keys.get(0));
+      readers.add(new Reader(StrongScenarios.rangeOf(strong), strong.bucket()));
     }
     readers.forEach(this::readLater);
   }
@@ -152,11 +153,8 @@ final class FeedReaders {
               if (reply instanceof RangeMessage.Changes changes) {
                 cluster.tell(
                     () -> reader + " at " + owner.id + ": " + cursor.place() + ", " + changes);
-                if (!isAtRest && !reader.isStrong) {
-                  changes.changes().forEach(one -> lost.told(owner, one));
-                  keysOf(reader).forEach(key -> lost.passedOver(owner, key.object()));
-                }
-                Cursor next = new Cursor(changes.at(), known(owner, cursor.known(), changes));
+
+                Cursor next = new Cursor(changes.at(), known(cursor.known(), changes));
                 if (!changes.more()) {
                   checkIsNew(owner, reader, next);
                 }
@@ -175,17 +173,23 @@ final class FeedReaders {
    */
   private void checkIsNew(SimulatedNode owner, Reader reader, Cursor cursor) {
     for (Key key : keysOf(reader)) {
-      if (cluster.ownersOf(key).size() <= 3
-          && cluster.ledger().mustBeListed(key, owner.process().startedNanos())
-          && !cursor.known().containsKey(key)) {
-        cluster.wrong(owner.id + " has nothing more for a " + reader + " who lacks " + key);
+      if (cluster.ledger().mustBeListed(key, owner.process().startedNanos())) {
+        cluster
+            .audit()
+            .require(
+                Check.FEED_CAUGHT_UP,
+                cursor.known().containsKey(key)
+                    || cluster
+                        .audit()
+                        .exempts(Exemption.FEED_OF_MANY_OWNERS, cluster.ownersOf(key).size() > 3),
+                () -> owner.id + " has nothing more for a " + reader + " that lacks " + key);
       }
     }
   }
 
   private List<Key> keysOf(Reader reader) {
     return keys.stream()
-        .filter(key -> !key.isPart() && key.bucket().equals(reader.bucket))
+        .filter(key -> key.bucket().equals(reader.bucket))
         .filter(key -> key.range(SimulatedCluster.RANGES) == reader.range)
         .toList();
   }
@@ -195,7 +199,7 @@ final class FeedReaders {
   }
 
   private static Map<Key, ListEntry> known(
-      SimulatedNode owner, Map<Key, ListEntry> before, RangeMessage.Changes changes) {
+      Map<Key, ListEntry> before, RangeMessage.Changes changes) {
     Map<Key, ListEntry> known = new TreeMap<>(before);
     for (RangeMessage.Changed changed : changes.changes()) {
       Key key = changed.key();
@@ -208,28 +212,9 @@ final class FeedReaders {
       known.put(key, changed.entry());
       if (changed.isDeleted()) {
         known.remove(key);
-      } else if (changed.entry().kind() != null
-          && !SimulatedCluster.isStrong(key.bucket())) { // its fields have to be read again
-        Siblings object = owner.process().state().held(key);
-        owner
-            .process()
-            .state()
-            .parts(key)
-            .forEach((part, held) -> readField(owner, part, held.withObject(object), known));
       }
     }
     return known;
-  }
-
-  private static void readField(
-      SimulatedNode owner, Key part, Siblings held, Map<Key, ListEntry> known) {
-    ClientView view =
-        ClientView.of(held, isLatest(part.bucket()), owner.clock.millis()); // as an owner tells it
-    if (view instanceof ClientView.One one) {
-      known.put(part, ListEntry.of("", List.of(one.version()), ListRequest.Show.META));
-    } else if (view instanceof ClientView.Several several) {
-      known.put(part, ListEntry.of("", several.versions(), ListRequest.Show.META));
-    }
   }
 
   // Checks
@@ -244,79 +229,57 @@ final class FeedReaders {
         checkIsWhole(owner, reader, all);
         for (Cursor saved : reader.saved) {
           Map<Key, List<Dot>> known = readAll(owner, reader, saved);
-          Map<Key, List<Dot>> told = new TreeMap<>(all);
-          for (Key key : List.copyOf(known.keySet())) {
-            if (!reader.isStrong && known.get(key).stream().anyMatch(dot -> lost.has(key, dot))) {
-              known.remove(key);
-              told.remove(key);
-            }
-          }
-          told.keySet()
-              .removeIf(key -> !known.containsKey(key) && lost.hasEndOf(key, saved.known()));
-          for (Key key : keysOf(reader)) { // the reader may have been told of a delete
-            if (cluster.ledger().mayBeLost(key).stream()
-                .anyMatch(dot -> lost.isUnknown(key, dot))) {
-              known.remove(key);
-              told.remove(key);
-            }
-            for (Key field : partlyExpired(owner, key)) {
-              known.remove(field);
-              told.remove(field);
-            }
-            if (told.containsKey(key) && isEarlierSum(owner, key, known.get(key))) {
-              known.put(key, told.get(key));
-            }
-          }
-          boolean hasEnded = // a time to live, between the two reads
-              reader.isStrong && known.equals(readAll(owner, reader, Cursor.BEGINNING));
-          if (!known.equals(told) && !hasEnded) {
-            String who = reader.isStrong ? "the leader" : owner.id.toString();
-            cluster.wrong(
-                reader + " knows " + known + " from " + saved + " on, " + who + " has " + all);
-          }
+          // A strong object may expire between the two reads.
+          boolean isComplete =
+              known.equals(all)
+                  || (reader.isStrong
+                      ? known.equals(readAll(owner, reader, Cursor.BEGINNING))
+                      : differsByLostVersions(known, all));
+          cluster
+              .audit()
+              .require(
+                  Check.FEED_COMPLETE,
+                  isComplete,
+                  () ->
+                      "%s knows %s from %s on, but %s has %s"
+                          .formatted(
+                              reader,
+                              known,
+                              saved,
+                              reader.isStrong ? "the leader" : owner.id,
+                              all));
         }
       }
     }
   }
 
   /**
-   * Fields of which one version has expired, and another one lives on. That is announced when the
-   * store writes it down, which runs that wait for collections demand.
+   * Whether each key that a reader knows differently has a lost version that the feed may have
+   * delivered.
    */
-  private static List<Key> partlyExpired(SimulatedNode owner, Key key) {
-    Siblings object = owner.process().state().held(key);
-    long now = owner.clock.millis();
-    List<Key> fields = new ArrayList<>();
-    owner
-        .process()
-        .state()
-        .parts(key)
-        .forEach(
-            (part, held) -> {
-              Siblings field = held.withObject(object);
-              int left = field.shown(now).versions().size();
-              if (field.hasLive(now) && left < field.shown(0).versions().size()) {
-                fields.add(part);
-              }
+  private boolean differsByLostVersions(Map<Key, List<Dot>> known, Map<Key, List<Dot>> all) {
+    return Stream.concat(known.keySet().stream(), all.keySet().stream())
+        .distinct()
+        .filter(key -> !Objects.equals(known.get(key), all.get(key)))
+        .allMatch(
+            key -> {
+              // A reader does not keep the tombstones that it has received.
+              Stream<Dot> delivered =
+                  Stream.concat(
+                      known.getOrDefault(key, List.of()).stream(),
+                      cluster.ledger().tombstones(key).stream());
+              return cluster
+                  .audit()
+                  .exempts(
+                      Exemption.FEED_OF_LOST_VERSION, delivered.anyMatch(dot -> isLost(key, dot)));
             });
-    return fields;
   }
 
-  /**
-   * Whether a reader knows the sum of just the versions that an owner has, from before one of them
-   * expired. It has missed no change then: an expiry is none.
-   */
-  private static boolean isEarlierSum(SimulatedNode owner, Key key, List<Dot> known) {
-    Siblings held = owner.process().state().held(key);
-    return held.isNumber()
-        && held.shown(0).versions().stream()
-            .map(version -> version.expiresAtMillis())
-            .filter(end -> end != 0 && end <= owner.clock.millis())
-            .map(end -> ClientView.of(held, isLatest(key.bucket()), end - 1))
-            .anyMatch(
-                view ->
-                    view instanceof ClientView.One one
-                        && List.of(one.version().dot()).equals(known));
+  private boolean isLost(Key key, Dot dot) {
+    return cluster.lostDisks().copiesOf(key, dot) > 0
+        && !cluster.ledger().isCollected(key, dot)
+        && cluster.ownersOf(key).stream()
+            .noneMatch(owner -> owner.process().state().held(key).context().covers(dot));
   }
 
   /**
@@ -331,7 +294,7 @@ final class FeedReaders {
         return;
       }
     }
-    cluster.wrong("nobody answers a " + reader);
+    cluster.audit().fail(Check.FEED_PROGRESS, "no owner responds to a " + reader);
   }
 
   /** Asks owners, and says whether one has answered. */
@@ -352,8 +315,13 @@ final class FeedReaders {
     copy.cursor = from;
     Cursor before = null;
     for (int i = 0; before == null || !copy.cursor.place().equals(before.place()); i++) {
+      cluster
+          .audit()
+          .require(
+              Check.FEED_PROGRESS,
+              i < MAX_ANSWERS,
+              () -> reader + " does not reach the end at " + owner.id + ", from " + from);
       if (i == MAX_ANSWERS) {
-        cluster.wrong(reader + " comes to no end at " + owner.id + ", from " + from);
         return Map.of();
       }
       before = copy.cursor;
@@ -393,10 +361,13 @@ final class FeedReaders {
       boolean isLive =
           ClientView.of(held, isLatest(reader.bucket), latestMillis(reader))
               != ClientView.Nothing.INSTANCE;
-      boolean hasFields = !owner.process().state().parts(key).isEmpty(); // told in their place
-      if (isLive && !known.containsKey(key) && !hasFields) {
-        cluster.wrong(reader + " is not told of " + key + " by " + owner.id);
-      }
+
+      cluster
+          .audit()
+          .require(
+              Check.FEED_COMPLETE,
+              !isLive || known.containsKey(key),
+              () -> reader + " does not receive " + key + " from " + owner.id);
     }
   }
 
@@ -412,9 +383,12 @@ final class FeedReaders {
             ChangeEntries.wrong(
                 owner.process().state().disk(),
                 owner.process().state().statistics().tableOf(reader.range, owner.id));
-        if (!wrong.isEmpty()) {
-          cluster.wrong("range " + reader.range + " of " + owner.id + ": " + wrong);
-        }
+        cluster
+            .audit()
+            .require(
+                Check.FEED_INDEX,
+                wrong.isEmpty(),
+                () -> "range " + reader.range + " of " + owner.id + ": " + wrong);
       }
     }
     return null;

@@ -77,7 +77,7 @@ final class JobClients {
 
   JobClients(SimulatedCluster cluster, Key beside) {
     this.cluster = cluster;
-    this.list = StrongScenes.jobs(beside);
+    this.list = StrongScenarios.jobs(beside);
   }
 
   void act(SimulatedNode node, SplittableRandom random) {
@@ -146,9 +146,12 @@ final class JobClients {
   private void taken(Worker worker, Turn turn, Outcome outcome) {
     String job = outcome instanceof Outcome.CommandsDone done ? jobIn(done) : null;
     cluster.tell(() -> "  " + worker + ": " + (job == null ? outcome : job));
-    if (!worker.isWaiting || turn.number() != worker.turn) {
-      cluster.wrong(worker + " was answered twice");
-    }
+    cluster
+        .audit()
+        .require(
+            Check.ONE_RESPONSE,
+            worker.isWaiting && turn.number() == worker.turn,
+            () -> worker + " was answered twice");
     worker.isWaiting = false;
     if (job == null || worker.isGone) {
       return; // something may have been taken for it
@@ -156,9 +159,12 @@ final class JobClients {
     answered.add(turn);
     if (!job.equals(NOTHING)) {
       Worker other = given.put(job, worker);
-      if (other != null || refused.contains(job)) {
-        cluster.wrong(job + " was given to " + worker + (other == null ? "" : " and " + other));
-      }
+      cluster
+          .audit()
+          .require(
+              Check.JOB_DELIVERY,
+              other == null && !refused.contains(job),
+              () -> job + " was given to " + worker + (other == null ? "" : " and " + other));
       await(worker, 0);
     }
   }
@@ -190,11 +196,12 @@ final class JobClients {
     Set<String> left = left();
     Worker idle =
         workers.stream().filter(one -> one.isAlive() && one.isWaiting).findAny().orElse(null);
-    if (idle != null && !left.isEmpty()) {
-      String waits = idle + " waits, although there are " + left;
-      if (hasBegunLast) {
-        cluster.wrong(waits);
-      }
+    boolean isStuck = idle != null && !left.isEmpty();
+    String waits = idle + " waits, although there are " + left;
+    if (hasBegunLast) {
+      cluster.audit().require(Check.JOB_WAKEUP, !isStuck, () -> waits);
+    }
+    if (isStuck) {
       return waits;
     }
     if (!hasBegunLast) {
@@ -218,8 +225,8 @@ final class JobClients {
   }
 
   private Set<String> left() {
-    SimulatedNode owner = cluster.ownersOf(StrongScenes.rangeOf(list)).get(0);
-    LogRows rows = new LogRows(owner.process().state().disk(), StrongScenes.rangeOf(list));
+    SimulatedNode owner = cluster.ownersOf(StrongScenarios.rangeOf(list)).get(0);
+    LogRows rows = new LogRows(owner.process().state().disk(), StrongScenarios.rangeOf(list));
     Elements jobs = new ObjectStore(new Transaction(rows, 1L << 40, 0)).list(list);
     Set<String> left = new LinkedHashSet<>();
     for (long i = 0; i < jobs.count(); i++) {
@@ -234,10 +241,16 @@ final class JobClients {
       boolean isGiven = given.containsKey(job);
       Set<Turn> turns = taken.getOrDefault(job, Set.of());
       boolean isOfNobody = turns.stream().allMatch(answered::contains);
-      if (isGiven == left.contains(job) && (isGiven || isOfNobody)) {
-        cluster.wrong(
-            job + (isGiven ? " was given, and is there again" : " is lost, taken for " + turns));
-      }
+      cluster
+          .audit()
+          .require(
+              Check.JOB_DELIVERY,
+              isGiven != left.contains(job) || !isGiven && !isOfNobody,
+              () ->
+                  job
+                      + (isGiven
+                          ? " was given, and is there again"
+                          : " is lost, taken for " + turns));
     }
   }
 }

@@ -7,6 +7,7 @@ import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -83,15 +84,24 @@ final class ListingClients {
   private void checkDeleted(SimulatedNode node, String bucket, long began) {
     cluster.tell(() -> node.id + " has deleted all keys of " + bucket);
     for (Key key : keys) {
-      if (key.bucket().equals(bucket) && cluster.isWhole()) {
-        cluster.ownersOf(key).stream()
-            .map(owner -> owner.process().state().held(key))
-            .reduce(Siblings.EMPTY, Siblings::join)
-            .versions()
-            .stream()
-            .filter(version -> !version.deleted())
-            .filter(version -> cluster.ledger().wasSure(key, version.dot(), began))
-            .forEach(left -> cluster.wrong("a deletion of all keys left " + left + " of " + key));
+      if (key.bucket().equals(bucket)) {
+        List<SimulatedNode> owners = cluster.ownersOf(key);
+        List<Version> left =
+            owners.stream()
+                .filter(SimulatedNode::isUp)
+                .map(owner -> owner.process().state().held(key))
+                .reduce(Siblings.EMPTY, Siblings::join)
+                .versions()
+                .stream()
+                .filter(version -> !version.deleted())
+                .filter(version -> cluster.ledger().wasSure(key, version.dot(), began))
+                .toList();
+        cluster
+            .audit()
+            .require(
+                Check.DELETE_ALL,
+                left.isEmpty(),
+                () -> "a deletion of all keys left " + left + " of " + key);
       }
     }
   }
@@ -108,27 +118,33 @@ final class ListingClients {
             1 << 20,
             false,
             TIMEOUT,
-            cluster.flaw().asked(r));
+            cluster.bug().asked(r));
     SimulatedProcess process = node.process();
-    node.run(
-        () ->
-            process.list(
-                all,
-                outcome -> {
-                  if (isQuorum || cluster.isWhole()) {
-                    check(node, bucket, before, outcome);
-                  }
-                }));
+    node.run(() -> process.list(all, outcome -> check(node, bucket, before, isQuorum, outcome)));
   }
 
-  private void check(SimulatedNode node, String bucket, long before, ListOutcome outcome) {
+  private void check(
+      SimulatedNode node, String bucket, long before, boolean isQuorum, ListOutcome outcome) {
     if (outcome instanceof ListOutcome.Page page) {
       List<String> names = page.entries().stream().map(ListEntry::name).toList();
       cluster.tell(() -> node.id + " lists " + names.size() + " keys");
       for (Key key : keys) {
         boolean listed = names.contains(bucket + '\0' + key.encodedName());
-        if (key.bucket().equals(bucket) && !listed && cluster.ledger().mustBeListed(key, before)) {
-          cluster.wrong(node.id + " does not list " + key);
+        if (key.bucket().equals(bucket) && cluster.ledger().mustBeListed(key, before)) {
+          boolean isPartitioned =
+              cluster.ownersOf(key).stream()
+                  .anyMatch(
+                      owner ->
+                          !cluster.isReachable(node, owner) || !node.believesReachable(owner.id));
+          cluster
+              .audit()
+              .require(
+                  Check.LISTING,
+                  listed
+                      || cluster
+                          .audit()
+                          .exempts(Exemption.PARTITIONED_LISTING, !isQuorum && isPartitioned),
+                  () -> node.id + " does not list " + key);
         }
       }
     }

@@ -69,7 +69,7 @@ final class ListingParts {
             Listings.create(
                 shared,
                 this::routes,
-                () -> cluster.flaw().knowsWhoLacks() ? reports.lacking(node.view()) : Map.of(),
+                () -> cluster.bug().knowsWhoLacks() ? reports.lacking(node.view()) : Map.of(),
                 bucket -> Spread.APART,
                 new Leaders(SimulatedCluster.RANGES),
                 this::submit));
@@ -77,7 +77,7 @@ final class ListingParts {
         new Deletions(
             request ->
                 ListingParts.<ListOutcome>outcome(done -> list(request, done))
-                    .thenApply(cluster.flaw()::page),
+                    .thenApply(cluster.bug()::page),
             this::submit,
             bucket -> BucketProperties.DEFAULT,
             node.clock::nanos,
@@ -134,7 +134,7 @@ final class ListingParts {
   }
 
   private void report() {
-    if (cluster.flaw().knowsWhoLacks()) {
+    if (cluster.bug().knowsWhoLacks()) {
       Set<NodeId> hinted = reports.hinted(node.view()).keySet();
       parts.repairs().tell(new RepairScheduler.CompareReturned(hinted));
     }

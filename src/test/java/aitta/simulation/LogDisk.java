@@ -43,7 +43,7 @@ final class LogDisk implements RowStore {
   private final Faults faults;
 
   /**
-   * @param recordsDamage false for a flaw: a table that replaces another one is not put on disk
+   * @param recordsDamage false for a bug: a table that replaces another one is not put on disk
    */
   LogDisk(OpenDisk disk, boolean recordsDamage) {
     this.recordsDamage = recordsDamage;

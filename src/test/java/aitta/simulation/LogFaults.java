@@ -45,9 +45,9 @@ final class LogFaults {
   /**
    * Damages a block of a log's table. Often the node crashes while it replaces that.
    *
-   * @param isOfScene whether the plan has the crash, and wants a block that a start does not read
+   * @param isScripted whether the plan has the crash, and wants a block that a start does not read
    */
-  void damage(SimulatedNode node, int range, boolean isOfScene, SplittableRandom random) {
+  void damage(SimulatedNode node, int range, boolean isScripted, SplittableRandom random) {
     if (!node.isUp() || !isSound(range)) {
       return;
     }
@@ -57,19 +57,19 @@ final class LogFaults {
       return;
     }
     disk.flush(); // rows in memory take no damage
-    int block = isOfScene ? BLOCKS.size() - 1 : random.nextInt(BLOCKS.size());
+    int block = isScripted ? BLOCKS.size() - 1 : random.nextInt(BLOCKS.size());
     cluster.tell(() -> "block " + block + " of " + table + " is damaged at " + node.id);
     damagedRange = range;
     LogDisk.Faults faults = node.disk().logFaults;
     faults.damaged.put(table, BLOCKS.get(block));
-    int[] crashes = {isOfScene ? 0 : random.nextInt(4)};
+    int[] crashes = {isScripted ? 0 : random.nextInt(4)};
     faults.atStep =
         () -> {
           if (crashes[0]-- > 0 && random.nextInt(4) > 0) {
             crashSoon(node, random);
           }
         };
-    if (!isOfScene && random.nextInt(3) == 0) {
+    if (!isScripted && random.nextInt(3) == 0) {
       crashSoon(node, random); // a start reads what else nobody does
     }
   }
@@ -154,7 +154,8 @@ final class LogFaults {
       if (onlyCopies.stream().anyMatch(table -> lacksEvents(node, table))) {
         crash.accept(node, 0L); // a salvage gives up what damage has kept from being replayed
       } else {
-        node.process().acceptLostLogs();
+        node.process()
+            .acceptLostLogs(range -> onlyCopies.stream().anyMatch(table -> table.range() == range));
       }
     }
   }

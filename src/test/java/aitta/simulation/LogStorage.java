@@ -45,7 +45,7 @@ final class LogStorage {
     this.disk = disk;
     this.directory = disk.disk();
     this.dropped = dropped;
-    this.hasFaults = cluster.seed() >= Plan.FIRST_SEED_WITH_LOG_FAULTS;
+    this.hasFaults = cluster.has(Option.RAFT_STORAGE_FAULTS);
     // Damage goes with its table; one that gets the same name after a crash has none.
     directory.logFaults.damaged.keySet().retainAll(directory.flushed.keySet());
   }
@@ -99,8 +99,11 @@ final class LogStorage {
         throw e;
       } catch (RuntimeException e) {
         if (!disk.isClosed()) {
-          cluster.wrong(
-              "a log of " + node.id + " has failed: " + e + " at " + e.getStackTrace()[0]);
+          cluster
+              .audit()
+              .fail(
+                  Check.NO_ACTOR_FAILURE,
+                  "a log of " + node.id + " has failed: " + e + " at " + e.getStackTrace()[0]);
         }
         throw e;
       }
@@ -122,9 +125,11 @@ final class LogStorage {
                   .boxed()
                   .collect(Collectors.toSet());
     }
-    long loss = cluster.flaw().keepsNumberOfLoss() ? directory.loss : cluster.timeline().now();
+
     LostLogs lost =
-        cluster.flaw().lostLogs(new LostLogs(directory.lostLogs, loss, this::store, this::replace));
+        cluster
+            .bug()
+            .lostLogs(new LostLogs(directory.lostLogs, directory.loss, this::store, this::replace));
     if (hasFaults) {
       keepLater(lost);
     }
@@ -163,7 +168,7 @@ final class LogStorage {
       throw new UncheckedIOException(new IOException("no room"));
     }
     disk.flush();
-    if (cluster.flaw().recordsDamage() || directory.lostLogs.containsAll(ranges)) {
+    if (cluster.bug().recordsDamage() || directory.lostLogs.containsAll(ranges)) {
       directory.lostLogs = ranges;
       directory.loss = loss;
     }

@@ -1,152 +1,172 @@
 package aitta.simulation;
 
-import java.lang.management.ManagementFactory;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs many schedules and prints those that fail. */
+/** The command line of the simulation. It exits with status 1 if a run has a finding. */
 public final class LongRun {
-  private static final int MAX_SHRUNK = 20;
+  private static final String USAGE =
+      """
+      usage: LongRun COMMAND [--OPTION VALUE]...
+        search            run new seeds; each scenario gets the same time
+        vary              run variations of the regression seeds
+        replay SCHEDULE   print the trace of one run, for example amnesia:4711
+        shrink SCHEDULE   print the trace of the smallest plan that fails the same check
+      options:
+        --minutes N       duration of search and vary (default 1)
+        --seed N          first seed, or number of the first variation (default 1)
+        --threads N       default 1
+        --scenarios A,B   default all
+        --bug NAME        plant a bug; a search stops when the bug's check fails
+      """;
+  private static final Set<String> OPTIONS =
+      Set.of("--minutes", "--seed", "--threads", "--scenarios", "--bug");
 
-  /** Distance of the seeds: those of one theme mostly follow at the same distance. */
-  private static final long STEP = Long.getLong("aitta.simulation.step", 1);
+  private final Map<String, String> options = new HashMap<>();
+  private final PlantedBug planted; // null for none
+  private final Supplier<BugHooks> bug;
+  private volatile boolean isCaught;
 
-  /** First seeds of the themes that take turns: all, unless some are named, in millions. */
-  private static final List<Long> THEMES =
-      Optional.ofNullable(System.getProperty("aitta.simulation.themes"))
-          .map(some -> Stream.of(some.split(",")).map(one -> Long.parseLong(one) * 1_000_000))
-          .map(Stream::toList)
-          .orElse(Plan.FIRST_SEEDS);
-
-  private final LongFunction<Schedule> schedules;
-  private final ThemeTurns turns; // null unless themes take turns
-  private final boolean shrinks;
-  private final long count;
-  private final boolean tell;
-  private final AtomicLong next = new AtomicLong();
-  private final AtomicInteger done = new AtomicInteger();
-  private final AtomicInteger failures = new AtomicInteger();
-  private final long started = System.nanoTime();
-
-  private LongRun(
-      LongFunction<Schedule> schedules,
-      ThemeTurns turns,
-      boolean shrinks,
-      long count,
-      boolean tell) {
-    this.schedules = schedules;
-    this.turns = turns;
-    this.shrinks = shrinks;
-    this.count = count;
-    this.tell = tell;
+  private LongRun(List<String> arguments) {
+    for (int i = 0; i < arguments.size(); i += 2) {
+      if (!OPTIONS.contains(arguments.get(i)) || i + 1 == arguments.size()) {
+        throw new IllegalArgumentException(
+            "unknown option or missing value: " + arguments.get(i) + "\n" + USAGE);
+      }
+      options.put(arguments.get(i), arguments.get(i + 1));
+    }
+    planted =
+        options.containsKey("--bug") ? Names.parse(PlantedBug.class, options.get("--bug")) : null;
+    bug = planted == null ? BugHooks.NONE : planted;
   }
 
-  /**
-   * @param args first {@link Schedule}, number of them, number of threads; any fourth argument
-   *     prints the whole trace of each run, unshrunk. With {@code all} before them, the first is a
-   *     number that counts from each of {@link #THEMES}, which get the same time; with {@code
-   *     near}, it is that of a variation of each {@link Finding} in turns, and {@code 0/1/1} varies
-   *     each twice more. Then findings are neither shrunk nor end the run.
-   */
   public static void main(String[] args) throws InterruptedException {
-    boolean isSearch = args[0].equals("all") || args[0].equals("near");
-    List<String> rest = List.of(args).subList(isSearch ? 1 : 0, args.length);
     LogSilencer.logs();
-    Schedule first = Schedule.parse(rest.get(0));
-    ThemeTurns turns = args[0].equals("all") ? new ThemeTurns(THEMES, first.seed(), STEP) : null;
-    LongFunction<Schedule> schedules =
-        switch (args[0]) {
-          case "all" -> number -> turns.next();
-          case "near" -> nearFindings(first);
-          default -> number -> new Schedule(first.seed() + number * STEP, first.variations());
-        };
-    boolean tell = rest.size() > 3;
-    LongRun run =
-        new LongRun(schedules, turns, !isSearch && !tell, Long.parseLong(rest.get(1)), tell);
-    Thread[] threads = new Thread[Integer.parseInt(rest.get(2))];
-    for (int i = 0; i < threads.length; i++) {
-      threads[i] = new Thread(run::work);
-      threads[i].start();
+    List<String> all = List.of(args);
+    String command = args.length == 0 ? "" : args[0];
+    boolean isClean;
+    if (command.equals("search") || command.equals("vary")) {
+      LongRun run = new LongRun(all.subList(1, args.length));
+      isClean = command.equals("search") ? run.search() : run.vary();
+    } else if (args.length > 1 && (command.equals("replay") || command.equals("shrink"))) {
+      isClean =
+          new LongRun(all.subList(2, args.length))
+              .replay(Schedule.parse(args[1]), command.equals("shrink"));
+    } else {
+      System.err.print(USAGE);
+      isClean = false;
     }
+    System.exit(isClean ? 0 : 1);
+  }
+
+  private boolean replay(Schedule schedule, boolean shrinks) {
+    Plan plan = schedule.plan();
+    try (World world = new World()) {
+      Simulation.Result result = Simulation.run(world, plan, bug);
+      if (shrinks && !result.findings().isEmpty()) {
+        result = Shrinker.shrink(world, bug, result);
+      }
+      System.out.println(result.describe() + "\n" + result.statistics());
+      return result.findings().isEmpty();
+    }
+  }
+
+  private boolean search() throws InterruptedException {
+    long first = number("--seed");
+    return runAll(scenarios(), (scenario, index) -> scenario.inSeries(first, index));
+  }
+
+  private boolean vary() throws InterruptedException {
+    long first = number("--seed");
+    List<Scenario> selected = scenarios();
+    Map<Scenario, List<Schedule>> seeds =
+        RegressionSeed.all().stream()
+            .map(RegressionSeed::schedule)
+            .filter(one -> selected.contains(one.scenario()))
+            .collect(Collectors.groupingBy(Schedule::scenario));
+    if (seeds.isEmpty()) {
+      throw new IllegalArgumentException(
+          "there is no regression seed of " + Names.of(selected) + "; use search instead");
+    }
+    return runAll(
+        seeds.keySet(),
+        (scenario, index) -> {
+          List<Schedule> own = seeds.get(scenario);
+          return own.get((int) (index % own.size())).varied(first + index / own.size());
+        });
+  }
+
+  private List<Scenario> scenarios() {
+    String names = options.get("--scenarios");
+    return names == null
+        ? List.of(Scenario.values())
+        : Stream.of(names.split(",")).map(name -> Names.parse(Scenario.class, name)).toList();
+  }
+
+  private long number(String option) {
+    return Long.parseLong(options.getOrDefault(option, "1"));
+  }
+
+  private boolean runAll(
+      Collection<Scenario> scenarios, BiFunction<Scenario, Long, Schedule> series)
+      throws InterruptedException {
+    long deadline =
+        System.nanoTime()
+            + (long) (Double.parseDouble(options.getOrDefault("--minutes", "1")) * 60e9);
+    Tally tally = new Tally(scenarios);
+    List<Thread> threads =
+        Stream.generate(() -> new Thread(() -> work(tally, series, deadline)))
+            .limit(number("--threads"))
+            .toList();
+    threads.forEach(Thread::start);
     for (Thread thread : threads) {
       thread.join();
     }
-    System.out.printf(
-        "%d schedules, %d of them wrong, %.1f s%n",
-        run.done.get(), run.failures.get(), run.seconds());
-    if (turns != null) {
-      System.out.println(turns);
+    if (!isCaught) {
+      tally.print(System.out);
     }
+    return tally.failedRuns() == 0;
   }
 
-  private void work() {
+  private void work(Tally tally, BiFunction<Scenario, Long, Schedule> series, long deadline) {
     World world = new World();
-    long number = next.getAndIncrement();
-    while (number < count && (!shrinks || failures.get() < MAX_SHRUNK)) {
-      Schedule schedule = schedules.apply(number);
+    while (!isCaught && System.nanoTime() - deadline < 0) {
+      Schedule schedule = tally.next(series);
       long begun = System.nanoTime();
+      Audit audit = null;
       try {
-        run(world, schedule);
+        Simulation.Result result = Simulation.run(world, schedule.plan(), bug);
+        audit = result.audit();
+        report(schedule, result);
       } catch (RuntimeException | AssertionError e) {
-        failures.incrementAndGet();
-        System.out.println(schedule + ": threw " + e);
+        System.out.println(schedule + " threw " + e);
         e.printStackTrace();
-        world.close(); // it may hold what the run has left
+        world.close(); // The failed run may have left actors or timers behind.
         world = new World();
       }
-      if (turns != null) {
-        turns.took(schedule, System.nanoTime() - begun);
-      }
-      report(done.incrementAndGet());
-      number = next.getAndIncrement();
+      tally.add(schedule, audit, System.nanoTime() - begun);
     }
     world.close();
   }
 
-  private static LongFunction<Schedule> nearFindings(Schedule first) {
-    List<Schedule> found =
-        Finding.all().stream()
-            .map(Finding::schedule)
-            .filter(one -> THEMES.contains(ThemeTurns.themeOf(one.seed())))
-            .toList();
-    return number -> {
-      Schedule near = found.get((int) (number % found.size()));
-      near = near.varied(first.seed() + number / found.size());
-      for (long further : first.variations()) {
-        near = near.varied(further);
-      }
-      return near;
-    };
-  }
-
-  private void run(World world, Schedule schedule) {
-    Simulation.Result result = Simulation.run(world, schedule.plan(), Flaw.NONE);
-    if (result.isWrong()) {
-      failures.incrementAndGet();
-      System.out.println(schedule + ": " + result.wrong().get(0));
-      if (shrinks) {
-        System.out.println(Shrinker.shrink(world, Flaw.NONE, result).describe() + "\n");
+  /** Prints the first finding of each check. */
+  private void report(Schedule schedule, Simulation.Result result) {
+    Set<Check> printed = EnumSet.noneOf(Check.class);
+    for (Finding finding : result.findings()) {
+      if (printed.add(finding.check())) {
+        System.out.println(schedule + " " + finding);
       }
     }
-    if (tell) {
-      result.trace().forEach(System.out::println);
-      System.out.println(result.statistics());
+    if (planted != null && result.hasFailed(planted.check)) {
+      isCaught = true;
     }
-  }
-
-  private void report(int runs) {
-    if (runs % Math.max(100, Math.min(10_000, count / 10)) == 0) {
-      System.out.printf(
-          "%d schedules, %.1f s, CPU time of this thread %.1f s%n",
-          runs, seconds(), ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9);
-    }
-  }
-
-  private double seconds() {
-    return (System.nanoTime() - started) / 1e9;
   }
 }

@@ -9,7 +9,7 @@ import aitta.server.peer.PeerMessage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Answers questions to a node like production, changed by the run's {@link Flaw}. */
+/** Answers questions to a node like production, changed by the run's {@link BugHooks}. */
 final class NodeAnswers implements LocalHandlers {
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
@@ -41,10 +41,8 @@ final class NodeAnswers implements LocalHandlers {
 
   /** The ledger hears of it all the same: it may still come as a hint. */
   private boolean isLostVersion(PeerMessage.Question question) {
-    return question instanceof PeerMessage.OfLeader led
-        ? isLostVersion(led.question())
-        : question instanceof PeerMessage.Store
-            && cluster.timeline().now() < node.losesVersionsUntil;
+    return question instanceof PeerMessage.Store
+        && cluster.timeline().now() < node.losesVersionsUntil;
   }
 
   private boolean isLost(PeerMessage.Question question) {
@@ -63,8 +61,8 @@ final class NodeAnswers implements LocalHandlers {
     if (dead.getAsBoolean() || isLost(asked)) {
       return;
     }
-    cluster.asked(node.id, from, asked);
-    PeerMessage.Question question = cluster.flaw().question(node, from, asked, replied);
+    cluster.asked(node, asked);
+    PeerMessage.Question question = cluster.bug().question(node, from, asked, replied);
     if (question != null && !isLostVersion(question)) {
       all.answer(
           from,
@@ -73,7 +71,7 @@ final class NodeAnswers implements LocalHandlers {
           answer -> {
             if (!dead.getAsBoolean()) {
               cluster.answered(node, from, question, answer);
-              replied.accept(cluster.flaw().reply(node, from, question, answer));
+              replied.accept(cluster.bug().reply(node, from, question, answer));
             }
           });
     }

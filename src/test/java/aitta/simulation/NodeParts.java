@@ -16,7 +16,6 @@ import aitta.server.coordinator.CoordinatorContext;
 import aitta.server.coordinator.CoordinatorStatistics;
 import aitta.server.coordinator.Coordinators;
 import aitta.server.coordinator.Leaders;
-import aitta.server.coordinator.LedWrites;
 import aitta.server.coordinator.PeerHealth;
 import aitta.server.coordinator.ReadMemory;
 import aitta.server.coordinator.WaitingClients;
@@ -94,7 +93,7 @@ final class NodeParts {
   private RangeLogs logs;
   private ActorRef<HintStore.Command> hints;
   private ActorRef<Coordinators.Command> coordinators;
-  private ActorRef<Coordinators.Command> ofFields; // the same, but for a flaw
+
   private ActorRef<WaitingClients.Command> waiting;
   private ActorRef<RepairScheduler.Command> repairs;
   private ActorRef<ReplicaSupervisor.Command> replicaSupervisor; // null if no range ever moves
@@ -122,7 +121,7 @@ final class NodeParts {
     this.local =
         new ReplicaRouter(
             owners, new MemoryReads(rowCache, node.clock), message -> hints.tell(message));
-    this.localReplicas = cluster.flaw().replicas(local);
+    this.localReplicas = cluster.bug().replicas(local);
   }
 
   /**
@@ -145,10 +144,7 @@ final class NodeParts {
     hints = part(context, HintStore.create(hintSetup(), () -> List.of(HintStore.TABLE)));
     CoordinatorContext coordination = coordination();
     coordinators = part(context, Coordinators.create(coordination, 1000));
-    ofFields =
-        cluster.flaw().fieldsTakeTurnsAlone()
-            ? part(context, Coordinators.create(coordination, 1000))
-            : coordinators;
+
     waiting = part(context, WaitingClients.create(coordination, coordinators::tell));
     startHealing(context);
     if (cluster.isMoving()) {
@@ -174,7 +170,7 @@ final class NodeParts {
         new ServedTransfers(
             () -> Long.MAX_VALUE, node.clock::nanos, (wait, answer) -> answer.run()),
         () -> {},
-        approve -> cluster.flaw().savesDeletesFirst() && cluster.needs(node, approve));
+        approve -> cluster.bug().savesDeletesFirst() && cluster.needs(node, approve));
   }
 
   private <T> ActorRef<T> part(ActorContext<Nothing> context, Behavior<T> behavior) {
@@ -186,7 +182,9 @@ final class NodeParts {
   /** Reports a failed part. Production would restart it; here a failure is a bug. */
   private Behavior<Nothing> failed(Throwable cause) {
     if (!disk.isClosed()) {
-      cluster.wrong("a part of " + node.id + " has failed: " + cause);
+      cluster
+          .audit()
+          .fail(Check.NO_ACTOR_FAILURE, "a part of " + node.id + " has failed: " + cause);
     }
     return Behaviors.same();
   }
@@ -196,12 +194,12 @@ final class NodeParts {
   }
 
   private RandomGenerator random() {
-    return cluster.flaw().random(node, random.split());
+    return cluster.bug().random(node, random.split());
   }
 
   private ReplicaSetup sharedByReplicas() {
     return new ReplicaSetup(
-        new LocalDisk(cluster.flaw().store(disk), budget, () -> false, dropped::drop),
+        new LocalDisk(cluster.bug().store(disk), budget, () -> false, dropped::drop),
         new ReplicaSetup.Directory(disk.disk().incarnation, () -> disk.disk().isCopied),
         node.clock,
         random(),
@@ -223,7 +221,7 @@ final class NodeParts {
       List<TableId> kept = tablesOf(replicaSet);
       if (replicaSet.isOwner(node.id) || !kept.isEmpty()) {
         List<TableId> first = List.of(TableId.inEpoch(range, replicaSet.epoch()));
-        boolean fresh = cluster.flaw().fresh(isFresh && replicaSet.epoch() == 1);
+        boolean fresh = cluster.bug().fresh(isFresh && replicaSet.epoch() == 1);
         local
             .replicas()
             .put(
@@ -246,15 +244,14 @@ final class NodeParts {
     LogSetup setup =
         new LogSetup(
             node.id,
-            new LogDisk(disk, cluster.flaw().recordsDamage()),
+            new LogDisk(disk, cluster.bug().recordsDamage()),
             node.clock,
             peers,
             new SplittableRandom(31 * cluster.seed() + node.id.hashCode() + disk.disk().start),
-            range -> cluster.flaw().members(LogSetup.membersOf(owners, range)),
+            range -> cluster.bug().members(LogSetup.membersOf(owners, range)),
             cluster
                 .strongJudge()
-                .watch(cluster.flaw().judge(node, cluster.strongJudge()), storage::isFull),
-            new LedWrites(SimulatedCluster::isStrong, this::lead),
+                .watch(cluster.bug().judge(node, cluster.strongJudge()), storage::isFull),
             storage.lostLogs(owners),
             states,
             storage.room(),
@@ -278,11 +275,6 @@ final class NodeParts {
   private LogStarts starts() {
     long process = 31 * cluster.seed() + node.id.hashCode();
     return new LogStarts(new SplittableRandom(process).nextLong() + cluster.timeline().now());
-  }
-
-  private void lead(Coordinators.Lead write) {
-    boolean isOfField = write.request().request().key().isPart();
-    (isOfField ? ofFields : coordinators).tell(write);
   }
 
   RangeLogs logs() {
@@ -317,13 +309,13 @@ final class NodeParts {
         random(),
         new HintSetup.Limits(cluster.limits(), cluster.maxHintBytes(), cluster.hintMaxAge()),
         new HintSetup.Outdated(
-            disk.disk().isCopied && cluster.flaw().forgetsOldHints(),
+            disk.disk().isCopied && cluster.bug().forgetsOldHints(),
             () -> node.clock.millis() - SimulatedCluster.GRACE.toMillis()),
         () -> SimulatedCluster.HINT_RATE,
         new RingTargets(owners, new RouteTable(node::view, owners, SimulatedCluster::spreadOf)) {
           @Override
           public boolean mayStop() {
-            return super.mayStop() && cluster.flaw().takesNoHintsAtTheEnd();
+            return super.mayStop() && cluster.bug().takesNoHintsAtTheEnd();
           }
         },
         hintStatistics);
@@ -335,7 +327,7 @@ final class NodeParts {
         peers,
         node.clock,
         new RouteTable(node::view, owners, SimulatedCluster::spreadOf),
-        cluster.flaw().assigner(node, new WatchedAssigner(local, cluster.ledger())),
+        cluster.bug().assigner(node, new WatchedAssigner(local, node, cluster)),
         new PeerHealth(random()),
         SimulatedCluster.HEDGE_AFTER,
         SimulatedCluster.FALLBACK_AFTER,
@@ -414,7 +406,7 @@ final class NodeParts {
   private boolean mayVote(int range) {
     return !haveLogs()
         || logs != null && logs.isSettled(owners, range)
-        || !cluster.flaw().waitsForLogs();
+        || !cluster.bug().waitsForLogs();
   }
 
   private void onDecided(ReplicaSet replicaSet) {
@@ -423,7 +415,7 @@ final class NodeParts {
       replicaSupervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
       tellLog(replicaSet.range());
       node.register().decided(replicaSet);
-      if (cluster.flaw().dropsOldReplicas() && !replicaSet.isOwner(node.id)) {
+      if (cluster.bug().dropsOldReplicas() && !replicaSet.isOwner(node.id)) {
         drop(replicaSet.range());
       }
     }
@@ -431,7 +423,7 @@ final class NodeParts {
 
   private void tellLog(int range) {
     Members members = LogSetup.membersOf(owners, range);
-    Members told = cluster.flaw().members(members);
+    Members told = cluster.bug().members(members);
     Inbox<LogReplica.Command> log = logs.running().get(range);
     if (log == null || told.equals(members)) {
       logs.learn(owners, range);
@@ -440,7 +432,7 @@ final class NodeParts {
     }
   }
 
-  /** Deliberate mistake: drops a replica without asking whether the owners have its data. */
+  /** Planted bug: drops a replica without asking whether the owners have its data. */
   private void drop(int range) {
     Inbox<RangeReplica.Command> replica = local.replicas().remove(range);
     if (replica != null) {
@@ -452,7 +444,7 @@ final class NodeParts {
 
   /** Whether any node runs a log, as their reports would say. */
   private boolean haveLogs() {
-    return cluster.isStrong()
+    return cluster.has(Option.STRONG_BUCKET)
         || cluster.nodes().stream().anyMatch(one -> one.isUp() && one.process().runsLogs());
   }
 
@@ -507,14 +499,6 @@ final class NodeParts {
 
   Map<NodeId, Long> hintCounts() {
     return hintStatistics.counts() == null ? Map.of() : hintStatistics.counts();
-  }
-
-  long expiredHints() {
-    return hintStatistics.expiredCount();
-  }
-
-  long deliveries() {
-    return hintStatistics.deliveredCounts().values().stream().mapToLong(Long::longValue).sum();
   }
 
   long unwrittenBytes() {

@@ -3,7 +3,6 @@ package aitta.simulation;
 import aitta.core.codec.Input;
 import aitta.core.model.Key;
 import aitta.core.ring.ReplicaSet;
-import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.hint.HintStore;
@@ -14,8 +13,6 @@ import aitta.server.storage.RowScan;
 import aitta.server.storage.TableId;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** Read-only view of a process for the checks of the simulation. */
 final class NodeState {
@@ -115,37 +112,6 @@ final class NodeState {
     return row == null ? Siblings.EMPTY : SiblingsFormat.decode(row);
   }
 
-  /** Siblings of all parts of an object on disk in this node's replica. */
-  Map<Key, Siblings> parts(Key object) {
-    Map<Key, Siblings> all = new TreeMap<>();
-    byte[] from = RowNames.parts(object, null);
-    statistics()
-        .of(object.range(SimulatedCluster.RANGES))
-        .ifPresent(
-            replica -> {
-              try (RowScan rows = disk.scan(replica.table(), from, RowNames.endOf(from))) {
-                while (rows.next()) {
-                  all.put(RowNames.keyOf(rows.row()), SiblingsFormat.decode(rows.value()));
-                }
-              }
-            });
-    return all;
-  }
-
-  /**
-   * Whether the version, or a later one that replaced it, is on disk here.
-   *
-   * @param asOwner true ignores hints
-   */
-  boolean holds(Key key, Dot dot, boolean asOwner) {
-    boolean replica =
-        hasReplica(key.range(SimulatedCluster.RANGES)) && held(key).context().covers(dot);
-    if (replica || asOwner) {
-      return replica;
-    }
-    return all(key).context().covers(dot);
-  }
-
   /** Siblings of a key on disk here, in the replica and in hints. */
   Siblings all(Key key) {
     Siblings all = hasReplica(key.range(SimulatedCluster.RANGES)) ? held(key) : Siblings.EMPTY;
@@ -160,13 +126,13 @@ final class NodeState {
     return all;
   }
 
-  private static boolean endsWith(byte[] row, byte[] end) {
+  static boolean endsWith(byte[] row, byte[] end) {
     int from = row.length - end.length;
     return from > 0 && Arrays.equals(row, from, row.length, end, 0, end.length);
   }
 
   /** Decodes the siblings of a hint: after a format byte and a timestamp. */
-  private static Siblings hinted(byte[] hint) {
+  static Siblings hinted(byte[] hint) {
     Input in = new Input(hint);
     in.getByte();
     in.getVarint();

@@ -138,7 +138,7 @@ final class OpenDisk implements RowStore {
     tables.put(id, new SimulatedDisk.Table(rows, new TableMark(seqNr, note)));
   }
 
-  /** Removes a row without an event, for flaws only. */
+  /** Removes a row without an event, for planted bugs only. */
   void remove(TableId table, byte[] row) {
     table(table).rows().remove(row);
   }

@@ -104,6 +104,7 @@ final class Operator {
             && someoneStays(node);
     if (may) {
       faults.loseWhatOneHas();
+      node.writeOffDisk();
     }
     return may;
   }

@@ -4,24 +4,34 @@ import aitta.core.model.Key;
 import aitta.server.replica.ReplicaState;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
- * Plan of a run: nodes, requests of clients, faults. Made from a seed. A part of a plan is a valid
- * plan too, so that a failing one can be shrunk.
+ * The nodes, requests and faults of a run. Any part of a plan is a valid plan too, so a failing
+ * plan can be shrunk.
  *
+ * @param seed determines the delays of messages and disks, and the clocks
  * @param founders number of nodes present from the beginning
- * @param keys used by clients; the bucket decides how a key is written
+ * @param keys keys that clients use; the bucket decides how a key is written
  */
 record Plan(
-    long seed, int founders, int nodes, int replicas, List<Key> keys, List<Action> actions) {
+    long seed,
+    Set<Option> options,
+    int founders,
+    int nodes,
+    int replicas,
+    List<Key> keys,
+    List<Action> actions) {
   /** Kinds of actions, with their weight in random plans. */
   enum Kind {
     WRITE(60),
     READ(30),
-    CONDITIONAL(25),
+    /** Overwrites a register with a strict quorum; for other keys, the same as {@link #WRITE}. */
+    OVERWRITE(25),
     /** Strict requests count owners only. */
     STRICT_WRITE(0),
     STRICT_DELETE(0),
@@ -53,14 +63,10 @@ record Plan(
     LIST_STRICTLY(0),
     /** A client deletes all keys of a bucket. */
     DELETE_ALL(0),
-    /** A client adds to a number. */
-    ADD(0),
-    /** A client writes or deletes a field. */
-    WRITE_FIELD(0),
-    /** A client deletes an object with its fields. */
-    DELETE_OBJECT(0),
-    /** A client changes an object that often has a time to live. */
-    USE_LIFE(0),
+    /** A client writes with a sloppy quorum of all replicas. */
+    WRITE_TO_ALL(0),
+    /** The {@link LoneClient} sends its next request. */
+    LONE_REQUEST(0),
     /** A client puts an item into a cart. */
     FILL_CART(0),
     /** A client uses an object of a strong bucket. */
@@ -108,14 +114,11 @@ record Plan(
     boolean isOfClient() {
       return ordinal() <= STRICT_READ.ordinal()
           || isOfBucket()
-          || isOfFields()
+          || this == WRITE_TO_ALL
+          || this == LONE_REQUEST
           || this == FILL_CART
           || this == STRONG
           || this == JOB;
-    }
-
-    boolean isOfFields() {
-      return this == ADD || this == WRITE_FIELD || this == DELETE_OBJECT || this == USE_LIFE;
     }
 
     /** Whether the action is for all keys of a bucket. */
@@ -139,107 +142,6 @@ record Plan(
 
   /** Owner that stands for the last node. */
   static final int NEWCOMER = -2;
-
-  /**
-   * First seed whose runs may hold back messages on a cut link. Lower seeds never do, so that they
-   * replay as before.
-   */
-  static final long FIRST_SEED_THAT_HOLDS = 100_000_000;
-
-  /**
-   * First seed whose runs may have clocks that stop and leap, clients that give up, and narrow
-   * limits for siblings.
-   */
-  static final long FIRST_SEED_WITH_ALL = 1_000_000_000;
-
-  /** First seed whose runs have a continuous backup; those with fields have none. */
-  static final long FIRST_SEED_WITH_BACKUPS = 1_500_000_000;
-
-  /** First seed whose runs have one client, who replaces its object just as that expires. */
-  static final long FIRST_SEED_WITH_CLOSE_ENDS = 1_750_000_000;
-
-  /** First seed whose runs may have objects with fields. */
-  static final long FIRST_SEED_WITH_FIELDS = 2_000_000_000;
-
-  /** First seed of those whose clients write one key both with contexts and on conditions. */
-  static final long FIRST_SEED_WITH_CARTS = 2_250_000_000L;
-
-  /** First seed of those whose clients write through a node that leaves. */
-  static final long FIRST_SEED_WITH_DEPARTURES = 2_500_000_000L;
-
-  /** First seed of those with one client, and owners that miss whole lives of its object. */
-  static final long FIRST_SEED_WITH_STALE_OWNERS = 2_750_000_000L;
-
-  /** First seed whose runs may have bursts of writes to fields, and end their objects. */
-  static final long FIRST_SEED_WITH_BURSTS = 3_000_000_000L;
-
-  /** First seed of those whose clients also set numbers and objects, half of them with "latest". */
-  static final long FIRST_SEED_WITH_RESETS = 3_250_000_000L;
-
-  /** First seed of those whose runs all have conditional writes of fields with times to live. */
-  static final long FIRST_SEED_WITH_LEASES = 3_500_000_000L;
-
-  /** First seed of those whose clients also read all fields, while some owner is mostly away. */
-  static final long FIRST_SEED_WITH_PAGES = 3_750_000_000L;
-
-  /** First seed whose runs may have times to live of objects with fields. */
-  static final long FIRST_SEED_WITH_LIVES = 4_000_000_000L;
-
-  /** First seed of those whose clients count under a key that has times to live. */
-  static final long FIRST_SEED_WITH_COUNTERS = 4_250_000_000L;
-
-  /** First seed whose runs often write an object and its field at once, each if it is not there. */
-  static final long FIRST_SEED_WITH_RACES = 4_500_000_000L;
-
-  /** First seed of those with one client, whose answers are all known beforehand. */
-  static final long FIRST_SEED_WITH_ONE_CLIENT = 4_750_000_000L;
-
-  /** First seed whose runs have strong buckets. */
-  static final long FIRST_SEED_WITH_STRONG = 5_000_000_000L;
-
-  /** First seed whose runs have owners that miss entries while leaders or owners change. */
-  static final long FIRST_SEED_WITH_LOST_ENTRIES = 5_500_000_000L;
-
-  /** First seed whose runs lose and restore disks with strong buckets. */
-  static final long FIRST_SEED_WITH_LOST_LOGS = 6_000_000_000L;
-
-  /** First seed whose runs have clients that wait for jobs. */
-  static final long FIRST_SEED_WITH_JOBS = 7_000_000_000L;
-
-  /** First seed whose runs have logs with damaged tables, full disks and little memory. */
-  static final long FIRST_SEED_WITH_LOG_FAULTS = 8_000_000_000L;
-
-  /** First seed whose runs have fields, additions and times to live beside strong buckets. */
-  static final long FIRST_SEED_WITH_BOTH = 9_000_000_000L;
-
-  /** First seed whose runs have times to live of strong objects, counted by the log's time. */
-  static final long FIRST_SEED_WITH_STRONG_TTLS = 9_500_000_000L;
-
-  /** First seeds of all themes; each has 250 million seeds or more. */
-  static final List<Long> FIRST_SEEDS =
-      List.of(
-          FIRST_SEED_WITH_ALL,
-          FIRST_SEED_WITH_BACKUPS,
-          FIRST_SEED_WITH_CLOSE_ENDS,
-          FIRST_SEED_WITH_FIELDS,
-          FIRST_SEED_WITH_CARTS,
-          FIRST_SEED_WITH_DEPARTURES,
-          FIRST_SEED_WITH_STALE_OWNERS,
-          FIRST_SEED_WITH_BURSTS,
-          FIRST_SEED_WITH_RESETS,
-          FIRST_SEED_WITH_LEASES,
-          FIRST_SEED_WITH_PAGES,
-          FIRST_SEED_WITH_LIVES,
-          FIRST_SEED_WITH_COUNTERS,
-          FIRST_SEED_WITH_RACES,
-          FIRST_SEED_WITH_ONE_CLIENT,
-          FIRST_SEED_WITH_STRONG,
-          FIRST_SEED_WITH_LOST_ENTRIES,
-          FIRST_SEED_WITH_LOST_LOGS,
-          FIRST_SEED_WITH_JOBS,
-          FIRST_SEED_WITH_LOG_FAULTS,
-          FIRST_SEED_WITH_BOTH,
-          FIRST_SEED_WITH_STRONG_TTLS);
 
   /** Base for naming a certain node, see {@link #itself}. */
   static final int NODES = -10;
@@ -275,92 +177,61 @@ record Plan(
     }
   }
 
+  private static final long[] MAX_SKEW_MILLIS = {0, 50, 2_000, 7_200_000};
   private static final String[] BUCKETS = {"beside", "register", "plain", "latest"};
 
   Plan {
+    options = Set.copyOf(options);
     keys = List.copyOf(keys);
     actions = List.copyOf(actions);
   }
 
-  /**
-   * Makes the plan of a seed. Each has one theme, see {@link Scenes}, and mostly as few nodes as
-   * the theme allows.
-   */
-  static Plan of(long seed) {
-    SplittableRandom random = new SplittableRandom(seed);
-    if (LostEntryScenes.areOf(seed)) {
-      return LostEntryScenes.plan(seed, random);
-    }
-    if (StrongScenes.areOf(seed)) {
-      return StrongScenes.plan(seed, random);
-    }
-    if (CartScenes.areOf(seed)) {
-      return CartScenes.plan(seed, random);
-    }
-    if (DepartureScenes.areOf(seed)) {
-      return DepartureScenes.plan(seed, random);
-    }
-    if (FieldScenes.areOf(seed)) {
-      return FieldScenes.plan(seed, random);
-    }
-    if (BackupScenes.areOf(seed)) {
-      return BackupScenes.plan(seed, random);
-    }
-    if (MembershipScenes.areOf(seed)) {
-      return MembershipScenes.plan(seed, random);
-    }
-    if (ForcedReconfigurationScenes.areOf(seed)) {
-      return ForcedReconfigurationScenes.plan(seed, random);
-    }
-    if (DecisionScenes.areOf(seed)) {
-      return DecisionScenes.plan(seed, random);
-    }
-    if (OwnerChangeScenes.areOf(seed)) {
-      return OwnerChangeScenes.plan(seed, random);
-    }
-    if (DelayedMessageScenes.areOf(seed)) {
-      return DelayedMessageScenes.plan(seed, random);
-    }
-    if (CoordinatorScenes.areOf(seed)) {
-      return CoordinatorScenes.plan(seed, random);
-    }
-    if (AbsenceScenes.areOf(seed)) {
-      return AbsenceScenes.plan(seed, random);
-    }
-    int theme = random.nextInt(16);
-    int nodes = 3 + (random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0);
-    nodes = theme == 12 ? 4 : nodes;
-    int replicas = random.nextInt(12) == 0 ? (nodes == 5 ? 5 : 2) : 3;
-    List<Key> keys = keys(random, theme);
-    Scenes scenes = new Scenes(random, keys);
-    switch (theme) {
-      case 0, 1 -> scenes.amnesia();
-      case 2, 3 -> scenes.staleReplica();
-      case 4, 5 -> scenes.deletes();
-      case 6, 7 -> scenes.fallbacks();
-      case 8, 9 -> scenes.conditions();
-      case 10 -> scenes.lostDots();
-      case 12 -> scenes.storedHint();
-      case 13 -> scenes.lateReplies();
-      case 11 -> scenes.quiet();
-      default -> scenes.anything();
-    }
-    return new Plan(seed, nodes, nodes, replicas, keys, scenes.actions());
+  /** Creates a plan with the options that its seed selects. */
+  Plan(long seed, int founders, int nodes, int replicas, List<Key> keys, List<Action> actions) {
+    this(seed, Option.selectedBy(seed), founders, nodes, replicas, keys, actions);
   }
 
-  static List<Key> keys(SplittableRandom random, int theme) {
-    List<Key> keys = new ArrayList<>();
-    int count = 1 + random.nextInt(theme < 14 ? 2 : 4);
-    int first = theme == 8 || theme == 9 ? 1 : random.nextInt(BUCKETS.length);
-    int name = random.nextInt(24);
-    for (int i = 0; i < count; i++) {
-      keys.add(Key.of(BUCKETS[first + i & 3], "k" + (name + i)));
+  /** Draws one or two keys. */
+  static List<Key> keys(SplittableRandom random) {
+    return keys(1 + random.nextInt(2), random.nextInt(BUCKETS.length), random.nextInt(24));
+  }
+
+  /** Draws up to four keys. */
+  static List<Key> manyKeys(SplittableRandom random) {
+    return keys(1 + random.nextInt(4), random.nextInt(BUCKETS.length), random.nextInt(24));
+  }
+
+  /** Draws one or two keys, of which the first is a register. */
+  static List<Key> keysWithRegister(SplittableRandom random) {
+    return keys(1 + random.nextInt(2), 1, random.nextInt(24));
+  }
+
+  private static List<Key> keys(int count, int firstBucket, int firstName) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> Key.of(BUCKETS[(firstBucket + i) % BUCKETS.length], "k" + (firstName + i)))
+        .toList();
+  }
+
+  boolean has(Option option) {
+    return options.contains(option);
+  }
+
+  Plan with(Option option) {
+    return with(option, true);
+  }
+
+  Plan with(Option option, boolean isOn) {
+    Set<Option> changed = new HashSet<>(options);
+    if (isOn) {
+      changed.add(option);
+    } else {
+      changed.remove(option);
     }
-    return keys;
+    return new Plan(seed, changed, founders, nodes, replicas, keys, actions);
   }
 
   Plan with(List<Action> some) {
-    return new Plan(seed, founders, nodes, replicas, keys, some);
+    return new Plan(seed, options, founders, nodes, replicas, keys, some);
   }
 
   /** Copies all disks halfway; no disk is lost or restored to an earlier state. */
@@ -376,6 +247,7 @@ record Plan(
   Plan withSize(int fewerNodes, int fewerKeys) {
     return new Plan(
         seed,
+        options,
         Math.min(founders, fewerNodes),
         fewerNodes,
         Math.min(replicas, fewerNodes),
@@ -403,10 +275,6 @@ record Plan(
     return actions.stream().map(Action::kind).anyMatch(kinds::contains);
   }
 
-  boolean savesBackups() {
-    return seed >= FIRST_SEED_WITH_BACKUPS && seed < FIRST_SEED_WITH_CLOSE_ENDS;
-  }
-
   /** Whether members join or leave. */
   boolean isMoving() {
     return actions.stream().anyMatch(action -> action.kind().isMove());
@@ -432,69 +300,39 @@ record Plan(
    * hours.
    */
   boolean waitsForCollections() {
-    return hasLives()
+    return has(Option.SMALL_SKEW)
         ? (seed & 4) == 0
         : (seed & 3) != 3
             && ((seed & 7) == 2
                 || actions.stream().anyMatch(action -> action.kind() == Kind.STRICT_DELETE));
   }
 
-  private boolean hasLives() {
-    return FieldScenes.themeOf(seed) >= FIRST_SEED_WITH_LEASES && FieldScenes.areOf(seed);
+  /** Returns the offset of a node's wall clock, which is hours in some runs. */
+  long skewMillis(int node, long nowMillis) {
+    long max = maxSkewMillis();
+    long jumps = has(Option.CLOCK_JUMPS) && max > 2_000 ? nowMillis / (3_000 + 700L * node) : 0;
+    return max == 0
+        ? 0
+        : new SplittableRandom(seed + 31L * node + 1009 * jumps).nextLong(-max, max);
   }
 
-  /** Difference of a node's wall clock; in some runs hours, which change every few seconds. */
-  long skewMillis(int node, long nowMillis) {
-    if (hasLives()) { // clocks say when they end
-      return (seed & 1) * new SplittableRandom(seed + 31L * node).nextLong(-50, 50);
-    }
-    if (seed >= FIRST_SEED_WITH_JOBS && (seed & 3) == 3) { // clocks say how long answers are kept
-      return new SplittableRandom(seed + 31L * node).nextLong(-2_000, 2_000);
-    }
-    long leaps =
-        seed >= FIRST_SEED_WITH_ALL && (seed & 3) == 3 ? nowMillis / (3_000 + 700L * node) : 0;
-    SplittableRandom random = new SplittableRandom(seed + 31L * node + 1009 * leaps);
-    return switch ((int) (seed & 3)) {
-      case 0 -> 0;
-      case 1 -> random.nextLong(-50, 50);
-      case 2 -> random.nextLong(-2_000, 2_000);
-      default -> random.nextLong(-7_200_000, 7_200_000);
-    };
+  private long maxSkewMillis() {
+    int limit = has(Option.SMALL_SKEW) ? 1 : has(Option.MODERATE_SKEW) ? 2 : 3;
+    return MAX_SKEW_MILLIS[(int) Math.min(seed & 3, limit)];
   }
 
   boolean clocksAgree() {
-    return (seed & 3) < 2;
+    return maxSkewMillis() <= 50;
   }
 
   boolean asBytes() {
     return (seed & 15) == 5;
   }
 
-  /** Whether messages on a cut link wait until it is repaired. */
-  boolean holdsMessages() {
-    return DelayedMessageScenes.areOf(seed)
-        || seed >= FIRST_SEED_THAT_HOLDS
-            && (seed >> 4 & 1) == 0
-            && !FieldScenes.haveStaleOwners(seed);
-  }
-
-  /** Whether a frozen node is a suspended machine, whose monotonic clock stands still. */
-  boolean clocksStop() {
-    return seed >= FIRST_SEED_WITH_ALL && (seed >> 5 & 1) == 0;
-  }
-
-  /** Whether some clients close their connection before the answer. */
-  boolean clientsGiveUp() {
-    return seed >= FIRST_SEED_WITH_ALL && (seed >> 6 & 1) == 0;
-  }
-
   ReplicaState.Limits limits() {
-    boolean narrow =
-        seed >= FIRST_SEED_WITH_ALL
-            && (seed >> 7 & 3) == 0
-            && !FieldScenes.areOf(seed)
-            && !CartScenes.areOf(seed);
-    return narrow ? new ReplicaState.Limits(3, 8) : new ReplicaState.Limits(100, 16L << 20);
+    return has(Option.NARROW_LIMITS)
+        ? new ReplicaState.Limits(3, 8)
+        : new ReplicaState.Limits(100, 16L << 20);
   }
 
   long maxHintBytes() {

@@ -7,8 +7,10 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks during a run that quorums overlap. Any quorum of owners that could answer a strict read,
@@ -16,20 +18,29 @@ import java.util.Map;
  * disks still have it as acknowledged it.
  */
 final class QuorumWatch {
+  private record KeyVersion(Key key, Dot dot) {}
+
   private final SimulatedCluster cluster;
   private final WriteLedger ledger;
-  private final Map<Dot, Integer> least =
+  private final Map<KeyVersion, Integer> least =
       new HashMap<>(); // smallest quorum since the version exists
-  private boolean over;
+  private final Set<KeyVersion> acceptedLosses = new HashSet<>();
 
   QuorumWatch(SimulatedCluster cluster, WriteLedger ledger) {
     this.cluster = cluster;
     this.ledger = ledger;
   }
 
-  /** Ends the checks, after an operator has accepted the loss of data. */
-  void lossIsAccepted() {
-    over = true;
+  /** Records the versions that a replica lacks when an operator accepts it. */
+  void acceptLoss(SimulatedNode node, int range) {
+    for (Key key : ledger.keys()) {
+      if (key.range(SimulatedCluster.RANGES) == range) {
+        Context held = node.process().state().held(key).context();
+        ledger.sure(key).stream()
+            .filter(dot -> !held.covers(dot))
+            .forEach(dot -> acceptedLosses.add(new KeyVersion(key, dot)));
+      }
+    }
   }
 
   void lookAtAll() {
@@ -49,14 +60,14 @@ final class QuorumWatch {
 
   void look(Key key) {
     List<Dot> sure = ledger.sure(key);
-    if (over || sure.isEmpty()) {
+    if (sure.isEmpty()) {
       return;
     }
     int range = key.range(SimulatedCluster.RANGES);
     Map<NodeId, Context> known = new HashMap<>();
     Map<ReplicaSet, List<NodeId>> caughtUp =
         new HashMap<>(); // by the replica set in whose epoch they answer
-    int unknown = 0;
+    List<SimulatedDisk> closed = new ArrayList<>(); // of nodes that are down or recovering
     for (SimulatedNode node : cluster.nodes()) {
       NodeState state = node.isUp() && node.process().hasStarted() ? node.process().state() : null;
       if (state != null && state.statistics().of(range).isPresent()) {
@@ -66,7 +77,7 @@ final class QuorumWatch {
           caughtUp.computeIfAbsent(replicaSet, l -> new ArrayList<>()).add(node.id);
         }
       } else if (!node.isAbsent() && (state == null || state.hasReplica(range))) {
-        unknown++; // the node is down or recovering
+        closed.add(node.disk());
       }
     }
     int now = cluster.decidedSets().newest(range).n() / 2 + 1;
@@ -74,17 +85,28 @@ final class QuorumWatch {
       caughtUp.forEach(
           (replicaSet, answering) -> requireOverlap(key, dot, replicaSet, answering, known));
       // After a forced reconfiguration to fewer owners, more have it only once they caught up.
-      int quorum = least.merge(dot, now, Math::min);
-      long holders = unknown + known.values().stream().filter(has -> has.covers(dot)).count();
-      if (!ledger.isDiskLost() && holders < Math.min(quorum, ledger.quorumOf(key, dot))) {
-        cluster.wrong(
-            dot
-                + " of "
-                + key
-                + " was acknowledged by more nodes than the "
-                + holders
-                + " that have it on disk");
-      }
+      int quorum =
+          Math.min(
+              least.merge(new KeyVersion(key, dot), now, Math::min), ledger.quorumOf(key, dot));
+      long running = known.values().stream().filter(has -> has.covers(dot)).count();
+      long holders =
+          running >= quorum
+              ? running
+              : running + closed.stream().filter(disk -> disk.holds(key, dot, false)).count();
+      cluster
+          .audit()
+          .require(
+              Check.COPIES_KEPT,
+              holders >= quorum
+                  || isCollected(key, dot)
+                  || cluster
+                      .audit()
+                      .exempts(
+                          Exemption.LOST_COPY,
+                          holders + cluster.lostDisks().copiesOf(key, dot) >= quorum),
+              () ->
+                  "%s of %s was acknowledged by %d nodes, but only %d have it on disk"
+                      .formatted(dot, key, quorum, holders));
     }
   }
 
@@ -92,16 +114,20 @@ final class QuorumWatch {
   private void requireOverlap(
       Key key, Dot dot, ReplicaSet replicaSet, List<NodeId> answering, Map<NodeId, Context> known) {
     List<NodeId> unaware = answering.stream().filter(node -> !known.get(node).covers(dot)).toList();
-    if (unaware.size() > replicaSet.n() / 2) {
-      cluster.wrong(
-          dot
-              + " of "
-              + key
-              + " was acknowledged, and "
-              + unaware
-              + " of "
-              + replicaSet
-              + " could answer without it");
-    }
+    Audit audit = cluster.audit();
+    audit.require(
+        Check.QUORUM_OVERLAP,
+        unaware.size() <= replicaSet.n() / 2
+            || isCollected(key, dot)
+            || !ledger.wasSure(key, dot, Long.MAX_VALUE)
+            || audit.exempts(
+                Exemption.ACCEPTED_LOSS, acceptedLosses.contains(new KeyVersion(key, dot))),
+        () ->
+            "%s of %s was acknowledged, but %s of %s could serve a strict read without it"
+                .formatted(dot, key, unaware, replicaSet));
+  }
+
+  private boolean isCollected(Key key, Dot dot) {
+    return cluster.audit().exempts(Exemption.COLLECTED_VERSION, ledger.isCollected(key, dot));
   }
 }

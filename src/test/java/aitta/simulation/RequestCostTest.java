@@ -9,6 +9,7 @@ import aitta.core.quorum.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 class RequestCostTest extends SimulationTestBase {
   private static final Key KEY = Key.of("plain", "key");
-  private static final Key NUMBER = Key.of("plain", "number");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final long MILLI = 1_000_000;
 
@@ -42,17 +43,6 @@ class RequestCostTest extends SimulationTestBase {
   }
 
   @Test
-  void anAdditionAtTheFirstOwner() {
-    costOf(addition()).isAtMost(4, 30);
-  }
-
-  /** It goes to the first one, which asks back before it adds. */
-  @Test
-  void anAdditionAtAnotherOwner() {
-    costOf(addition(), 1).isAtMost(8, 44);
-  }
-
-  @Test
   void aQuorumRead() {
     costOf(read(ConsistencyLevel.QUORUM)).isAtMost(2, 8);
   }
@@ -74,44 +64,26 @@ class RequestCostTest extends SimulationTestBase {
         TIMEOUT);
   }
 
-  private static Request addition() {
-    return new Request.Write(
-        NUMBER,
-        new Request.Content(new byte[] {'1'}, "text/plain", "", 0),
-        Request.Supersedes.OwnTotal.INSTANCE,
-        null,
-        ConsistencyLevel.QUORUM,
-        false,
-        false,
-        TIMEOUT);
-  }
-
   private static Request read(ConsistencyLevel r) {
     return new Request.Read(KEY, r, false, TIMEOUT);
   }
 
-  private static Cost costOf(Request request) {
-    return costOf(request, 0);
-  }
-
   /**
-   * Least cost of several attempts: other work of the nodes falls into some.
-   *
-   * @param owner index of the owner that gets the request
+   * Returns the least cost of several attempts, since background work of the nodes falls into some.
    */
-  private static Cost costOf(Request request, int owner) {
-    Plan plan = new Plan(4, 3, 3, 3, List.of(KEY, NUMBER), List.of());
-    SimulatedCluster cluster = new SimulatedCluster(world, plan, Flaw.NONE);
+  private static Cost costOf(Request request) {
+    Plan plan = new Plan(4, Set.of(), 3, 3, 3, List.of(KEY), List.of());
+    SimulatedCluster cluster = new SimulatedCluster(world, plan, new BugHooks());
     cluster.setTrigger(new DecisionTrigger(cluster, new SimulatedFaults(cluster), action -> {}));
     cluster.network().disturb(0, 0, 0, 1);
     cluster.nodes().forEach(SimulatedNode::start);
     Timeline timeline = world.timeline();
     try {
       timeline.runUntil(10_000 * MILLI);
-      run(cluster, write(), 0);
+      run(cluster, write());
       List<Cost> costs = new ArrayList<>();
       for (int i = 0; i < ATTEMPTS; i++) {
-        costs.add(run(cluster, request, owner));
+        costs.add(run(cluster, request));
       }
       return new Cost(
           costs.stream().mapToLong(Cost::messages).min().getAsLong(),
@@ -122,12 +94,12 @@ class RequestCostTest extends SimulationTestBase {
     }
   }
 
-  private static Cost run(SimulatedCluster cluster, Request request, int owner) {
+  private static Cost run(SimulatedCluster cluster, Request request) {
     Timeline timeline = world.timeline();
     long sent = cluster.network().sent;
     long steps = timeline.steps();
     List<Outcome> outcomes = new ArrayList<>();
-    cluster.ownersOf(request.key()).get(owner).process().submit(request, () -> true, outcomes::add);
+    cluster.ownersOf(request.key()).get(0).process().submit(request, () -> true, outcomes::add);
     timeline.runUntil(timeline.now() + WINDOW);
     assertThat(outcomes).hasSize(1).noneMatch(Outcome.QuorumNotMet.class::isInstance);
     return new Cost(cluster.network().sent - sent, timeline.steps() - steps);

@@ -5,43 +5,60 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Name of a plan: {@code 4711} is that of a seed, {@code 4711/23} its 23rd variation, and {@code
- * 4711/23/5} a variation of that.
+ * The name of a run. {@code amnesia:4711} is a scenario with a seed, {@code amnesia:4711/23} is its
+ * 23rd variation, and {@code amnesia:4711/23/5} is a variation of that. A suffix such as {@code
+ * ,+backup,-clock-jumps} switches {@link Option}s on or off.
  *
- * <p>A variation is nearly the same story: a request more or less, a pause longer or shorter, other
- * delays of messages. A plan that once found a bug has reached a corner that chance seldom reaches,
- * and its variations look around there.
+ * <p>A variation adds or drops a request, or changes pauses and message delays. A plan that once
+ * found a bug has reached a rare state, and its variations explore the states near it.
+ *
+ * @param switches names of options, each preceded by + or -
  */
-record Schedule(long seed, List<Long> variations) {
-  /** Seeds at this distance have the same theme, clocks and limits, see {@link Plan}. */
+record Schedule(Scenario scenario, long seed, List<Long> variations, List<String> switches) {
+  private static final Pattern SYNTAX =
+      Pattern.compile("([a-z-]+):(\\d+(?:/\\d+)*)((?:,[+-][a-z-]+)*)");
+
+  /** Seeds at this distance have the same clocks and limits, see {@link Plan}. */
   private static final long SAME_KIND = 1024 * 3 * 5 * 7;
 
-  /** Themes begin at multiples of this. */
+  /** A variation draws its seed from a block of this size. */
   private static final long BLOCK = 50_000_000;
 
   Schedule {
     variations = List.copyOf(variations);
-  }
-
-  static Schedule of(long seed) {
-    return new Schedule(seed, List.of());
+    switches = List.copyOf(switches);
   }
 
   static Schedule parse(String name) {
-    List<Long> numbers = Stream.of(name.split("/")).map(Long::valueOf).toList();
-    return new Schedule(numbers.get(0), numbers.subList(1, numbers.size()));
+    Matcher parts = SYNTAX.matcher(name);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(
+          "invalid schedule '" + name + "'; write SCENARIO:SEED, for example amnesia:4711");
+    }
+    List<Long> numbers = Stream.of(parts.group(2).split("/")).map(Long::valueOf).toList();
+    return new Schedule(
+        Names.parse(Scenario.class, parts.group(1)),
+        numbers.get(0),
+        numbers.subList(1, numbers.size()),
+        Stream.of(parts.group(3).split(",")).skip(1).toList());
   }
 
   Schedule varied(long number) {
-    return new Schedule(seed, Stream.concat(variations.stream(), Stream.of(number)).toList());
+    return new Schedule(
+        scenario, seed, Stream.concat(variations.stream(), Stream.of(number)).toList(), switches);
   }
 
   Plan plan() {
-    Plan plan = Plan.of(seed);
+    Plan plan = scenario.plan(seed);
+    for (String one : switches) {
+      plan = plan.with(Names.parse(Option.class, one.substring(1)), one.startsWith("+"));
+    }
     SplittableRandom random = new SplittableRandom(seed);
     for (long number : variations) {
       random = new SplittableRandom(random.nextLong() + number);
@@ -58,7 +75,8 @@ record Schedule(long seed, List<Long> variations) {
       actions.sort(Comparator.comparingLong(Action::atMillis));
     }
     long seed = random.nextBoolean() ? plan.seed() : ofSameKind(plan.seed(), random);
-    return new Plan(seed, plan.founders(), plan.nodes(), plan.replicas(), plan.keys(), actions);
+    return new Plan(
+        seed, plan.options(), plan.founders(), plan.nodes(), plan.replicas(), plan.keys(), actions);
   }
 
   /** The seed of a plan decides on the delays of messages and disks. */
@@ -81,7 +99,7 @@ record Schedule(long seed, List<Long> variations) {
         actions.subList(index, actions.size()).replaceAll(all -> all.at(all.atMillis() + shift));
       }
       default -> {
-        if (other.kind().isOfClient()) { // themes count on how many faults they have
+        if (other.kind().isOfClient()) { // Scenarios rely on their number of faults.
           Action again = random.nextBoolean() ? other : other.drawn(random.nextLong());
           actions.add(index + 1, again.at(one.atMillis() + pause));
         }
@@ -91,6 +109,10 @@ record Schedule(long seed, List<Long> variations) {
 
   @Override
   public String toString() {
-    return seed + variations.stream().map(number -> "/" + number).collect(Collectors.joining());
+    return Names.of(scenario)
+        + ":"
+        + seed
+        + variations.stream().map(number -> "/" + number).collect(Collectors.joining())
+        + switches.stream().map(one -> "," + one).collect(Collectors.joining());
   }
 }

@@ -2,7 +2,7 @@ package aitta.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /**
  * Shrinks a failing plan: leaves out actions by halves, quarters and so on, then nodes and keys, as
@@ -10,22 +10,23 @@ import java.util.stream.Stream;
  */
 final class Shrinker {
   private static final int MAX_RUNS = 400;
-  private static final int WORDS_COMPARED = 8;
 
   private final World world;
-  private final Flaw flaw;
+  private final Supplier<BugHooks> bug;
+  private final Check check;
   private Simulation.Result smallest;
   private int runs;
 
-  private Shrinker(World world, Flaw flaw, Simulation.Result wrong) {
+  private Shrinker(World world, Supplier<BugHooks> bug, Simulation.Result wrong) {
     this.world = world;
-    this.flaw = flaw;
+    this.bug = bug;
     this.smallest = wrong;
+    this.check = wrong.findings().get(0).check();
   }
 
-  /** Result of the smallest plan found that still fails in the same way. */
-  static Simulation.Result shrink(World world, Flaw flaw, Simulation.Result wrong) {
-    Shrinker shrinker = new Shrinker(world, flaw, wrong);
+  /** Result of the smallest plan found that still fails the same check. */
+  static Simulation.Result shrink(World world, Supplier<BugHooks> bug, Simulation.Result wrong) {
+    Shrinker shrinker = new Shrinker(world, bug, wrong);
     int before;
     do {
       before = shrinker.smallest.plan().size();
@@ -52,27 +53,18 @@ final class Shrinker {
     if (plan.nodes() > 3) {
       isWrong(plan.withSize(plan.nodes() - 1, plan.keys().size()));
     }
-    boolean hasFields = plan.actions().stream().anyMatch(one -> one.kind().isOfFields());
-    if (smallest.plan().keys().size() > 1 && !hasFields) { // their clients use all keys
+    if (smallest.plan().keys().size() > 1) {
       isWrong(smallest.plan().withSize(smallest.plan().nodes(), plan.keys().size() - 1));
     }
   }
 
   private boolean isWrong(Plan plan) {
     runs++;
-    Simulation.Result result = Simulation.run(world, plan, flaw);
-    boolean isSame = result.isWrong() && kindOf(result).equals(kindOf(smallest));
+    Simulation.Result result = Simulation.run(world, plan, bug);
+    boolean isSame = result.hasFailed(check);
     if (isSame) {
       smallest = result;
     }
     return isSame;
-  }
-
-  /** The first words of a finding, without numbers and names that a smaller plan changes. */
-  private static List<String> kindOf(Simulation.Result result) {
-    return Stream.of(result.wrong().get(0).split(" "))
-        .filter(word -> word.matches("[a-z]+[:,]?"))
-        .limit(WORDS_COMPARED)
-        .toList();
   }
 }

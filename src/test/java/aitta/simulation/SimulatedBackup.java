@@ -3,6 +3,7 @@ package aitta.simulation;
 import aitta.api.BackupSchedule;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
+import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.backup.ClusterSecrets;
@@ -26,6 +27,7 @@ import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,6 +54,9 @@ final class SimulatedBackup implements AutoCloseable {
   /** What a process has saved. */
   private record Saving(SimulatedProcess process, ContinuousBackup backup) {}
 
+  /** A version that was on a disk when its node saved. */
+  private record Saved(SimulatedDisk disk, Key key, Dot dot) {}
+
   private final SimulatedCluster cluster;
   private final List<Key> keys;
   private final SplittableRandom random;
@@ -59,6 +64,7 @@ final class SimulatedBackup implements AutoCloseable {
   private final long lastFailureNanos;
   private final Map<SimulatedNode, Saving> savings = new HashMap<>(); // of the latest processes
   private final Map<SimulatedNode, Long> away = new HashMap<>(); // until when a node can't save
+  private final Set<Saved> saved = new HashSet<>();
   private boolean isAtRest;
 
   SimulatedBackup(SimulatedCluster cluster, Plan plan) {
@@ -108,6 +114,13 @@ final class SimulatedBackup implements AutoCloseable {
   private void save(SimulatedNode node) {
     if (node.isUp()) {
       of(node).saveIfDue();
+      for (Key key : keys) {
+        node.process()
+            .state()
+            .held(key)
+            .versions()
+            .forEach(version -> saved.add(new Saved(node.disk(), key, version.dot())));
+      }
     }
   }
 
@@ -154,9 +167,10 @@ final class SimulatedBackup implements AutoCloseable {
             save(node);
           }
           String failure = of(node).report(SCHEDULE.name()).detail();
-          if (failure != null) {
-            cluster.wrong(node.id + " can't save: " + failure);
-          }
+          cluster
+              .audit()
+              .require(
+                  Check.BACKUP_SAVES, failure == null, () -> node.id + " can't save: " + failure);
         }
       }
       Map<Key, Siblings> restored = restore();
@@ -166,16 +180,16 @@ final class SimulatedBackup implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      cluster.wrong("a restore fails: " + e);
+      cluster.audit().fail(Check.BACKUP_SAVES, "a restore fails: " + e);
     }
   }
 
   private Map<Key, Siblings> restore() throws IOException {
     Map<Key, Siblings> restored = new TreeMap<>();
-    try (SavedCluster saved = SavedCluster.open(List.of(folder.resolve(SCHEDULE.name())), null)) {
+    try (SavedCluster backup = SavedCluster.open(List.of(folder.resolve(SCHEDULE.name())), null)) {
       for (int range = 0; range < SimulatedCluster.RANGES; range++) {
         int each = range;
-        saved.visit(
+        backup.visit(
             range,
             warning -> checkIsOfFormerOwner(each, warning),
             entry -> restored.put(entry.key(), entry.siblings()));
@@ -187,24 +201,54 @@ final class SimulatedBackup implements AutoCloseable {
   /** What an owner has saved is of use, whenever that was: the others waited with collections. */
   private void checkIsOfFormerOwner(int range, String warning) {
     for (SimulatedNode owner : cluster.ownersOf(range)) {
-      if (warning.contains("/" + owner.id + ":")) {
-        cluster.wrong("a restore leaves out what an owner has saved: " + warning);
-      }
+      cluster
+          .audit()
+          .require(
+              Check.BACKUP_RESTORES,
+              !warning.contains("/" + owner.id + ":"),
+              () -> "a restore leaves out what an owner has saved: " + warning);
     }
   }
 
   private void check(Key key, Siblings restored) {
     Siblings held = cluster.ownersOf(key).get(0).process().state().held(key);
-    boolean mayHaveMore = cluster.ledger().isDiskLost() || cluster.isMoving();
-    boolean isRight =
-        mayHaveMore
-            ? held.versions().stream().allMatch(one -> restored.context().covers(one.dot()))
-            : live(key, restored).equals(live(key, held));
-    if (!isRight) {
-      String one = WriteLedger.describe(restored);
-      String other = WriteLedger.describe(held);
-      cluster.wrong("a restore has %s of %s, the owners have %s".formatted(one, key, other));
-    }
+    cluster
+        .audit()
+        .require(
+            Check.BACKUP_RESTORES,
+            live(key, restored).equals(live(key, held))
+                || cluster
+                    .audit()
+                    .exempts(
+                        Exemption.BACKUP_OF_FORMER_OWNER,
+                        hasMoreFromFormerOwners(key, restored, held)),
+            () ->
+                "a restore has %s of %s, but the owners have %s"
+                    .formatted(WriteLedger.describe(restored), key, WriteLedger.describe(held)));
+  }
+
+  /**
+   * Whether a restore covers all versions of the owners, and each additional version was saved from
+   * a disk of no current owner.
+   */
+  private boolean hasMoreFromFormerOwners(Key key, Siblings restored, Siblings held) {
+    List<SimulatedDisk> current = cluster.ownersOf(key).stream().map(SimulatedNode::disk).toList();
+    List<Dot> additional =
+        restored.versions().stream()
+            .map(Version::dot)
+            .filter(dot -> !held.has(dot) && !cluster.ledger().wasCollected(key, dot))
+            .toList();
+    return !additional.isEmpty()
+        && held.versions().stream().allMatch(one -> restored.context().covers(one.dot()))
+        && additional.stream()
+            .allMatch(
+                dot ->
+                    saved.stream()
+                        .anyMatch(
+                            one ->
+                                one.key().equals(key)
+                                    && one.dot().equals(dot)
+                                    && !current.contains(one.disk())));
   }
 
   /** Leaves out collected tombstones: owners keep one beside a write that came in between. */

@@ -7,6 +7,8 @@ import aitta.core.ring.Acceptor;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Siblings;
 import aitta.server.hint.HintDelivery;
 import aitta.server.log.LogMessages;
 import aitta.server.peer.Envelope;
@@ -38,19 +40,19 @@ final class SimulatedCluster {
 
   private static final NodeId NOBODY = new NodeId("nobody");
 
-  /** Whether traces include each message sent. */
   /** Longest time until a node notices whether another one can be reached. */
   static final long DETECTION_NANOS = 4_000_000_000L;
 
+  /** Whether traces include each message sent. */
   private static final boolean MESSAGES = Boolean.getBoolean("aitta.simulation.messages");
 
   private static final Map<List<Integer>, Ring> RINGS = new ConcurrentHashMap<>();
 
   private final Timeline timeline;
-  private final Flaw flaw;
+  private final BugHooks bug;
   private final SplittableRandom random;
   private final SimulatedNetwork network;
-  private final long seed;
+  private final Plan plan;
   private final Ring bootstrapped;
   private final int founders;
   private final boolean moving;
@@ -60,49 +62,52 @@ final class SimulatedCluster {
   private final List<Key> keys;
   private final StrongJudge strongJudge;
   private final int[] ranges;
-  private final List<String> wrong = new ArrayList<>();
+
   private final List<EventTrace.Told> trace = new ArrayList<>();
-  private final WriteLedger ledger = new WriteLedger(this::wrong, () -> timeline().now());
+  private final Audit audit = new Audit(this::tell);
+  private final LostDisks lostDisks = new LostDisks();
+  private final WriteLedger ledger = new WriteLedger(audit, lostDisks, () -> timeline().now());
+  private final CopiesOnDisk copies = new CopiesOnDisk(this);
   private final QuorumWatch watch;
   private DecisionTrigger trigger;
   private SimulatedBackup backup; // null in runs without
-  private Runnable whenUninformed = () -> {};
+  private int reads;
   private double slowDisk;
   private final long maxHintBytes;
   private final ReplicaState.Limits limits;
-  private final boolean clocksStop;
+
   private final boolean lists;
   private final boolean clocksAgree;
 
-  SimulatedCluster(World world, Plan plan, Flaw flaw) {
+  SimulatedCluster(World world, Plan plan, BugHooks bug) {
     this.timeline = world.timeline();
-    this.flaw = flaw;
+    this.bug = bug;
     this.random = new SplittableRandom(plan.seed());
     this.network =
         new SimulatedNetwork(
             timeline,
             plan.seed(),
             plan.asBytes(),
-            plan.holdsMessages(),
+            plan.has(Option.HELD_MESSAGES),
             (to, envelope) -> {
               SimulatedNode node = byId.get(to); // null for the owner of unused ranges
               if (node != null && node.isUp()) {
                 node.process().received(envelope);
               }
             });
-    this.seed = plan.seed();
+    this.plan = plan;
     this.founders = plan.founders();
     this.moving = plan.isMoving();
     this.keys = plan.keys();
-    this.strongJudge = new StrongJudge(StrongScenes.history(keys.get(0)), plan.seed());
+    this.strongJudge = new StrongJudge(StrongScenarios.history(keys.get(0)), plan.seed());
     this.clocksAgree = plan.clocksAgree();
     this.ranges = plan.keys().stream().mapToInt(key -> key.range(RANGES)).distinct().toArray();
     this.bootstrapped = withUnused(ring(founders, plan.replicas()));
     this.watch = new QuorumWatch(this, ledger);
-    this.decidedSets = new DecidedReplicaSets(ranges, bootstrapped, this::wrong, this::onDecision);
+    this.decidedSets = new DecidedReplicaSets(ranges, bootstrapped, audit, this::onDecision);
     this.maxHintBytes = plan.maxHintBytes();
     this.limits = plan.limits();
-    this.clocksStop = plan.clocksStop();
+
     this.lists = plan.lists();
     for (int i = 0; i < plan.nodes(); i++) {
       NodeId id = id(i);
@@ -162,8 +167,8 @@ final class SimulatedCluster {
     return timeline;
   }
 
-  Flaw flaw() {
-    return flaw;
+  BugHooks bug() {
+    return bug;
   }
 
   WriteLedger ledger() {
@@ -171,7 +176,7 @@ final class SimulatedCluster {
   }
 
   long seed() {
-    return seed;
+    return plan.seed();
   }
 
   Ring bootstrapped() {
@@ -183,9 +188,26 @@ final class SimulatedCluster {
     return moving;
   }
 
-  /** Whether clients use strong buckets in this run. */
-  boolean isStrong() {
-    return StrongScenes.areOf(seed);
+  boolean has(Option option) {
+    return plan.has(option);
+  }
+
+  /**
+   * Returns the context that a client gets for a read. This draws no random number, so it shifts
+   * nothing else.
+   */
+  ClientContext contextOfRead(Siblings shown) {
+    return has(Option.ABBREVIATED_CONTEXTS) && ++reads % 2 == 1
+        ? shown.abbreviated()
+        : shown.seen();
+  }
+
+  LostDisks lostDisks() {
+    return lostDisks;
+  }
+
+  CopiesOnDisk copies() {
+    return copies;
   }
 
   /** Runs the requests on strong buckets, at whatever node leads. */
@@ -301,26 +323,8 @@ final class SimulatedCluster {
     return owners;
   }
 
-  /** Numbers that change with each delivered hint, and while a node is down. */
-  List<Long> deliveries() {
-    return nodes.stream().map(SimulatedNode::deliveries).toList();
-  }
-
-  /** Hints that running nodes have left to anti-entropy, as they were past their age. */
-  long expiredHints() {
-    return nodes.stream()
-        .filter(SimulatedNode::isUp)
-        .mapToLong(node -> node.process().expiredHints())
-        .sum();
-  }
-
   boolean clocksAgree() {
     return clocksAgree;
-  }
-
-  /** Whether the monotonic clock of a frozen node stands still. */
-  boolean clocksStop() {
-    return clocksStop;
   }
 
   /** Whether clients list keys in this run. */
@@ -379,25 +383,17 @@ final class SimulatedCluster {
         && answer instanceof OwnerMessage.Voted voted
         && voted.reply() instanceof Acceptor.Sealed) {
       trigger.accepted(by, to, accept.next());
-    } else if (answer instanceof PeerMessage.DigestReply digest && !digest.caughtUp()) {
-      whenUninformed.run();
     }
   }
 
-  /** Sets what to do whenever an owner tells of versions though it has not caught up. */
-  void whenUninformed(Runnable then) {
-    whenUninformed = then;
-  }
-
   /** Called for every question on arrival. */
-  void asked(NodeId to, NodeId from, PeerMessage.Question question) {
+  void asked(SimulatedNode to, PeerMessage.Question question) {
     if (question instanceof PeerMessage.Store store) {
       ledger.sent(store.key(), store.siblings());
-    } else if (question instanceof PeerMessage.OfLeader led
-        && led.question() instanceof PeerMessage.Store store) {
-      ledger.judged(store.key(), store.siblings());
+    } else if (question instanceof PeerMessage.StoreHint hint) {
+      copies.hinted(to, hint.key(), hint.targets(), hint.siblings());
     } else if (question instanceof RangeMessage.ApplyCollection apply) {
-      apply.keys().forEach(dead -> ledger.collected(dead.key(), dead.digest().dots()));
+      apply.keys().forEach(dead -> ledger.collected(dead.key(), dead.digest()));
     }
   }
 
@@ -425,15 +421,8 @@ final class SimulatedCluster {
 
   // Findings and trace
 
-  void wrong(String what) {
-    if (wrong.size() < 20) {
-      wrong.add(what);
-      tell(() -> "WRONG: " + what);
-    }
-  }
-
-  List<String> wrong() {
-    return wrong;
+  Audit audit() {
+    return audit;
   }
 
   /**

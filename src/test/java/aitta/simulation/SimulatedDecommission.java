@@ -33,7 +33,7 @@ final class SimulatedDecommission {
             && isEmptied.getAsBoolean();
     looksEmptied = empty ? looksEmptied + 1 : 0;
     if (looksEmptied >= CONVINCED) {
-      if (!cluster.flaw().leavesUnheard() && !register.isToldToAll(node::believesReachable)) {
+      if (!cluster.bug().leavesUnheard() && !register.isToldToAll(node::believesReachable)) {
         looksEmptied = 0;
         return;
       }
@@ -41,7 +41,7 @@ final class SimulatedDecommission {
           ring -> Decommission.mayGo(ring, node.id) ? ring.withoutMember(node.id) : ring);
       if (register.ring().isRemoved(node.id)) {
         cluster.tell(() -> node.id + " has left");
-        if (cluster.flaw().saysGoodbye()) {
+        if (cluster.bug().saysGoodbye()) {
           register.tellAtOnce();
         }
         SimulatedProcess leaving = node.process();

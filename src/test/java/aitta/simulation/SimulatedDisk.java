@@ -1,6 +1,14 @@
 package aitta.simulation;
 
+import aitta.core.model.Key;
 import aitta.core.ring.Ring;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.hint.HintStore;
+import aitta.server.replica.RowNames;
+import aitta.server.replica.RowsChanged;
+import aitta.server.storage.RowChange;
 import aitta.server.storage.TableId;
 import aitta.server.storage.TableMark;
 import java.util.ArrayList;
@@ -10,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.pekko.persistence.PersistentRepr;
 
 /**
@@ -72,5 +81,45 @@ final class SimulatedDisk {
     copy.loss = loss;
     copy.start = start;
     return copy;
+  }
+
+  /**
+   * Whether a restart would find the version on this disk, or a later version that has replaced it.
+   * Works whether or not the node is running.
+   *
+   * @param orAsHint whether a hint counts in addition to a replica
+   */
+  boolean holds(Key key, Dot dot, boolean orAsHint) {
+    String hints = HintStore.TABLE.persistenceId();
+    Map<String, TreeMap<byte[], byte[]>> tables = new HashMap<>();
+    flushed.forEach((id, table) -> tables.put(id.persistenceId(), table.copy().rows()));
+    journal.forEach(
+        (id, events) ->
+            replay(events, tables.computeIfAbsent(id, any -> Table.EMPTY.copy().rows())));
+    byte[] name = RowNames.of(key);
+    for (Map.Entry<String, TreeMap<byte[], byte[]>> table : tables.entrySet()) {
+      Stream<Siblings> rows =
+          table.getKey().equals(hints)
+              ? table.getValue().entrySet().stream()
+                  .filter(row -> orAsHint && NodeState.endsWith(row.getKey(), name))
+                  .map(row -> NodeState.hinted(row.getValue()))
+              : Stream.ofNullable(table.getValue().get(name)).map(SiblingsFormat::decode);
+      if (rows.anyMatch(siblings -> siblings.context().covers(dot))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void replay(Events events, Map<byte[], byte[]> rows) {
+    for (PersistentRepr event : events.kept) {
+      for (RowChange change : ((RowsChanged) event.payload()).changes()) {
+        if (change.isDelete()) {
+          rows.remove(change.row());
+        } else {
+          rows.put(change.row(), change.value());
+        }
+      }
+    }
   }
 }

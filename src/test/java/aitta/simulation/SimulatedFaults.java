@@ -262,7 +262,8 @@ final class SimulatedFaults {
   }
 
   private void restore(SimulatedNode node, boolean noticed, long down) {
-    boolean silent = !noticed && !cluster.isStrong() && DiskRollback.isFoundOut(cluster, node);
+    boolean silent =
+        !noticed && !cluster.has(Option.STRONG_BUCKET) && DiskRollback.isFoundOut(cluster, node);
     boolean sound = DiskRollback.isExact(node) && DiskRollback.asksOthers(cluster, node);
     if (mayLoseDisk() && sound && node.restoreBackup(!silent)) {
       loseWhatOneHas();
@@ -276,10 +277,9 @@ final class SimulatedFaults {
     return !lostDisk && isHeldTwice() && !logs.isMending();
   }
 
-  /** Notes that data of a single node may be lost from now on. */
+  /** Records that a disk is lost. No other disk may be lost in this run. */
   void loseWhatOneHas() {
     lostDisk = true;
-    cluster.ledger().diskIsLost();
   }
 
   /** Whether every range has at least two owners. */

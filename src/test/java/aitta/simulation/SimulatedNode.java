@@ -1,13 +1,11 @@
 package aitta.simulation;
 
 import aitta.core.codec.FeatureLevel;
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
 import aitta.server.membership.ClusterView;
 import aitta.server.membership.Peer;
@@ -33,13 +31,13 @@ final class SimulatedNode {
 
   final NodeId id;
   final NodeClock clock;
-  final Map<Key, Siblings> olderSiblings = new HashMap<>(); // used by flaws
-  long lastReadByLeader; // its id; used by flaws
+
   long losesEntriesUntil; // on the timeline
   long losesVersionsUntil;
   private final Machine machine;
   private final SimulatedCluster cluster;
   private final SplittableRandom random;
+  private final LongUnaryOperator skewMillis;
   private final Set<NodeId> unreachable = new HashSet<>();
   private RingRegister register; // of the latest process
   private SimulatedDisk disk;
@@ -48,7 +46,7 @@ final class SimulatedNode {
   private ClusterView view;
   private int incarnations = 1;
   private int starts;
-  private long earlierDeliveries; // by processes that have ended
+
   private long frozenNanos; // when it was frozen
   private long missedNanos; // time for which its monotonic clock stood still
   private long goneSince;
@@ -66,18 +64,21 @@ final class SimulatedNode {
     this.machine = machine;
     this.cluster = cluster;
     this.random = random;
+    this.skewMillis = skewMillis;
     this.absent = absent;
     this.disk = new SimulatedDisk(id + "-1");
     this.disk.ring = cluster.bootstrapped();
     Timeline timeline = cluster.timeline();
     this.clock =
         new NodeClock(
-            () -> {
-              long nowMillis = timeline.now() / MILLI;
-              return EPOCH_MILLIS + skewMillis.applyAsLong(nowMillis) + nowMillis;
-            },
+            () -> wallMillisAt(timeline.now()),
             () -> timeline.now() - missedNanos,
             Duration.ofDays(1000));
+  }
+
+  /** Returns what the wall clock of this node shows at a time of the timeline. */
+  long wallMillisAt(long nanos) {
+    return EPOCH_MILLIS + skewMillis.applyAsLong(nanos / MILLI) + nanos / MILLI;
   }
 
   boolean isUp() {
@@ -86,11 +87,6 @@ final class SimulatedNode {
 
   int starts() {
     return starts;
-  }
-
-  /** Hints that it has delivered in the whole run; -1 while it is down. */
-  long deliveries() {
-    return isUp() ? earlierDeliveries + process.deliveries() : -1;
   }
 
   /** Takes the request of a client that waits to the end; nothing happens if the node is down. */
@@ -206,7 +202,7 @@ final class SimulatedNode {
   void crash() {
     if (process != null) {
       SimulatedProcess killed = process;
-      earlierDeliveries += killed.deliveries();
+
       process = null;
       killed.kill(random);
       machine.open(null, null);
@@ -219,9 +215,12 @@ final class SimulatedNode {
   /** A replay takes no simulated time: a permit that is in use between two events is lost. */
   void checkPermits() {
     int lost = machine.resetPermits();
-    if (lost > 0) {
-      cluster.wrong(id + " has lost " + lost + " of its permits to replay events");
-    }
+    cluster
+        .audit()
+        .require(
+            Check.REPLAY_PERMITS,
+            lost <= 0,
+            () -> id + " has lost " + lost + " of its permits to replay events");
   }
 
   void freeze() {
@@ -232,7 +231,7 @@ final class SimulatedNode {
   }
 
   void thaw() {
-    if (isFrozen() && cluster.clocksStop()) {
+    if (isFrozen() && cluster.has(Option.STOPPED_CLOCKS)) {
       missedNanos += cluster.timeline().now() - frozenNanos;
     }
     machine.lane().thaw();
@@ -252,10 +251,17 @@ final class SimulatedNode {
 
   void loseDisk() {
     crash();
+    writeOffDisk();
     newDisk();
+  }
+
+  /** Records that the cluster can no longer rely on what the current disk holds. */
+  void writeOffDisk() {
+    cluster.lostDisks().lost(disk);
     hasLostDisk = true;
   }
 
+  /** Whether a disk of this node was lost, rolled back or removed in this run. */
   boolean hasLostDisk() {
     return hasLostDisk;
   }
@@ -298,6 +304,8 @@ final class SimulatedNode {
       return false;
     }
     crash();
+    cluster.lostDisks().replaced(disk, backup);
+    hasLostDisk = true;
     disk = backup.copy();
     if (noticed) {
       noticeCopy();
@@ -308,6 +316,7 @@ final class SimulatedNode {
   /** Stops the node, and has it start from a copy of its disk as that is now. */
   void copyDisk() {
     crash();
+    cluster.lostDisks().replaced(disk, disk);
     disk = disk.copy();
     noticeCopy();
   }

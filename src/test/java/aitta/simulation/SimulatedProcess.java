@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -67,11 +68,11 @@ final class SimulatedProcess {
             (to, envelope) -> {
               if (!dead) {
                 cluster.send(to, envelope);
-                cluster.flaw().sent(node, to, envelope.message());
+                cluster.bug().sent(node, to, envelope.message());
               }
               return true;
             },
-            cluster.flaw().numbers(random.split()));
+            cluster.bug().numbers(random.split()));
     this.parts =
         new NodeParts(
             node,
@@ -156,7 +157,7 @@ final class SimulatedProcess {
   void kill(SplittableRandom fate) {
     dead = true;
     register.close();
-    writes.kill(fate, cluster.flaw().eventsLostAtCrash());
+    writes.kill(fate, cluster.bug().eventsLostAtCrash());
     disk.close();
   }
 
@@ -171,7 +172,7 @@ final class SimulatedProcess {
     node.run(
         () -> {
           if (!dead) {
-            peers.received(cluster.flaw().arrived(envelope, cluster.timeline().now()));
+            peers.received(envelope);
           }
         });
   }
@@ -180,7 +181,7 @@ final class SimulatedProcess {
    * @param isWaiting whether the client has not closed its connection
    */
   void submit(Request request, BooleanSupplier isWaiting, Consumer<Outcome> done) {
-    Caller caller = new Caller(RequestTrace.NONE, cluster.flaw().connection(isWaiting));
+    Caller caller = new Caller(RequestTrace.NONE, cluster.bug().connection(isWaiting));
     Consumer<Outcome> ended =
         outcome -> {
           if (!dead) {
@@ -189,7 +190,7 @@ final class SimulatedProcess {
         };
     parts
         .coordinators()
-        .tell(new Coordinators.Submit(cluster.flaw().request(request), caller, ended));
+        .tell(new Coordinators.Submit(cluster.bug().request(request), caller, ended));
   }
 
   /** Runs a request of a client that may wait. */
@@ -236,7 +237,7 @@ final class SimulatedProcess {
             });
   }
 
-  /** Takes in a question in the name of another node, for flaws only. */
+  /** Takes in a question in the name of another node, for planted bugs only. */
   void answer(NodeId from, PeerMessage.Question question) {
     answer(from, question, reply -> {});
   }
@@ -263,29 +264,35 @@ final class SimulatedProcess {
   }
 
   /**
-   * Accepts data loss as an operator would, for replicas that too few nodes are left to verify or
-   * fill.
+   * Accepts data loss as an operator would, if this node's replica or Raft log of the range still
+   * waits for others.
    */
-  void acceptLossWhereNotCaughtUp() {
-    acceptLostLogs();
-    for (int range : parts.replicas().keySet()) {
-      if (parts
-          .localReplicas()
-          .of(range)
-          .filter(c -> c.recovery() != RecoveryState.CAUGHT_UP)
-          .isPresent()) {
-        parts.localReplicas().acceptLoss(range);
+  void acceptLoss(int range) {
+    acceptLostLogs(other -> other == range);
+    boolean isWaiting =
+        parts
+            .localReplicas()
+            .of(range)
+            .filter(replica -> replica.recovery() != RecoveryState.CAUGHT_UP)
+            .isPresent();
+    if (cluster.audit().exempts(Exemption.OPERATOR_ACCEPTS_REPLICA, isWaiting)) {
+      cluster.watch().acceptLoss(node, range);
+      parts.localReplicas().acceptLoss(range);
+    }
+  }
+
+  /**
+   * Accepts the Raft logs of these ranges as they are, if they wait for entries that nobody has.
+   */
+  void acceptLostLogs(IntPredicate ranges) {
+    for (int range : parts.logs().waiting()) {
+      if (cluster.audit().exempts(Exemption.OPERATOR_ACCEPTS_LOG, ranges.test(range))) {
+        parts.logs().acceptLoss(range);
       }
     }
   }
 
-  void acceptLostLogs() {
-    for (int range : parts.logs().waiting()) {
-      parts.logs().acceptLoss(range);
-    }
-  }
-
-  /** Deliberate mistake: removes the row of a key and nothing else. */
+  /** Planted bug: removes the row of a key and nothing else. */
   void forget(Key key) {
     state
         .statistics()
@@ -301,14 +308,6 @@ final class SimulatedProcess {
 
   NodeState state() {
     return state;
-  }
-
-  long expiredHints() {
-    return parts.expiredHints();
-  }
-
-  long deliveries() {
-    return parts.deliveries();
   }
 
   long unwrittenBytes() {

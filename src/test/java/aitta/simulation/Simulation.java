@@ -1,11 +1,15 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
+import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Runs one plan, then heals all faults and checks that the cluster comes to rest. */
@@ -15,29 +19,29 @@ final class Simulation {
    *
    * @param statistics equal for two runs with the same events
    */
-  record Result(Plan plan, List<String> wrong, EventTrace told, String statistics) {
-    boolean isWrong() {
-      return !wrong.isEmpty();
+  record Result(Plan plan, Audit audit, EventTrace told, String statistics) {
+    List<Finding> findings() {
+      return audit.findings();
+    }
+
+    boolean hasFailed(Check check) {
+      return findings().stream().anyMatch(finding -> finding.check() == check);
     }
 
     List<String> trace() {
       return told.lines();
     }
 
-    /** Findings, the seed to replay, and the trace. */
+    /** Describes the findings, the plan and the trace. */
     String describe() {
-      return String.join("\n", wrong)
-          + "\nseed "
-          + plan.seed()
-          + ", "
-          + plan.nodes()
-          + " nodes, "
-          + plan.founders()
-          + " of them founders, "
-          + plan.replicas()
-          + " owners, keys "
-          + plan.keys()
-          + "; trace:\n"
+      return findings().stream().map(finding -> finding + "\n").collect(Collectors.joining())
+          + "%d nodes, %d founders, %d owners, keys %s, options [%s]; trace:\n"
+              .formatted(
+                  plan.nodes(),
+                  plan.founders(),
+                  plan.replicas(),
+                  plan.keys(),
+                  Names.of(new TreeSet<>(plan.options())))
           + String.join("\n", trace());
     }
   }
@@ -58,24 +62,24 @@ final class Simulation {
   private final Operator operator;
   private final DecisionTrigger trigger;
 
-  private Simulation(World world, Plan plan, Flaw flaw) {
+  private Simulation(World world, Plan plan, BugHooks bug) {
     this.world = world;
     this.plan = plan;
-    this.cluster = new SimulatedCluster(world, plan, flaw);
+    this.cluster = new SimulatedCluster(world, plan, bug);
     this.faults = new SimulatedFaults(cluster);
     this.operator = new Operator(cluster, faults);
-    this.clients = new Clients(cluster, plan, faults);
+    this.clients = new Clients(cluster, plan);
     this.strong = new StrongClients(cluster, plan.keys().get(0));
     this.jobs = new JobClients(cluster, plan.keys().get(0));
     this.readers = new FeedReaders(cluster, plan);
-    this.backup = plan.savesBackups() ? new SimulatedBackup(cluster, plan) : null;
+    this.backup = plan.has(Option.BACKUP) ? new SimulatedBackup(cluster, plan) : null;
     cluster.setBackup(backup);
     this.trigger = new DecisionTrigger(cluster, faults, this::begin);
     cluster.setTrigger(trigger);
   }
 
-  static Result run(World world, Plan plan, Flaw flaw) {
-    Simulation simulation = new Simulation(world, plan, flaw);
+  static Result run(World world, Plan plan, Supplier<BugHooks> bug) {
+    Simulation simulation = new Simulation(world, plan, bug.get());
     try {
       return simulation.run();
     } finally {
@@ -92,7 +96,7 @@ final class Simulation {
       timeline.runUntil((500 + action.atMillis()) * MILLI);
       act(action);
       cluster.watch().lookAtAll();
-      if (!cluster.wrong().isEmpty()) {
+      if (!cluster.audit().isClean()) {
         return result();
       }
     }
@@ -128,7 +132,7 @@ final class Simulation {
     faults.heal();
     int steps = 0;
     String unsettled = whatIsUnsettled(); // whoever looks again may find what this has begun
-    while (cluster.wrong().isEmpty() && steps < MAX_REST_STEPS && unsettled != null) {
+    while (cluster.audit().isClean() && steps < MAX_REST_STEPS && unsettled != null) {
       world.timeline().runUntil(world.timeline().now() + REST_STEP);
       steps++;
       if (cluster.isMoving() && steps % 5 == 0) {
@@ -137,29 +141,27 @@ final class Simulation {
       if (steps % 5 == 0) {
         plan.keys().forEach(clients::mergeCrowd);
       }
-      boolean lostToo = faults.hasLostDisk() && (cluster.isMoving() || plan.replicas() == 2);
-      boolean few = lostToo || cluster.isMoving() && (plan.replicas() == 2 || haveTwoRestarted());
-      if (steps >= MAX_REST_STEPS / 3 && few) {
-        // Too few nodes are left to verify the others: one has lost its disk, or is one of two
-        // owners and new.
-        cluster.watch().lossIsAccepted();
-        present().stream()
-            .filter(SimulatedNode::isUp)
-            .forEach(node -> node.process().acceptLossWhereNotCaughtUp());
+      for (int range : cluster.ranges()) {
+        if (steps >= MAX_REST_STEPS / 3 && hasTooFewWitnesses(range)) {
+          present().stream()
+              .filter(SimulatedNode::isUp)
+              .forEach(node -> node.process().acceptLoss(range));
+        }
       }
       if (steps == MAX_REST_STEPS / 3 && cluster.isMoving()) {
         acceptLostLogsOfSingleOwners();
       }
       unsettled = whatIsUnsettled();
     }
-    if (unsettled != null && cluster.wrong().isEmpty()) {
+    if (unsettled != null && cluster.audit().isClean()) {
       for (SimulatedNode node : present()) {
         String statuses = node.isUp() ? node.process().state().statuses() : "is down";
         cluster.tell(() -> node.id + " " + statuses);
       }
-      cluster.wrong("the cluster does not come to rest: " + unsettled);
+      cluster.audit().fail(Check.COMES_TO_REST, unsettled);
     }
-    if (cluster.wrong().isEmpty()) {
+    if (cluster.audit().isClean()) {
+      cluster.audit().pass(Check.COMES_TO_REST);
       checkAtRest();
     }
   }
@@ -169,24 +171,30 @@ final class Simulation {
    * decided nothing alone. The former owner has everything, and stays: no loss is excused.
    */
   private void acceptLostLogsOfSingleOwners() {
-    IntStream.of(cluster.ranges())
-        .mapToObj(cluster::ownersOf)
-        .filter(owners -> owners.size() == 1 && owners.get(0).isUp())
-        .forEach(owners -> owners.get(0).process().acceptLostLogs());
+    present().stream()
+        .filter(SimulatedNode::isUp)
+        .forEach(
+            node ->
+                node.process()
+                    .acceptLostLogs(range -> cluster.ownersOf(range).equals(List.of(node))));
   }
 
-  /** Whether a range has just two owners, one of them new, and both have restarted. */
-  private boolean haveTwoRestarted() {
-    return IntStream.of(cluster.ranges())
-        .filter(
-            range ->
-                !cluster
-                    .bootstrapped()
-                    .replicaSetOf(range)
-                    .owners()
-                    .containsAll(cluster.decidedSets().newest(range).owners()))
-        .mapToObj(cluster::ownersOf)
-        .anyMatch(two -> two.size() == 2 && two.stream().allMatch(one -> one.starts() > 1));
+  /**
+   * Whether too few owners of a range may be left to verify the others. That happens if an owner
+   * has lost its disk while owners change or there are only two, or if one of two owners is new.
+   */
+  private boolean hasTooFewWitnesses(int range) {
+    boolean hasLostDisk =
+        cluster.nodes().stream()
+            .anyMatch(node -> node.hasLostDisk() && cluster.decidedSets().hasOwned(node.id, range));
+    List<SimulatedNode> owners = cluster.ownersOf(range);
+    boolean hasNewOwner =
+        owners.stream()
+            .anyMatch(owner -> !cluster.bootstrapped().replicaSetOf(range).isOwner(owner.id));
+    boolean haveTwoRestarted =
+        owners.size() == 2 && owners.stream().allMatch(owner -> owner.starts() > 1);
+    return hasLostDisk && (cluster.isMoving() || plan.replicas() == 2)
+        || hasNewOwner && (plan.replicas() == 2 || haveTwoRestarted);
   }
 
   private List<SimulatedNode> present() {
@@ -222,12 +230,7 @@ final class Simulation {
               + WriteLedger.describe(held(owner, key));
         }
       }
-      Map<Key, Siblings> parts = owners.get(0).process().state().parts(key);
-      for (SimulatedNode owner : owners) {
-        if (!owner.process().state().parts(key).equals(parts)) {
-          return owners.get(0).id + " and " + owner.id + " have other parts of " + key;
-        }
-      }
+
       if (plan.waitsForCollections() && isDead(first)) {
         return "the tombstone of " + key + " is not collected: " + WriteLedger.describe(first);
       }
@@ -247,26 +250,27 @@ final class Simulation {
   }
 
   private void checkAtRest() {
+    cluster.audit().pass(Check.NO_ACTOR_FAILURE);
     present().forEach(SimulatedNode::checkPermits);
     readers.checkAtRest();
     for (Key key : plan.keys()) {
       Siblings held = held(cluster.ownersOf(key).get(0), key);
-      if (!key.bucket().equals(FieldScenes.BUCKET)) {
-        cluster.ledger().atRest(key, held, faults.hasLostDisk());
-      }
+      cluster.ledger().atRest(key, held);
       clients.checkAtRest(key, held);
     }
-    if (backup != null && cluster.wrong().isEmpty()) {
+    if (backup != null && cluster.audit().isClean()) {
       backup.checkAtRest();
     }
     if (!cluster.isWhole()) { // a node that believes itself alone finds no leader
       world.timeline().runUntil(world.timeline().now() + SimulatedCluster.DETECTION_NANOS);
     }
-    if (cluster.wrong().isEmpty() && (plan.mayNeedOperator() || hasOnlyFormerOwnerLostDisk())) {
+    IntPredicate mayNeedOperator =
+        range -> plan.mayNeedOperator() || hasOnlyFormerOwnerLostDisk(range);
+    if (cluster.audit().isClean() && IntStream.of(cluster.ranges()).anyMatch(mayNeedOperator)) {
       clients.askLeaders(present());
-      present().forEach(node -> node.process().acceptLostLogs());
+      present().forEach(node -> node.process().acceptLostLogs(mayNeedOperator));
     }
-    if (cluster.wrong().isEmpty()) {
+    if (cluster.audit().isClean()) {
       clients.requireLeaders(present());
     }
   }
@@ -275,13 +279,10 @@ final class Simulation {
    * {A} becomes {A,B}, and A loses its disk before B has an entry of the new epoch. Then nobody
    * knows whether A had decided more alone.
    */
-  private boolean hasOnlyFormerOwnerLostDisk() {
-    return IntStream.of(cluster.ranges())
-        .mapToObj(range -> cluster.decidedSets().newest(range).before())
-        .anyMatch(
-            before ->
-                cluster.nodes().stream()
-                    .anyMatch(one -> one.hasLostDisk() && before.equals(List.of(one.id))));
+  private boolean hasOnlyFormerOwnerLostDisk(int range) {
+    List<NodeId> before = cluster.decidedSets().newest(range).before();
+    return cluster.nodes().stream()
+        .anyMatch(one -> one.hasLostDisk() && before.equals(List.of(one.id)));
   }
 
   private Result result() {
@@ -299,7 +300,7 @@ final class Simulation {
             + " changes of owners, "
             + world.timeline().now() / 1_000_000_000
             + " s";
-    return new Result(plan, List.copyOf(cluster.wrong()), cluster.trace(), statistics);
+    return new Result(plan, cluster.audit(), cluster.trace(), statistics);
   }
 
   private void end() {

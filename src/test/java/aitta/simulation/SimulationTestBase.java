@@ -1,5 +1,7 @@
 package aitta.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
@@ -16,5 +18,14 @@ abstract class SimulationTestBase {
   @AfterAll
   static void closeWorld() {
     world.close();
+  }
+
+  /** Runs a schedule, and fails with the shrunk trace if it has a finding. */
+  static void assertClean(Schedule schedule) {
+    Simulation.Result result = Simulation.run(world, schedule.plan(), BugHooks.NONE);
+    assertThat(result.findings())
+        .withFailMessage(
+            () -> schedule + " " + Shrinker.shrink(world, BugHooks.NONE, result).describe())
+        .isEmpty();
   }
 }

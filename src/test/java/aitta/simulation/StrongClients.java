@@ -74,9 +74,9 @@ final class StrongClients {
   StrongClients(SimulatedCluster cluster, Key beside) {
     this.cluster = cluster;
     this.beside = beside;
-    this.objects = StrongScenes.objects(beside);
+    this.objects = StrongScenarios.objects(beside);
     this.judge = cluster.strongJudge();
-    this.history = new StrongHistory(judge::request, cluster::wrong);
+    this.history = new StrongHistory(judge::request, cluster.audit());
   }
 
   void act(Plan.Action action, SplittableRandom random) {
@@ -88,7 +88,7 @@ final class StrongClients {
     boolean isMap = key.equals(objects.get(5));
     Kind[] kinds = isMap ? OF_MAPS : key.equals(objects.get(2)) ? OF_NUMBERS : OF_VALUES;
     Kind kind = kinds[random.nextInt(kinds.length)];
-    if (action.lastsMillis() == StrongScenes.READ) {
+    if (action.lastsMillis() == StrongScenarios.READ) {
       submit(node, key, isMap ? Kind.READ_ALL : Kind.READ, End.NEVER);
     } else if (key.isPart()) {
       submit(node, key, kind == Kind.TOUCH ? Kind.PUT : kind, End.NEVER);
@@ -99,8 +99,7 @@ final class StrongClients {
   }
 
   private End end(SimulatedNode node, long inMillis) {
-    boolean isTtl =
-        cluster.seed() >= Plan.FIRST_SEED_WITH_STRONG_TTLS && inMillis > 0 && inMillis % 4 != 0;
+    boolean isTtl = cluster.has(Option.STRONG_TTLS) && inMillis > 0 && inMillis % 4 != 0;
     return new End(node.clock.millis() + inMillis, isTtl ? inMillis : 0);
   }
 
@@ -129,9 +128,12 @@ final class StrongClients {
                 sent,
                 () -> true,
                 outcome -> {
-                  if (waiting.remove(request) == null) {
-                    cluster.wrong("a request was answered twice: " + request);
-                  }
+                  cluster
+                      .audit()
+                      .require(
+                          Check.ONE_RESPONSE,
+                          waiting.remove(request) != null,
+                          () -> "a request was answered twice: " + request);
                   answered(node, request, known, outcome);
                 }));
   }
@@ -185,9 +187,12 @@ final class StrongClients {
       }
       return;
     }
-    if (judge.hadNoRoom(done)) {
-      cluster.wrong(request + " was done by a leader whose disk was full");
-    }
+    cluster
+        .audit()
+        .require(
+            Check.FULL_DISK,
+            !judge.hadNoRoom(done),
+            () -> request + " was done by a leader whose disk was full");
     String[] answer = judge.textOf(done).split("\\|", -1);
     cluster.tell(() -> "  " + request + ": " + answer[2] + after(answer[0]));
     StrongModel after =

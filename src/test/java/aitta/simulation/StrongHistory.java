@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
@@ -35,14 +34,14 @@ final class StrongHistory {
   record Known(int writes, long ended) {}
 
   private final IntFunction<StrongRequest> requests;
-  private final Consumer<String> wrong;
+  private final Audit audit;
   private final Set<Integer> refused = new HashSet<>(); // never done
   private String longest = "";
   private Known known = new Known(0, 0);
 
-  StrongHistory(IntFunction<StrongRequest> requests, Consumer<String> wrong) {
+  StrongHistory(IntFunction<StrongRequest> requests, Audit audit) {
     this.requests = requests;
-    this.wrong = wrong;
+    this.audit = audit;
   }
 
   Known known() {
@@ -64,15 +63,16 @@ final class StrongHistory {
   StrongModel answered(
       StrongRequest request, Known asked, String told, long millis, String answer) {
     List<Write> writes = check(told);
-    if (writes.size() < asked.writes()) {
-      wrong.accept(
-          request
-              + " knows "
-              + writes.size()
-              + " writes, others knew "
-              + asked.writes()
-              + " before");
-    }
+    audit.require(
+        Check.ONE_WRITE_ORDER,
+        writes.size() >= asked.writes(),
+        () ->
+            request
+                + " knows "
+                + writes.size()
+                + " writes, others knew "
+                + asked.writes()
+                + " before");
     int last = writes.isEmpty() ? 0 : writes.get(writes.size() - 1).number();
     boolean isWrite = last == request.number();
     if (!isWrite) {
@@ -81,14 +81,14 @@ final class StrongHistory {
     }
     StrongModel model = after(isWrite ? writes.subList(0, writes.size() - 1) : writes);
     String expected = model.run(request, millis);
-    if (!answer.equals(expected)) {
-      wrong.accept(
-          request + " was answered '" + answer + "', not '" + expected + "', after " + told);
-    }
-    if (millis < asked.ended()) {
-      wrong.accept(
-          request + " at " + millis + ", when others had seen the end of " + asked.ended());
-    }
+    audit.require(
+        Check.STRONG_RESPONSE,
+        answer.equals(expected),
+        () -> request + " was answered '" + answer + "', not '" + expected + "', after " + told);
+    audit.require(
+        Check.LOG_TIME,
+        millis >= asked.ended(),
+        () -> request + " at " + millis + ", when others had seen the end of " + asked.ended());
     known =
         new Known(Math.max(known.writes(), writes.size()), Math.max(known.ended(), model.ended()));
     return model;
@@ -102,9 +102,10 @@ final class StrongHistory {
 
   /** Checks that the writes told now and all told before are one order. */
   List<Write> check(String told) {
-    if (!told.startsWith(longest) && !longest.startsWith(told)) {
-      wrong.accept("two orders of writes: " + longest + " and " + told);
-    }
+    audit.require(
+        Check.ONE_WRITE_ORDER,
+        told.startsWith(longest) || longest.startsWith(told),
+        () -> "two orders of writes: " + longest + " and " + told);
     longest = told.length() > longest.length() ? told : longest;
     List<Write> writes = new ArrayList<>();
     Set<Integer> numbers = new HashSet<>();
@@ -112,15 +113,15 @@ final class StrongHistory {
     for (String text : told.isEmpty() ? new String[0] : told.split(" ")) {
       Write write = Write.parse(text);
       writes.add(write);
-      if (!numbers.add(write.number())) {
-        wrong.accept(requests.apply(write.number()) + " was done twice: " + told);
-      }
-      if (refused.contains(write.number())) {
-        wrong.accept(requests.apply(write.number()) + " was refused, and done: " + told);
-      }
-      if (write.millis() < millis) {
-        wrong.accept("time went back in " + told);
-      }
+      audit.require(
+          Check.EXECUTED_ONCE,
+          numbers.add(write.number()),
+          () -> requests.apply(write.number()) + " was done twice: " + told);
+      audit.require(
+          Check.EXECUTED_ONCE,
+          !refused.contains(write.number()),
+          () -> requests.apply(write.number()) + " was refused, and done: " + told);
+      audit.require(Check.LOG_TIME, write.millis() >= millis, () -> "time went back in " + told);
       millis = write.millis();
     }
     return writes;

@@ -1,8 +1,6 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ExpiryCheck;
-import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.server.coordinator.VersionAssigner;
 import aitta.server.hint.HintStore;
@@ -10,19 +8,12 @@ import aitta.server.peer.PeerMessage;
 import aitta.server.peer.ReplicaStatus;
 import aitta.server.replica.RangeReplica;
 import aitta.server.replica.WaitingWrite;
+import java.util.function.Consumer;
 
-/** Reports every version that a node assigns to the ledger. */
-record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements VersionAssigner {
-  /**
-   * @param prepares whether the version is sent only if another node agrees
-   * @param known version that the ledger knows, as it was prepared before; null for none
-   */
-  private record Watched(
-      WaitingWrite real,
-      WriteLedger ledger,
-      Request.Write write,
-      boolean prepares,
-      AssignedVersion known)
+/** Reports every version that a node assigns to the checks. */
+record WatchedAssigner(VersionAssigner real, SimulatedNode node, SimulatedCluster cluster)
+    implements VersionAssigner {
+  private record Watched(WaitingWrite real, Consumer<AssignedVersion> onAssigned)
       implements WaitingWrite {
     @Override
     public boolean isWanted() {
@@ -30,20 +21,10 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
     }
 
     @Override
-    public ExpiryCheck expiryCheck() {
-      return real.expiryCheck();
-    }
-
-    @Override
     public void assigned(WaitingWrite.Assignment reply) {
-      if (!write.key().bucket().equals(FieldScenes.BUCKET)
-          && reply instanceof WaitingWrite.Assigned assignment
+      if (reply instanceof WaitingWrite.Assigned assignment
           && assignment.outcome() instanceof AssignedVersion version) {
-        if (known != null && known.dot().equals(version.dot())) {
-          ledger.sent(write.key(), version.siblings());
-        } else {
-          ledger.assigned(write, version, prepares);
-        }
+        onAssigned.accept(version);
       }
       real.assigned(reply);
     }
@@ -71,26 +52,42 @@ record WatchedAssigner(VersionAssigner real, WriteLedger ledger) implements Vers
 
   @Override
   public void assign(int range, RangeReplica.AssignVersion request) {
-    boolean prepares = !request.storeNow() || request.prepared() != null;
+    Consumer<AssignedVersion> report =
+        version -> {
+          if (request.mode() instanceof RangeReplica.Mode.StorePrepared prepared
+              && prepared.version().dot().equals(version.dot())) {
+            cluster.ledger().sent(request.write().key(), version.siblings());
+          } else {
+            cluster
+                .ledger()
+                .assigned(
+                    request.write(), version, request.mode() != RangeReplica.Mode.Store.INSTANCE);
+          }
+        };
     real.assign(
         range,
         new RangeReplica.AssignVersion(
             request.epoch(),
             request.write(),
             request.replaced(),
-            request.prepared(),
-            request.storeNow(),
-            request.sentField(),
-            new Watched(request.waiting(), ledger, request.write(), prepares, request.prepared())));
+            request.mode(),
+            new Watched(request.waiting(), report)));
   }
 
   @Override
   public void assign(HintStore.AssignVersion request) {
+    Consumer<AssignedVersion> report =
+        version -> {
+          cluster.ledger().assigned(request.write(), version, false);
+          cluster
+              .copies()
+              .hinted(node, request.write().key(), request.owners(), version.siblings());
+        };
     real.assign(
         new HintStore.AssignVersion(
             request.owners(),
             request.write(),
             request.replaced(),
-            new Watched(request.waiting(), ledger, request.write(), false, null)));
+            new Watched(request.waiting(), report)));
   }
 }

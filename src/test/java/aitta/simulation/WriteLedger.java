@@ -4,27 +4,30 @@ import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
+import aitta.core.version.Digest;
 import aitta.core.version.Dot;
-import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Records what each version replaced and what clients were promised, dot by dot and without
- * contexts. Reports wrong results of reads.
+ * Records what each version replaced and what clients were promised. It works dot by dot, so that
+ * it does not depend on the contexts that it verifies.
  */
 final class WriteLedger {
   /** Precision to which the delay of a message is known. */
@@ -32,18 +35,21 @@ final class WriteLedger {
 
   /** Assigned version. */
   private static final class AssignedWrite {
-    final Set<Dot> seen; // versions shown to its client, and all that those had replaced
+    final Set<Dot> seen = new HashSet<>(); // versions that it has to replace
+    final Set<Dot> overwritten = new HashSet<>(); // those of them that its client has not seen
+    final Set<Dot> missingHistory =
+        new HashSet<>(); // those left out of its abbreviated context and not supplied
     final int takesBelow; // it may have replaced any version with a lower number
     final int number; // among the versions of its key
     final byte[] value;
+    final Context replaces;
     long goneAt = Long.MAX_VALUE; // when its client had gone before it was assigned
-    Context replaces = Context.EMPTY;
 
-    AssignedWrite(Set<Dot> seen, int takesBelow, int number, byte[] value) {
-      this.seen = seen;
+    AssignedWrite(int takesBelow, int number, byte[] value, Context replaces) {
       this.takesBelow = takesBelow;
       this.number = number;
       this.value = value;
+      this.replaces = replaces;
     }
   }
 
@@ -68,22 +74,20 @@ final class WriteLedger {
     final Map<Dot, Acknowledged> acknowledged = new LinkedHashMap<>();
     final Set<Dot> collected = new HashSet<>();
     final Set<Dot> orphaned = new HashSet<>(); // on a removed node that will re-import them
-    final Set<Dot> removed = new HashSet<>(); // all that such a node had, acknowledged or not
-    final Map<Request.Supersedes, Set<Dot>> contexts = new HashMap<>();
-    final Map<String, Precondition> conditions = new HashMap<>(); // by the value to write
-    final Set<String> refused = new HashSet<>(); // values of writes whose precondition failed
-    final Map<Precondition, String> winners = new HashMap<>(); // value that was written under it
+    final Set<ClientMemory.Session> sessions = new HashSet<>(); // with which clients have written
     final Set<Dot> prepared = new HashSet<>(); // assigned, and not sent yet
     final Map<String, GivenUp> givenUp = new HashMap<>(); // by the value to write
+    Context collectedHistory = Context.EMPTY; // of the collected tombstones
   }
 
   private final Map<Key, Account> accounts = new LinkedHashMap<>();
-  private final Consumer<String> wrong;
+  private final Audit audit;
+  private final LostDisks lostDisks;
   private final LongSupplier nanos;
-  private boolean diskIsLost;
 
-  WriteLedger(Consumer<String> wrong, LongSupplier nanos) {
-    this.wrong = wrong;
+  WriteLedger(Audit audit, LostDisks lostDisks, LongSupplier nanos) {
+    this.audit = audit;
+    this.lostDisks = lostDisks;
     this.nanos = nanos;
   }
 
@@ -95,18 +99,9 @@ final class WriteLedger {
     return accounts.keySet();
   }
 
-  boolean isDiskLost() {
-    return diskIsLost;
-  }
-
   /** Size of the quorum that had to acknowledge the version. */
   int quorumOf(Key key, Dot dot) {
     return of(key).acknowledged.get(dot).quorum();
-  }
-
-  /** Notes that a disk was lost: from now on a single replica guarantees nothing. */
-  void diskIsLost() {
-    diskIsLost = true;
   }
 
   /**
@@ -119,7 +114,7 @@ final class WriteLedger {
     accounts.forEach(
         (key, account) -> {
           Context all = has.apply(key).context();
-          has.apply(key).versions().forEach(one -> account.removed.add(one.dot()));
+
           account.acknowledged.values().stream()
               .filter(one -> one.at() >= since && all.covers(one.dot()))
               .forEach(one -> account.orphaned.add(one.dot()));
@@ -128,78 +123,22 @@ final class WriteLedger {
 
   // Events
 
-  /** Dots of the siblings shown to a client, and all that those had replaced. */
-  Set<Dot> shown(Key key, Siblings siblings) {
-    Set<Dot> dots = new HashSet<>();
-    for (Version version : siblings.versions()) {
-      dots.add(version.dot());
-      AssignedWrite assigned = of(key).assigned.get(version.dot());
-      if (assigned != null) {
-        dots.addAll(assigned.seen);
-      }
-    }
-    return dots;
+  /** Returns the versions that these have replaced. */
+  Set<Dot> historyOf(Key key, Set<Dot> dots) {
+    return dots.stream()
+        .map(of(key).assigned::get)
+        .filter(Objects::nonNull)
+        .flatMap(version -> version.seen.stream())
+        .collect(Collectors.toSet());
   }
 
-  /** Dots that a write's acknowledgement shows to its client. */
-  Set<Dot> shownByWrite(Key key, Dot dot) {
-    Set<Dot> dots = new HashSet<>(of(key).assigned.get(dot).seen);
-    dots.add(dot);
-    return dots;
-  }
-
-  /** Notes the versions that the client of a write has seen. */
-  void writes(Key key, Request.Supersedes supersedes, Set<Dot> shown) {
-    of(key).contexts.computeIfAbsent(supersedes, s -> new HashSet<>()).addAll(shown);
-  }
-
-  /** Notes the precondition under which a client writes a value that no other write has. */
-  void asks(Request.Write write) {
-    of(write.key()).conditions.put(text(write.content().value()), write.precondition());
-  }
-
-  /** Notes that a client was told that its precondition failed and nothing was done. */
-  void refused(Request.Write write) {
-    Account account = of(write.key());
-    account.refused.add(text(write.content().value()));
-    account.assigned.values().stream()
-        .filter(one -> Arrays.equals(one.value, write.content().value()))
-        .forEach(one -> refusedAndWritten(write.key(), one.value));
-  }
-
-  private void refusedAndWritten(Key key, byte[] value) {
-    wrong.accept("a write of " + key + " was refused and yet done: " + text(value));
+  /** Records that a client writes with the context of a session. */
+  void writesWith(Key key, ClientMemory.Session session) {
+    of(key).sessions.add(session);
   }
 
   private static String text(byte[] value) {
     return new String(value, StandardCharsets.US_ASCII);
-  }
-
-  /**
-   * Checks that no two conditional writes took effect over the same state. One has if its client
-   * was told so, if its value was shown by a strict read, or if such a write came after it.
-   */
-  private void tookEffect(Key key, Account account, byte[] value) {
-    Precondition condition = account.conditions.get(text(value));
-    boolean deleted = account.assigned.values().stream().anyMatch(one -> one.value == null);
-    if (condition instanceof Precondition.Matches
-        || condition == Precondition.NothingLive.INSTANCE && !deleted) {
-      String other = account.winners.put(condition, text(value));
-      if (other == null && condition instanceof Precondition.Matches matches) {
-        account.assigned.entrySet().stream()
-            .filter(one -> matches.etags().contains(one.getKey().etag()))
-            .filter(one -> one.getValue().value != null)
-            .forEach(one -> tookEffect(key, account, one.getValue().value));
-      } else if (other != null && !other.equals(text(value))) {
-        wrong.accept(
-            "two conditional writes of "
-                + key
-                + " took effect over the same state: "
-                + other
-                + " and "
-                + text(value));
-      }
-    }
   }
 
   /** Notes that a client has closed its connection: its write must not replace later ones. */
@@ -229,7 +168,7 @@ final class WriteLedger {
    */
   void assigned(Request.Write write, AssignedVersion assigned, boolean prepared) {
     Account account = of(write.key());
-    Set<Dot> seen = new HashSet<>(account.contexts.getOrDefault(write.supersedes(), Set.of()));
+
     boolean all = write.supersedes() == Request.Supersedes.AllKnown.INSTANCE || write.latest();
     byte[] value = write.content() == null ? null : write.content().value();
     if (prepared) {
@@ -240,13 +179,34 @@ final class WriteLedger {
     int number = account.assigned.size();
     GivenUp end = value == null ? null : account.givenUp.get(text(value));
     int takesBelow = !all ? 0 : end == null ? number : end.number();
-    AssignedWrite version = new AssignedWrite(seen, takesBelow, number, value);
+    AssignedWrite version = new AssignedWrite(takesBelow, number, value, assigned.superseded());
     version.goneAt = end == null ? Long.MAX_VALUE : end.at();
-    version.replaces = assigned.superseded();
-    AssignedWrite before = account.assigned.put(assigned.dot(), version);
-    if (before != null) {
-      wrong.accept("dot " + assigned.dot() + " of " + write.key() + " was used twice");
+    for (ClientMemory.Session session : account.sessions) {
+      if (hasContext(write, session.seen())) {
+        version.seen.addAll(session.shown());
+        version.seen.addAll(session.history());
+        if (session.seen().abbreviated()) {
+          session.history().stream()
+              .filter(dot -> !session.shown().contains(dot) && !version.replaces.covers(dot))
+              .forEach(version.missingHistory::add);
+        }
+      }
     }
+    audit.require(
+        Check.DOT_USED_ONCE,
+        account.assigned.put(assigned.dot(), version) == null,
+        () -> "dot " + assigned.dot() + " of " + write.key() + " was used twice");
+  }
+
+  /**
+   * Whether a write was sent with this context. An abbreviated one has been completed by now, but
+   * keeps its timestamp.
+   */
+  private static boolean hasContext(Request.Write write, ClientContext sent) {
+    ClientContext used = write.seen();
+    return sent.abbreviated()
+        ? used.timestamp() == sent.timestamp() && used.context().covers(sent.context())
+        : used.equals(sent);
   }
 
   /**
@@ -255,219 +215,211 @@ final class WriteLedger {
    * version replaces.
    */
   private void assignedAgain(Account account, byte[] value, Key key, Dot dot) {
-    for (Acknowledged one : account.acknowledged.values()) {
-      if (nanos.getAsLong() - one.at() > ASSIGNED_LATE_NANOS
-          && Arrays.equals(account.assigned.get(one.dot()).value, value)
-          && !account.assigned.get(one.dot()).replaces.covers(dot)) {
-        wrong.accept(
-            "what is "
-                + one.dot()
-                + " of "
-                + key
-                + " was assigned again as "
-                + dot
-                + " after it had been acknowledged");
-      }
-    }
+    boolean isLate =
+        account.acknowledged.values().stream()
+            .filter(one -> nanos.getAsLong() - one.at() > ASSIGNED_LATE_NANOS)
+            .map(one -> account.assigned.get(one.dot()))
+            .anyMatch(first -> Arrays.equals(first.value, value) && !first.replaces.covers(dot));
+    audit.require(
+        Check.NO_LATE_WRITE,
+        !isLate,
+        () ->
+            "%s of %s was assigned again as %s after its acknowledgement"
+                .formatted(text(value), key, dot));
   }
 
-  /** Notes the siblings that a conditional write sends to replicas. */
-  void judged(Key key, Siblings siblings) {
-    siblings.versions().stream()
-        .filter(version -> version.dot().writer() == Dot.CONDITIONAL)
-        .forEach(version -> judged(key, version));
-  }
-
-  private void judged(Key key, Version version) {
+  void collected(Key key, Digest tombstones) {
     Account account = of(key);
-    byte[] value = version.deleted() ? null : version.value();
-    if (account.refused.contains(text(version.value()))) {
-      refusedAndWritten(key, version.value());
-    }
-    int number = account.assigned.size();
-    AssignedWrite before =
-        account.assigned.putIfAbsent(
-            version.dot(), new AssignedWrite(new HashSet<>(), number, number, value));
-    if (before != null && !Arrays.equals(before.value, value)) {
-      wrong.accept("the dot " + version.dot() + " of " + key + " was used twice");
-    }
-  }
-
-  void collected(Key key, List<Dot> dots) {
-    of(key).collected.addAll(dots);
+    account.collected.addAll(tombstones.dots());
+    account.collectedHistory = account.collectedHistory.join(tombstones.context());
   }
 
   /**
-   * @param knows whether an overwrite replaces everything acknowledged strictly before; not if too
-   *     few replicas were caught up
-   * @param isQuiet whether the run has no faults; then an overwrite replaces everything
-   *     acknowledged
+   * @param isQuiet whether the run has no faults. Then an overwrite replaces sloppy writes too, and
+   *     need not be strict itself
    */
-  void acknowledged(
-      Request.Write write,
-      Outcome.WriteDone done,
-      long asked,
-      long now,
-      boolean knows,
-      boolean isQuiet) {
-    Account account = of(write.key());
-    if (!account.assigned.containsKey(done.dot())) {
-      wrong.accept(done.dot() + " was acknowledged but never assigned");
+  void acknowledged(Request.Write write, Outcome.WriteDone done, long asked, boolean isQuiet) {
+    Key key = write.key();
+    Account account = of(key);
+    AssignedWrite version = account.assigned.get(done.dot());
+    audit.require(
+        Check.WRITTEN_VERSIONS,
+        version != null,
+        () -> done.dot() + " of " + key + " was acknowledged but never assigned");
+    if (version == null) {
+      return;
     }
+    int quorum = done.n() / 2 + 1;
     account.acknowledged.put(
         done.dot(),
         new Acknowledged(
-            done.dot(),
-            asked,
-            now,
-            done.answered(),
-            write.strict() || write.precondition() != null,
-            done.n() / 2 + 1));
-    boolean everything = write.supersedes() == Request.Supersedes.AllKnown.INSTANCE;
-    if (everything && !write.latest() && knows) {
-      Set<Dot> taken = account.assigned.get(done.dot()).seen;
-      account.acknowledged.values().stream()
-          .filter(one -> one.at() < asked && one.replicas() >= one.quorum())
-          .filter(one -> isQuiet || one.strict())
-          .forEach(one -> taken.add(one.dot()));
-    }
-    if (write.content() != null) {
-      tookEffect(write.key(), account, write.content().value());
+            done.dot(), asked, nanos.getAsLong(), done.answered(), write.strict(), quorum));
+    boolean isStrictQuorum = write.strict() && write.w().of(done.n()) >= quorum;
+    if (write.replacesAll() && !write.latest() && (isQuiet || isStrictQuorum)) {
+      for (Acknowledged earlier : account.acknowledged.values()) {
+        Dot dot = earlier.dot();
+        boolean isDue =
+            earlier.at() < asked
+                && earlier.replicas() >= earlier.quorum()
+                && (isQuiet || earlier.strict());
+        boolean isMissed = isDue && !version.replaces.covers(dot) && !isCollected(key, dot);
+        if (isDue
+            && !(isMissed
+                && audit.exempts(
+                    Exemption.OVERWRITE_AFTER_LOST_COPY, lostDisks.copiesOf(key, dot) > 0))) {
+          version.seen.add(dot);
+          version.overwritten.add(dot);
+        }
+      }
     }
   }
 
   // Checks
 
-  /**
-   * Versions that every strict quorum must know, directly or through a later version. Empty for a
-   * key with collected tombstones, as their versions leave no trace.
-   */
+  /** Returns the versions that a strict quorum has acknowledged. */
   List<Dot> sure(Key key) {
-    Account account = accounts.get(key);
-    return account == null || !account.collected.isEmpty()
-        ? List.of()
-        : account.acknowledged.values().stream()
-            .filter(this::isSure)
-            .map(Acknowledged::dot)
-            .toList();
+    return of(key).acknowledged.values().stream()
+        .filter(Acknowledged::isSure)
+        .map(Acknowledged::dot)
+        .toList();
+  }
+
+  /** Whether a version is a collected tombstone, or was replaced by one. */
+  boolean isCollected(Key key, Dot dot) {
+    return of(key).collectedHistory.covers(dot);
+  }
+
+  /** Returns all tombstones that were assigned for a key. */
+  List<Dot> tombstones(Key key) {
+    return of(key).assigned.entrySet().stream()
+        .filter(one -> one.getValue().value == null)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Whether the key has a value since before {@code at}, and was never deleted. */
   boolean mustBeListed(Key key, long at) {
     Account account = of(key);
-    return account.acknowledged.values().stream().anyMatch(one -> isSure(one) && one.at() < at)
-        && account.assigned.values().stream().noneMatch(one -> one.value == null);
-  }
-
-  /** All such versions of a key, and those of a removed node, whose re-import is not simulated. */
-  List<Dot> mayBeLost(Key key) {
-    Account account = of(key);
-    return account.assigned.keySet().stream()
-        .filter(
-            dot ->
-                mayBeLost(key, dot) || account.removed.contains(dot) && account.collected.isEmpty())
-        .toList();
+    return account.acknowledged.values().stream().anyMatch(one -> wasSure(key, one.dot(), at))
+        && tombstones(key).isEmpty();
   }
 
   boolean wasCollected(Key key, Dot dot) {
     return of(key).collected.contains(dot);
   }
 
-  /** Whether a version may have been lost with a disk, as nobody was promised a second copy. */
-  boolean mayBeLost(Key key, Dot dot) {
-    Account account = of(key);
-    Acknowledged one = account.acknowledged.get(dot);
-    return diskIsLost && (one == null || one.replicas() < 2) && !account.collected.contains(dot);
-  }
-
   /** Whether every quorum has known this version since before {@code at}. */
   boolean wasSure(Key key, Dot dot, long at) {
     Acknowledged one = of(key).acknowledged.get(dot);
-    return one != null && isSure(one) && one.at() < at;
+    return one != null && one.isSure() && one.at() < at && !isLost(key, one);
   }
 
   /** Checks the result of a strict read that began at {@code asked}. */
   void readStrictly(Key key, Siblings shown, long asked) {
+    check(
+        key,
+        shown,
+        of(key).acknowledged.values().stream()
+            .filter(one -> one.at() < asked && one.isSure())
+            .toList(),
+        false);
+  }
+
+  /** Checks what the owners have once the cluster is at rest. */
+  void atRest(Key key, Siblings held) {
+    check(key, held, List.copyOf(of(key).acknowledged.values()), true);
+  }
+
+  private void check(Key key, Siblings shown, List<Acknowledged> promised, boolean isAtRest) {
     Account account = of(key);
-    List<Acknowledged> before = new ArrayList<>();
-    for (Acknowledged one : account.acknowledged.values()) {
-      if (one.at() < asked && isSure(one)) {
-        before.add(one);
-      }
-    }
-    check(key, account, shown, before, "a strict read of ");
+    String subject = (isAtRest ? "at rest, " : "a strict read of ") + key;
     for (Version version : shown.versions()) {
-      tookEffect(key, account, version.value());
-    }
-  }
-
-  /**
-   * Checks what an owner has once the cluster is at rest.
-   *
-   * @param diskWasLost whether acknowledgements by less than a quorum do not count
-   */
-  void atRest(Key key, Siblings held, boolean diskWasLost) {
-    Account account = of(key);
-    List<Acknowledged> promised = new ArrayList<>();
-    for (Acknowledged one : account.acknowledged.values()) {
-      boolean isThere = !diskWasLost || one.replicas() >= Math.max(2, one.quorum());
-      if (isThere && !account.orphaned.contains(one.dot())) {
-        promised.add(one);
-      }
-    }
-    check(key, account, held, promised, "at rest ");
-  }
-
-  /** Whether the version must be known; not if its only replica may have been lost. */
-  private boolean isSure(Acknowledged one) {
-    return one.isSure() && (!diskIsLost || one.replicas() > 1);
-  }
-
-  private void check(
-      Key key, Account account, Siblings shown, List<Acknowledged> promised, String when) {
-    if (key.bucket().equals("latest")) {
-      checkLatest(key, account, shown, promised, when);
-      return;
+      AssignedWrite assigned = account.assigned.get(version.dot());
+      audit.require(
+          Check.WRITTEN_VERSIONS,
+          assigned != null
+              && Arrays.equals(assigned.value, version.deleted() ? null : version.value()),
+          () -> subject + " shows " + version + ", which no client wrote");
     }
     Set<Dot> accounted = accounted(account, shown);
     for (Acknowledged one : promised) {
-      if (!accounted.contains(one.dot())) {
-        wrong.accept(when + key + " has lost " + one.dot() + ": " + describe(shown));
+      BooleanSupplier isExempt =
+          () ->
+              isLost(key, one)
+                  || audit.exempts(
+                      Exemption.REMOVED_NODE, isAtRest && account.orphaned.contains(one.dot()));
+      if (key.bucket().equals("latest")) {
+        shown.versions().forEach(winner -> checkLatest(key, winner, one, isExempt, subject));
+        continue;
       }
-      for (Version version : shown.versions()) {
-        if (account.assigned.get(one.dot()).seen.contains(version.dot())) {
-          wrong.accept(
-              when + key + " shows " + version + " again, which " + one.dot() + " had replaced");
-        }
-      }
-    }
-    for (Version version : shown.versions()) {
-      AssignedWrite assigned = account.assigned.get(version.dot());
-      if (assigned == null) {
-        wrong.accept(when + key + " shows " + version + ", which no client wrote");
-      } else if (!Arrays.equals(assigned.value, version.deleted() ? null : version.value())) {
-        wrong.accept(when + key + " shows another value for " + version);
+      audit.require(
+          isAtRest ? Check.NO_LOST_WRITE : Check.STRICT_READ,
+          accounted.contains(one.dot()) || isExempt.getAsBoolean(),
+          () -> subject + " has lost " + one.dot() + ": " + describe(shown));
+      AssignedWrite write = account.assigned.get(one.dot());
+      for (Dot replaced : write.seen) {
+        audit.require(
+            write.overwritten.contains(replaced) ? Check.OVERWRITE : Check.REPLACED_STAYS_GONE,
+            !shown.has(replaced)
+                || isExempt.getAsBoolean()
+                || lacksHistory(key, write, replaced, isAtRest),
+            () -> subject + " shows " + replaced + ", which " + one.dot() + " has replaced");
       }
     }
   }
 
   /**
-   * Checks a bucket with "latest wins": an earlier write never wins over one that began after its
-   * acknowledgement.
+   * Applies {@link Exemption#LOST_COPY} if as many copies of a version were lost as had
+   * acknowledged it.
+   */
+  private boolean isLost(Key key, Acknowledged one) {
+    return audit.exempts(Exemption.LOST_COPY, lostDisks.copiesOf(key, one.dot()) >= one.replicas());
+  }
+
+  /**
+   * Applies {@link Exemption#MISSING_HISTORY} if this write, or one that it has replaced, had an
+   * abbreviated context for which no owner supplied {@code old}. Repair has to remove that version,
+   * so at rest the exemption also requires that a version that replaced it has lost a copy.
+   */
+  private boolean lacksHistory(Key key, AssignedWrite write, Dot old, boolean isAtRest) {
+    Map<Dot, AssignedWrite> assigned = of(key).assigned;
+    boolean wasMissing =
+        write.missingHistory.contains(old)
+            || !write.replaces.covers(old)
+                && write.seen.stream()
+                    .anyMatch(dot -> assigned.get(dot).missingHistory.contains(old));
+    return audit.exempts(
+        Exemption.MISSING_HISTORY,
+        wasMissing
+            && (!isAtRest
+                || write.seen.stream()
+                    .anyMatch(
+                        dot ->
+                            assigned.get(dot).seen.contains(old)
+                                && lostDisks.copiesOf(key, dot) > 0)));
+  }
+
+  /**
+   * Checks that the winner in a {@code latest} bucket had not ended before another strict write
+   * began.
    */
   private void checkLatest(
-      Key key, Account account, Siblings shown, List<Acknowledged> promised, String when) {
-    for (Version version : shown.versions()) {
-      Acknowledged winner = account.acknowledged.get(version.dot());
-      AssignedWrite assigned = account.assigned.get(version.dot());
-      for (Acknowledged one : promised) {
-        boolean sure = winner != null && isSure(winner) && isSure(one);
-        boolean late = assigned != null && isSure(one) && assigned.goneAt < one.asked();
-        if (late || sure && winner.at() < one.asked()) {
-          wrong.accept(when + key + " shows " + version + " and not the later " + one.dot());
-        }
-      }
+      Key key, Version winner, Acknowledged other, BooleanSupplier isExempt, String subject) {
+    if (!other.isSure()) {
+      return;
     }
+    Acknowledged acknowledged = of(key).acknowledged.get(winner.dot());
+    AssignedWrite assigned = of(key).assigned.get(winner.dot());
+    Supplier<String> message =
+        () -> subject + " shows " + winner + " and not the later " + other.dot();
+    boolean isEarlier =
+        acknowledged != null && acknowledged.isSure() && acknowledged.at() < other.asked();
+    audit.require(
+        Check.LATEST_WINS,
+        !isEarlier || isExempt.getAsBoolean() || isLost(key, acknowledged),
+        message);
+    boolean isLate = assigned != null && assigned.goneAt < other.asked();
+    audit.require(Check.NO_LATE_WRITE, !isLate || isExempt.getAsBoolean(), message);
   }
 
   /** Versions of the same write that an earlier owner had made, and this one has replaced. */

@@ -1,0 +1,73 @@
+package aitta.simulation;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Collects the findings of one run, and counts how often each check was evaluated and each
+ * exemption applied.
+ */
+final class Audit {
+  private static final int MAX_FINDINGS = 20;
+
+  private final Consumer<Supplier<String>> trace;
+  private final List<Finding> findings = new ArrayList<>();
+  private final Map<Check, Long> evaluations = new EnumMap<>(Check.class);
+  private final Map<Exemption, Long> exemptions = new EnumMap<>(Exemption.class);
+
+  Audit(Consumer<Supplier<String>> trace) {
+    this.trace = trace;
+  }
+
+  /** Evaluates a check, and records a finding unless it holds. */
+  void require(Check check, boolean holds, Supplier<String> message) {
+    evaluations.merge(check, 1L, Long::sum);
+    if (!holds && findings.size() < MAX_FINDINGS) {
+      Finding finding = new Finding(check, message.get());
+      findings.add(finding);
+      trace.accept(() -> "FINDING: " + finding);
+    }
+  }
+
+  void pass(Check check) {
+    require(check, true, () -> "");
+  }
+
+  void fail(Check check, String message) {
+    require(check, false, () -> message);
+  }
+
+  /**
+   * Counts an exemption if it applies. Call this only after the check has failed, so that the count
+   * shows how often the exemption was needed.
+   *
+   * @return {@code applies}
+   */
+  boolean exempts(Exemption exemption, boolean applies) {
+    if (applies) {
+      exemptions.merge(exemption, 1L, Long::sum);
+      trace.accept(() -> "exemption: " + Names.of(exemption));
+    }
+    return applies;
+  }
+
+  boolean isClean() {
+    return findings.isEmpty();
+  }
+
+  List<Finding> findings() {
+    return findings;
+  }
+
+  Map<Check, Long> evaluations() {
+    return evaluations;
+  }
+
+  Map<Exemption, Long> exemptions() {
+    return exemptions;
+  }
+}

@@ -1,0 +1,33 @@
+package aitta.simulation;
+
+import aitta.core.model.Key;
+import aitta.simulation.Plan.Kind;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Plans with one change of owners, and faults at the moment of its decision. See {@link
+ * DecisionTrigger}.
+ */
+final class DecisionScenarios {
+  private DecisionScenarios() {}
+
+  static Plan plan(long seed, SplittableRandom random) {
+    String bucket =
+        random.nextInt(3) == 0 ? "plain" : "beside"; // buckets whose writes need no version round
+    List<Key> keys = List.of(Key.of(bucket, "k" + random.nextInt(24)));
+    Script script = new Script(random, keys);
+    int founders = random.nextInt(3) == 0 ? 3 : 4;
+    script.strictWrites(0, 1 + random.nextInt(2));
+    script.strictReads(0, random.nextInt(2));
+    Kind[] kinds = {Kind.SPLIT, Kind.STRAGGLE, Kind.START_AGAIN};
+    Kind kind = kinds[random.nextInt(kinds.length)];
+    script.add(kind, 0, Plan.ANY, 0);
+    script.add(founders == 3 ? Kind.JOIN : Kind.LEAVE, 0, random.nextInt(3), 0);
+    script.after(random.nextLong(1_000));
+    script.strictWrites(0, random.nextInt(3));
+    script.after(3_000 + random.nextLong(2_000) + (kind == Kind.START_AGAIN ? 5_000 : 0));
+    script.strictReads(0, 1);
+    return new Plan(seed, founders, founders + 1, 3, keys, script.actions());
+  }
+}

@@ -1,0 +1,104 @@
+package aitta.simulation;
+
+import aitta.core.feed.Place;
+import aitta.core.model.NodeId;
+import aitta.server.peer.PeerMessage;
+import aitta.server.peer.PeerMessage.Question;
+import aitta.server.peer.PeerMessage.Reason;
+import aitta.server.peer.PeerMessage.Reply;
+import aitta.server.peer.RangeMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Planted bugs about where a reader of changes goes on. */
+final class FeedBugs {
+  private FeedBugs() {}
+
+  static BugHooks cursorOfAnotherOwner() {
+    return new AnyStart();
+  }
+
+  static BugHooks swappedFeedPositions() {
+    return BugHooks.asked(
+        (node, question, reply) ->
+            question instanceof RangeMessage.Compare compare
+                ? new RangeMessage.Compare(
+                    compare.id(),
+                    compare.range(),
+                    compare.mine(),
+                    compare.root(),
+                    new Place(compare.at().start(), compare.had().number()),
+                    new Place(compare.had().start(), compare.at().number()))
+                : question);
+  }
+
+  static BugHooks emptyFeedWhileCatchingUp() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            question instanceof RangeMessage.FetchChanges fetch
+                    && reply instanceof PeerMessage.Refused refused
+                    && refused.reason() == Reason.NOT_CAUGHT_UP
+                ? new RangeMessage.Changes(fetch.id(), List.of(), fetch.after(), false)
+                : reply);
+  }
+
+  static BugHooks laggingCursorMoves() {
+    return BugHooks.asked(
+        (node, question, reply) -> after(question, at -> at.movedTo(at.number())));
+  }
+
+  static BugHooks expiredCursorAccepted() {
+    return BugHooks.asked(
+        (node, question, reply) ->
+            after(
+                question,
+                at -> new Place(at.start(), at.number(), Long.MAX_VALUE, at.provisional())));
+  }
+
+  private static Question after(Question question, UnaryOperator<Place> change) {
+    return question instanceof RangeMessage.FetchChanges fetch && fetch.after().start() != 0
+        ? new RangeMessage.FetchChanges(
+            fetch.id(),
+            fetch.range(),
+            fetch.epoch(),
+            fetch.strong(),
+            fetch.bucket(),
+            fetch.prefix(),
+            change.apply(fetch.after()),
+            fetch.max(),
+            fetch.latest(),
+            fetch.values())
+        : question;
+  }
+
+  private static final class AnyStart extends BugHooks {
+    private final Map<SimulatedNode, Map<Integer, Long>> starts = new WeakHashMap<>(); // by range
+
+    @Override
+    Question question(SimulatedNode node, NodeId from, Question question, Consumer<Reply> reply) {
+      return after(
+          question,
+          at -> {
+            int range = ((RangeMessage.FetchChanges) question).range();
+            long start = of(node).getOrDefault(range, at.start());
+            return new Place(start, at.number(), at.began());
+          });
+    }
+
+    @Override
+    Reply reply(SimulatedNode node, NodeId to, Question question, Reply reply) {
+      if (reply instanceof RangeMessage.Changes changes) {
+        of(node).put(((RangeMessage.FetchChanges) question).range(), changes.at().start());
+      }
+      return reply;
+    }
+
+    private synchronized Map<Integer, Long> of(SimulatedNode node) {
+      return starts.computeIfAbsent(node, any -> new ConcurrentHashMap<>());
+    }
+  }
+}

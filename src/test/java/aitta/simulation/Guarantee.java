@@ -1,0 +1,29 @@
+package aitta.simulation;
+
+/** The guarantees of the store. Each {@link Check} names those that it verifies. */
+enum Guarantee {
+  /** A write is acknowledged only after w nodes have it on disk. */
+  DURABILITY,
+  /** All replicas reach the same state, in whatever order they merge. */
+  CONVERGENCE,
+  /** A dot is never issued twice, and a version never travels without its causal history. */
+  UNIQUE_DOTS,
+  /** A sloppy request needs only r or w reachable nodes. */
+  ALWAYS_WRITABLE,
+  /** A strict quorum sees every write that a strict quorum acknowledged earlier. */
+  QUORUM_INTERSECTION,
+  /** A deleted, replaced or expired value never reappears by itself. */
+  NO_RESURRECTION,
+  /** A hint that counted towards w is kept until an owner has the version. */
+  HINTS_ARE_KEPT,
+  /** A request whose client or sender has given up never replaces later data. */
+  NO_LATE_WRITES,
+  /** All responses of a strong bucket fit one order that agrees with real time. */
+  LINEARIZABILITY,
+  /** Owners change only by a decision of the previous owners, or by an operator's force. */
+  EXPLICIT_MEMBERSHIP,
+  /** A change feed delivers every change, or reports that the cursor has expired. */
+  COMPLETE_FEEDS,
+  /** Every queue, buffer, retry, context and wait has a bound. */
+  BOUNDED_RESOURCES
+}

@@ -1,0 +1,116 @@
+package aitta.simulation;
+
+import aitta.core.model.Key;
+import aitta.simulation.Plan.Kind;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.ToIntFunction;
+
+/**
+ * Plans in which owners of a strong bucket miss entries, and then the leader or the owners change.
+ * A, B and C are the owners at the start, and A leads.
+ */
+final class LostEntryScenarios {
+  private static final int A = 0;
+  private static final int B = 1;
+  private static final int C = 2;
+
+  private final SplittableRandom random;
+  private final Script script;
+
+  private LostEntryScenarios(SplittableRandom random, List<Key> keys) {
+    this.random = random;
+    this.script = new Script(random, keys);
+  }
+
+  /**
+   * @param story adds its actions and returns the number of nodes that it needs
+   */
+  static Scenario.Planner of(ToIntFunction<LostEntryScenarios> story) {
+    return (seed, random) -> {
+      List<Key> keys = Plan.keys(random);
+      LostEntryScenarios builder = new LostEntryScenarios(random, keys);
+      builder.requests(A, 3, 100);
+      builder.script.after(500);
+      int nodes = story.applyAsInt(builder);
+      builder.requests(Plan.ANY, 6, 600);
+      return new Plan(seed, nodes, nodes, 3, keys, builder.script.actions())
+          .with(Option.STRONG_BUCKET);
+    };
+  }
+
+  /** C misses entries. B leads after A, and is away in turn when A is back. */
+  int gap() {
+    loseEntries(C, 300);
+    requests(A, 4, 60);
+    script.add(Kind.CRASH, 0, A, 3_000 + random.nextLong(1_000));
+    requests(B, 12, 500);
+    script.add(Kind.CRASH, 0, B, 8_000);
+    script.after(2_000 + random.nextLong(3_000));
+    return 3;
+  }
+
+  /** B misses entries. Then A leaves, and of five nodes C too, while nobody gets any. */
+  int ownersLeave(int nodes) {
+    loseEntries(B, 10_000);
+    requests(A, 4, 60);
+    long lasts = 1_000 + random.nextLong(7_000);
+    for (int node = 0; node < nodes; node++) {
+      loseEntries(Plan.itself(node), lasts);
+    }
+    script.add(Kind.LEAVE, 0, A, 0);
+    if (nodes == 5) {
+      script.add(Kind.LEAVE, 0, C, 0);
+    }
+    script.after(lasts);
+    return nodes;
+  }
+
+  /** B leads in place of A. It is busy, and cut off from A, while an owner is replaced. */
+  int lateLeader() {
+    loseEntries(A, 3_000 + random.nextLong(2_000));
+    script.add(Kind.CRASH, 0, A, 1_200);
+    requests(B, 8, 500);
+    script.add(Kind.LEAVE, 0, B, 0);
+    script.after(random.nextLong(500));
+    script.add(Kind.CUT, 0, A, 2_000 + random.nextLong(2_000));
+    script.after(random.nextLong(1_000));
+    requests(B, 50, 40);
+    return 4;
+  }
+
+  /**
+   * Raft, figure 3.7: A alone has an entry, then B alone has another in its place. A leads again
+   * and is read, for a moment, before B does.
+   */
+  int overwritten() {
+    long withoutA = 3_200 + random.nextLong(500);
+    loseEntries(B, withoutA);
+    loseEntries(C, withoutA);
+    requests(A, 3, 2);
+    script.after(20);
+    script.add(Kind.CRASH, 0, A, withoutA);
+    requests(B, 3, 200);
+    script.after(withoutA - 700);
+    long withoutB = 900 + random.nextLong(1_200);
+    script.add(Kind.CRASH, 0, B, withoutB);
+    for (long millis = 0; millis < withoutB; millis += 50) {
+      script.add(Kind.STRONG, 0, A, StrongScenarios.READ);
+      script.after(50);
+    }
+    script.add(Kind.CRASH, 0, A, 4_000);
+    return 3;
+  }
+
+  private void loseEntries(int owner, long millis) {
+    script.add(Kind.LOSE_ENTRIES, 0, owner, millis);
+  }
+
+  /** Requests at an owner, up to so many milliseconds apart. */
+  private void requests(int owner, int count, int apart) {
+    for (int i = 0; i < count; i++) {
+      script.add(Kind.STRONG, 0, owner, 0);
+      script.after(random.nextInt(apart));
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package aitta.simulation;
+
+import aitta.core.ring.Acceptor;
+import aitta.server.antientropy.LocalReplicas;
+import aitta.server.node.ReplicaRouter;
+import aitta.server.peer.OwnerMessage;
+import aitta.server.peer.PeerMessage;
+import aitta.server.peer.RangeMessage;
+import aitta.server.replica.RecoveryState;
+import aitta.server.replica.ReplicaStatistics;
+import aitta.server.storage.TableId;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Planted bugs during a change of owners.
+ *
+ * <p>A sealed replica that accepts plain writes is not among them, since it does no harm: a new
+ * owner catches up from enough owners, after they were sealed, to get every write of a quorum. Only
+ * reads from a sealed replica are wrong. Nor is a replica set that is decided before its new owner
+ * has the data: that owner is catching up, and counts for nothing until it has them.
+ */
+final class OwnerBugs {
+  private OwnerBugs() {}
+
+  static BugHooks newOwnerTrusted() {
+    return new BugHooks() {
+      @Override
+      LocalReplicas replicas(LocalReplicas replicas) {
+        return caughtUpWhenBegun(replicas);
+      }
+    };
+  }
+
+  static BugHooks silentDeparture() {
+    return new BugHooks() {
+      @Override
+      boolean leavesUnheard() {
+        return true;
+      }
+
+      @Override
+      boolean saysGoodbye() {
+        return false;
+      }
+    };
+  }
+
+  static BugHooks newOwnerVerifiesNobody() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            reply instanceof RangeMessage.Confirmed said
+                ? new RangeMessage.Confirmed(
+                    said.id(), ofCaughtUp(node, said.confirmed()), ofCaughtUp(node, said.denied()))
+                : reply);
+  }
+
+  static BugHooks forcedOwnerTrusted() {
+    return new BugHooks() {
+      @Override
+      LocalReplicas replicas(LocalReplicas replicas) {
+        return caughtUpWhere(replicas, replica -> replica.replicaSet().epoch() > 16);
+      }
+    };
+  }
+
+  static BugHooks replicaDroppedEarly() {
+    return new BugHooks() {
+      @Override
+      boolean dropsOldReplicas() {
+        return true;
+      }
+    };
+  }
+
+  static BugHooks formerOwnerHidesReplica() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            question instanceof RangeMessage.Compare compare
+                    && !node.process().state().replicaSetOf(compare.range()).isOwner(node.id)
+                ? new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, "by mistake")
+                : reply);
+  }
+
+  static BugHooks sealedReplicaRead() {
+    return BugHooks.asked(
+        (node, question, reply) -> {
+          if (question instanceof PeerMessage.Fetch fetch
+              && fetch.epoch() != PeerMessage.OfReplica.ANY_EPOCH
+              && isOf(
+                  node,
+                  fetch,
+                  replica -> replica.sealed() && fetch.epoch() == replica.replicaSet().epoch())) {
+            return new PeerMessage.Fetch(
+                fetch.id(), fetch.key(), fetch.maxBytes(), PeerMessage.OfReplica.ANY_EPOCH);
+          }
+          return question;
+        });
+  }
+
+  static BugHooks oldEpochWrite() {
+    return BugHooks.asked(takingWrites((replica, epoch) -> epoch < replica.replicaSet().epoch()));
+  }
+
+  static BugHooks acceptedSetHidden() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            reply instanceof OwnerMessage.Voted voted && voted.reply() instanceof Acceptor.Promised
+                ? new OwnerMessage.Voted(voted.id(), new Acceptor.Promised(null))
+                : reply);
+  }
+
+  static BugHooks voteLostInRestart() {
+    return ReplicaBugs.forgetting((byte) 0, (byte) 'o');
+  }
+
+  /** Counts a replica started in a later epoch than the first as caught up at once. */
+  private static LocalReplicas caughtUpWhenBegun(LocalReplicas replicas) {
+    return caughtUpWhere(
+        replicas, replica -> replica.table().taken() >= 2 * TableId.TABLES_PER_EPOCH);
+  }
+
+  private static LocalReplicas caughtUpWhere(
+      LocalReplicas replicas, Predicate<ReplicaStatistics.ReplicaSummary> where) {
+    ReplicaStatistics statistics = ((ReplicaRouter) replicas).statistics();
+    return (LocalReplicas)
+        ReplicaBugs.wrapped(
+            LocalReplicas.class,
+            replicas,
+            (method, arguments) -> {
+              int range = (int) arguments[0];
+              if (statistics.of(range).filter(where).isPresent()) {
+                replicas
+                    .of(range)
+                    .ifPresent(replica -> replicas.caughtUp(range, replica.incarnation()));
+              }
+            },
+            "of");
+  }
+
+  private static int[] ofCaughtUp(SimulatedNode node, int[] ranges) {
+    ReplicaStatistics statistics = node.process().state().statistics();
+    return IntStream.of(ranges)
+        .filter(
+            range ->
+                statistics
+                    .of(range)
+                    .filter(c -> c.recovery() != RecoveryState.CATCHING_UP)
+                    .isPresent())
+        .toArray();
+  }
+
+  private static boolean isOf(
+      SimulatedNode node,
+      PeerMessage.OfReplica question,
+      Predicate<ReplicaStatistics.ReplicaSummary> is) {
+    int range = question.key().range(SimulatedCluster.RANGES);
+    return node.process().state().statistics().of(range).filter(is).isPresent();
+  }
+
+  /** Makes replicas ignore the epoch of a write, where {@code where} holds. */
+  private static BugHooks.Asked takingWrites(
+      BiPredicate<ReplicaStatistics.ReplicaSummary, Integer> where) {
+    return (node, question, reply) -> {
+      if (!(question instanceof PeerMessage.Store store)
+          || store.epoch() == PeerMessage.OfReplica.ANY_EPOCH) {
+        return question;
+      }
+      boolean taken = isOf(node, store, replica -> where.test(replica, store.epoch()));
+      return taken
+          ? new PeerMessage.Store(
+              store.id(),
+              store.key(),
+              store.siblings(),
+              store.incarnation(),
+              store.seqNr(),
+              PeerMessage.OfReplica.ANY_EPOCH)
+          : question;
+    };
+  }
+}

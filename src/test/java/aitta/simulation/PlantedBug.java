@@ -1,0 +1,291 @@
+package aitta.simulation;
+
+import java.util.function.Supplier;
+
+/**
+ * Bugs that the simulation must find. Each one names the check that catches it, and a schedule in
+ * which it does.
+ */
+enum PlantedBug implements Supplier<BugHooks> {
+  /** Request ids start at one after every restart. */
+  REUSED_REQUEST_IDS(
+      AcknowledgementBugs::reusedRequestIds, Check.COPIES_ON_DISK, "late-replies:1000008529"),
+  /** A write continues after its client has disconnected. */
+  WRITE_OUTLIVES_CLIENT(
+      AcknowledgementBugs::writeOutlivesClient, Check.NO_LATE_WRITE, "suspended-writer:17073"),
+  /** An owner does not ask whether a forwarded write is still wanted. */
+  FORWARD_WITHOUT_APPROVAL(
+      AcknowledgementBugs::forwardWithoutApproval,
+      Check.NO_LATE_WRITE,
+      "suspended-writer:1000000048"),
+  /** The next owner does not replace the version that a silent owner has prepared. */
+  FIRST_ATTEMPT_SURVIVES(
+      AcknowledgementBugs::firstAttemptSurvives,
+      Check.NO_LATE_WRITE,
+      "suspended-writer:1000003100"),
+  /** A replica applies the size limit for clients to siblings from other replicas. */
+  JOIN_REFUSED_AT_CLIENT_LIMIT(
+      AcknowledgementBugs::joinRefusedAtClientLimit,
+      Check.COMES_TO_REST,
+      "delayed-to-owner:1000000011"),
+  /** A strict write counts fallback nodes. */
+  STRICT_WRITE_COUNTS_HINTS(
+      AcknowledgementBugs::strictWriteCountsHints, Check.COPIES_ON_DISK, "fallbacks:3574"),
+  /** A strict read counts fallback nodes. */
+  STRICT_READ_COUNTS_HINTS(
+      AcknowledgementBugs::strictReadCountsHints,
+      Check.STRICT_READ,
+      "amnesia:26,-stopped-clocks,-impatient-clients,-narrow-limits,-abbreviated-contexts"),
+  /** An owner acknowledges a version before it is on disk. */
+  EARLY_ACKNOWLEDGEMENT(
+      AcknowledgementBugs::earlyAcknowledgement, Check.COPIES_ON_DISK, "lost-dots:1"),
+  /** An owner does not report a sibling that an overwrite has missed. */
+  SIBLING_NOT_REPORTED(
+      AcknowledgementBugs::siblingNotReported,
+      Check.OVERWRITE,
+      "suspended-writer:1000000552,-abbreviated-contexts"),
+  /** An owner acknowledges a version and drops it. */
+  DROPPED_WRITE(AcknowledgementBugs::droppedWrite, Check.COPIES_ON_DISK, "no-faults:1"),
+  /** A fallback node acknowledges a hint and drops it. */
+  DROPPED_HINT(AcknowledgementBugs::droppedHint, Check.COPIES_ON_DISK, "fallbacks:5956"),
+  /** A refusal counts as an acknowledgement. */
+  REFUSAL_COUNTS(
+      AcknowledgementBugs::refusalCounts,
+      Check.COPIES_ON_DISK,
+      "lost-dots:859,-stopped-clocks,-clock-jumps"),
+  /** A node accepts hints although it is about to stop for good. */
+  HINT_AFTER_DECOMMISSION(
+      AcknowledgementBugs::hintAfterDecommission,
+      Check.NO_LOST_WRITE,
+      "departure:2500000148,-abbreviated-contexts"),
+  /** A crash loses the last acknowledged event. */
+  LAST_EVENT_LOST(AcknowledgementBugs::lastEventLost, Check.COPIES_KEPT, "lost-dots:3574"),
+  /** An owner acknowledges a tombstone and drops it. */
+  DROPPED_DELETE(AcknowledgementBugs::droppedDelete, Check.COPIES_ON_DISK, "deletes:1"),
+  /** A fallback node acknowledges a hint before it is on disk. */
+  EARLY_HINT_ACKNOWLEDGEMENT(
+      AcknowledgementBugs::earlyHintAcknowledgement,
+      Check.COPIES_ON_DISK,
+      "random-faults:102,-held-messages,-narrow-limits,-abbreviated-contexts"),
+  /** A hint counts towards w although its target has acknowledged the version too. */
+  HINT_COUNTS_FOR_ANY_OWNER(
+      AcknowledgementBugs::hintCountsForAnyOwner, Check.COPIES_KEPT, "slow-owner:399"),
+  /** A quorum read waits for only one replica. */
+  QUORUM_OF_ONE(AcknowledgementBugs::quorumOfOne, Check.QUORUM_SIZE, "stale-replica:1"),
+  /** An owner uses the position in a cursor that another owner has issued. */
+  CURSOR_OF_ANOTHER_OWNER(FeedBugs::cursorOfAnotherOwner, Check.FEED_COMPLETE, "stale-replica:1"),
+  /** Two owners record their matching feed positions the wrong way round. */
+  SWAPPED_FEED_POSITIONS(FeedBugs::swappedFeedPositions, Check.FEED_COMPLETE, "stale-replica:1"),
+  /** An owner that is catching up reports the end of the feed. */
+  EMPTY_FEED_WHILE_CATCHING_UP(
+      FeedBugs::emptyFeedWhileCatchingUp, Check.FEED_CAUGHT_UP, "amnesia:2383"),
+  /** A lagging reader resumes at another owner as if it had reached the end. */
+  LAGGING_CURSOR_MOVES(FeedBugs::laggingCursorMoves, Check.FEED_COMPLETE, "feed-pages:1987"),
+  /** A cursor stays valid although the tombstones after it were collected. */
+  EXPIRED_CURSOR_ACCEPTED(
+      FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:1000000114"),
+  /** A job that arrives just as a worker starts to wait does not wake it. */
+  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7000000030"),
+  /** A follower acknowledges an entry although it lacks the previous one. */
+  ENTRY_AFTER_GAP(LostEntryBugs::entryAfterGap, Check.ONE_WRITE_ORDER, "raft-gap:5500000000"),
+  /** A leader commits an entry of an earlier term by counting its copies. */
+  OLD_TERM_COMMITTED(
+      LostEntryBugs::oldTermCommitted,
+      Check.ONE_WRITE_ORDER,
+      "raft-overwritten-entry:5500000309,-abbreviated-contexts"),
+  /** An owner acknowledges entries of an epoch that it has left. */
+  SEALED_OWNER_APPENDS(
+      LostEntryBugs::sealedOwnerAppends,
+      Check.ONE_WRITE_ORDER,
+      "raft-late-leader:5500000288,-abbreviated-contexts"),
+  /** The first leader of an epoch does not consult the previous owners. */
+  PREVIOUS_OWNERS_IGNORED(
+      LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:5500000006"),
+  /** The owners change twice without a leader in between. */
+  EPOCH_WITHOUT_LEADER(
+      LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "raft-two-owners-leave:5500000007"),
+  /** A new owner counts as caught up immediately. */
+  NEW_OWNER_TRUSTED(
+      OwnerBugs::newOwnerTrusted,
+      Check.QUORUM_OVERLAP,
+      "owner-change:1000004036,-abbreviated-contexts"),
+  /** A leaving node stops before the others know the newest replica sets. */
+  SILENT_DEPARTURE(
+      OwnerBugs::silentDeparture,
+      Check.COMES_TO_REST,
+      "membership:1000033413,-abbreviated-contexts"),
+  /** A new owner refuses to verify its peers although it has lost nothing. */
+  NEW_OWNER_VERIFIES_NOBODY(
+      OwnerBugs::newOwnerVerifiesNobody,
+      Check.COMES_TO_REST,
+      "membership:22149,-held-messages,-stopped-clocks,-impatient-clients"),
+  /** The owner that remains after a forced removal is trusted before an operator agrees. */
+  FORCED_OWNER_TRUSTED(
+      OwnerBugs::forcedOwnerTrusted,
+      Check.QUORUM_OVERLAP,
+      "forced-reconfiguration:32737,-held-messages"),
+  /** A former owner drops its replica before any owner has all its data. */
+  REPLICA_DROPPED_EARLY(OwnerBugs::replicaDroppedEarly, Check.COMES_TO_REST, "owner-change:2383"),
+  /** A former owner denies that it has a replica. */
+  FORMER_OWNER_HIDES_REPLICA(
+      OwnerBugs::formerOwnerHidesReplica,
+      Check.COMES_TO_REST,
+      "forced-reconfiguration:80648657,-stopped-clocks,-abbreviated-contexts"),
+  /** A sealed replica serves strict reads. */
+  SEALED_REPLICA_READ(
+      OwnerBugs::sealedReplicaRead,
+      Check.STRICT_READ,
+      "fault-at-decision:17,-stopped-clocks,-impatient-clients,-narrow-limits,-abbreviated-contexts"),
+  /** A replica accepts a write of an epoch whose successor was decided. */
+  OLD_EPOCH_WRITE(
+      OwnerBugs::oldEpochWrite,
+      Check.QUORUM_OVERLAP,
+      "fault-at-decision:2525,-stopped-clocks,-abbreviated-contexts"),
+  /** An acceptor does not report the replica set that it has accepted. */
+  ACCEPTED_SET_HIDDEN(
+      OwnerBugs::acceptedSetHidden, Check.ONE_REPLICA_SET, "fault-at-decision:1192"),
+  /** An acceptor forgets its vote when it restarts. */
+  VOTE_LOST_IN_RESTART(
+      OwnerBugs::voteLostInRestart,
+      Check.ONE_REPLICA_SET,
+      "fault-at-decision:89,-stopped-clocks,-narrow-limits,-abbreviated-contexts"),
+  /** A listing asks an owner that has just returned like any other. */
+  STALE_OWNER_LISTED(
+      ReplicaBugs::staleOwnerListed, Check.LISTING, "listing:1000000580,-abbreviated-contexts"),
+  /** A quorum listing asks only one owner. */
+  QUORUM_LISTING_OF_ONE(
+      ReplicaBugs::quorumListingOfOne, Check.LISTING, "quorum-listing:1000000034"),
+  /** A deletion of all keys skips the last key of each page. */
+  DELETE_ALL_SKIPS_KEY(ReplicaBugs::deleteAllSkipsKey, Check.DELETE_ALL, "delete-all:1000000328"),
+  /** A replica on a replaced disk counts as that of a new cluster. */
+  LOST_REPLICA_TRUSTED(ReplicaBugs::lostReplicaTrusted, Check.QUORUM_OVERLAP, "amnesia:3971"),
+  /** Peers verify every replica, even one that was rolled back. */
+  ROLLBACK_UNNOTICED(
+      ReplicaBugs::rollbackUnnoticed,
+      Check.STRICT_READ,
+      "amnesia:441,-impatient-clients,-abbreviated-contexts"),
+  /** An unverified replica claims all its events. */
+  UNVERIFIED_EVENTS_CLAIMED(
+      ReplicaBugs::unverifiedEventsClaimed,
+      Check.QUORUM_OVERLAP,
+      "amnesia:70088,-held-messages,-stopped-clocks,-abbreviated-contexts"),
+  /** Strict reads count replicas that are catching up. */
+  CATCHING_UP_READ(
+      ReplicaBugs::catchingUpRead,
+      Check.STRICT_READ,
+      "amnesia:26,-stopped-clocks,-impatient-clients,-narrow-limits,-abbreviated-contexts"),
+  /** An overwrite counts replicas that are catching up when it reads the context. */
+  CATCHING_UP_CONTEXT(
+      ReplicaBugs::catchingUpContext, Check.OVERWRITE, "fault-at-decision:80362861/8"),
+  /** A write counts replicas that are catching up when it looks for newer timestamps. */
+  CATCHING_UP_TIMESTAMP(
+      ReplicaBugs::catchingUpTimestamp,
+      Check.LATEST_WINS,
+      "amnesia:50007075,-held-messages,-impatient-clients,-narrow-limits,-clock-jumps,-abbreviated-contexts"),
+  /** A replica declares itself caught up without an exchange. */
+  CAUGHT_UP_TOO_EARLY(ReplicaBugs::caughtUpTooEarly, Check.QUORUM_OVERLAP, "amnesia:3971"),
+  /** Anti-entropy acknowledges versions and drops them. */
+  EXCHANGE_STORES_NOTHING(
+      ReplicaBugs::exchangeStoresNothing, Check.COMES_TO_REST, "random-faults:1589"),
+  /** A replica draws the same writer id after a crash. */
+  REUSED_DOT(SiblingsBugs::reusedDot, Check.DOT_USED_ONCE, "lost-dots:9529"),
+  /**
+   * An abbreviated context is completed from a digest with a version that the client has not seen.
+   */
+  HISTORY_OF_UNSEEN_VERSION(
+      SiblingsBugs::historyOfUnseenVersion, Check.NO_LOST_WRITE, "no-faults:1192"),
+  /** A replica stores a version without its expiry. */
+  EXPIRY_DROPPED(SiblingsBugs::expiryDropped, Check.SINGLE_COPY, "stale-owner:1589"),
+  /** A read shows only one sibling, with a context that covers all. */
+  CART_SIBLING_HIDDEN(SiblingsBugs::cartSiblingHidden, Check.CART_ITEMS, "cart:1"),
+  /** A version is replicated without the context that it has replaced. */
+  TRUNCATED_CONTEXT(
+      SiblingsBugs::truncatedContext,
+      Check.REPLACED_STAYS_GONE,
+      "stale-replica:54,-impatient-clients,-narrow-limits,-abbreviated-contexts"),
+  /** A version is replicated without its siblings. */
+  SIBLING_SENT_ALONE(SiblingsBugs::siblingSentAlone, Check.NO_LOST_WRITE, "random-faults:3971"),
+  /** An owner does not report that it has a newer timestamp. */
+  NEWER_TIMESTAMP_IGNORED(
+      SiblingsBugs::newerTimestampIgnored,
+      Check.LATEST_WINS,
+      "stale-replica:691,-impatient-clients,-clock-jumps"),
+  /** A replica responds to a read without the context. */
+  READ_WITHOUT_CONTEXT(
+      SiblingsBugs::readWithoutContext, Check.REPLACED_STAYS_GONE, "stale-replica:1000000022"),
+  /** A merge keeps only one sibling. */
+  MERGE_KEEPS_ONE_SIBLING(
+      SiblingsBugs::mergeKeepsOneSibling, Check.NO_LOST_WRITE, "no-faults:1192"),
+  /** A replica replaces its siblings instead of merging them. */
+  STORE_WITHOUT_MERGE(SiblingsBugs::storeWithoutMerge, Check.NO_LOST_WRITE, "random-faults:1"),
+  /** An overwrite discards the context that it has read from other owners. */
+  OVERWRITE_WITHOUT_CONTEXT(
+      SiblingsBugs::overwriteWithoutContext,
+      Check.OVERWRITE,
+      "stale-replica:194,-held-messages,-stopped-clocks,-abbreviated-contexts"),
+  /** Read repair writes a context without its versions. */
+  REPAIR_WITHOUT_VERSIONS(
+      SiblingsBugs::repairWithoutVersions, Check.STRICT_READ, "stale-replica:1589"),
+  /** A follower applies half of a transaction. */
+  HALF_A_TRANSACTION(StrongBugs::halfATransaction, Check.COMES_TO_REST, "strong:5000000000"),
+  /** All increments in one entry start from the last committed value. */
+  STALE_INCREMENT(StrongBugs::staleIncrement, Check.STRONG_RESPONSE, "strong:5000000003"),
+  /** A leader serves reads without confirming that it still leads. */
+  UNCONFIRMED_READ(StrongBugs::unconfirmedRead, Check.ONE_WRITE_ORDER, "strong:3177"),
+  /** A write is acknowledged before a majority has its entry. */
+  RESPONSE_BEFORE_COMMIT(StrongBugs::responseBeforeCommit, Check.ONE_WRITE_ORDER, "strong:3971"),
+  /** A follower applies entries before they are committed. */
+  APPLY_BEFORE_COMMIT(StrongBugs::applyBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000000331"),
+  /** A write is sent to another leader after its response was lost. */
+  WRITE_RETRIED(StrongBugs::writeRetried, Check.EXECUTED_ONCE, "strong:1"),
+  /** A leader does not recognize a write that arrives again. */
+  DUPLICATE_NOT_DETECTED(StrongBugs::duplicateNotDetected, Check.EXECUTED_ONCE, "strong:7147"),
+  /** A refusal is sent before the writes that caused it are committed. */
+  REFUSAL_BEFORE_COMMIT(
+      StrongBugs::refusalBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000000034"),
+  /** Expiry follows the leader's wall clock. */
+  EXPIRY_BY_LEADER_CLOCK(StrongBugs::expiryByLeaderClock, Check.LOG_TIME, "strong:795"),
+  /** A Raft log trusts a damaged table that a crash has brought back. */
+  DAMAGE_NOT_RECORDED(
+      StrongBugs::damageNotRecorded,
+      Check.NO_ACTOR_FAILURE,
+      "raft-storage-faults:8000000008,-abbreviated-contexts"),
+  /** An owner that has lost its disk votes like a new one. */
+  LOST_LOG_VOTES(StrongBugs::lostLogVotes, Check.ONE_WRITE_ORDER, "strong-lost-disks:795"),
+  /** An owner that has lost its disk recovers the term, but not the position of its log. */
+  LOST_LOG_RECOVERS_ONLY_TERM(
+      StrongBugs::lostLogRecoversOnlyTerm, Check.ONE_WRITE_ORDER, "strong-lost-disks:795"),
+  /** A restored disk delivers its old hints. */
+  OLD_HINTS_DELIVERED(
+      TombstoneBugs::oldHintsDelivered,
+      Check.REPLACED_STAYS_GONE,
+      "deletes:1300,-stopped-clocks,-impatient-clients,-abbreviated-contexts"),
+  /** A tombstone is collected before the continuous backup has saved it. */
+  COLLECTED_BEFORE_BACKUP(
+      TombstoneBugs::collectedBeforeBackup, Check.BACKUP_RESTORES, "backup-of-deletes:6750"),
+  /** Replicas do not compare the numbers of their tombstone collections. */
+  COLLECTIONS_NOT_COMPARED(
+      TombstoneBugs::collectionsNotCompared, Check.REPLACED_STAYS_GONE, "deletes:398"),
+  /** A tombstone is collected because of its age alone. */
+  COLLECTED_BY_AGE(TombstoneBugs::collectedByAge, Check.COPIES_KEPT, "deletes:1986"),
+  /** A tombstone is collected although a hint of its key exists. */
+  COLLECTION_IGNORES_HINTS(
+      TombstoneBugs::collectionIgnoresHints,
+      Check.OVERWRITE,
+      "undelivered-hint:418,-held-messages,-impatient-clients,-abbreviated-contexts");
+
+  final Check check;
+  final String schedule;
+  private final Supplier<BugHooks> hooks;
+
+  PlantedBug(Supplier<BugHooks> hooks, Check check, String schedule) {
+    this.hooks = hooks;
+    this.check = check;
+    this.schedule = schedule;
+  }
+
+  @Override
+  public BugHooks get() {
+    return hooks.get();
+  }
+}

@@ -1,0 +1,207 @@
+package aitta.simulation;
+
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.ListOutcome;
+import aitta.server.antientropy.LocalReplicas;
+import aitta.server.peer.PeerMessage;
+import aitta.server.peer.RangeMessage;
+import aitta.server.replica.ReplicaStatistics;
+import aitta.server.storage.RowStore;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+
+/** Planted bugs about the state of replicas. */
+final class ReplicaBugs {
+  private ReplicaBugs() {}
+
+  static BugHooks staleOwnerListed() {
+    return new BugHooks() {
+      @Override
+      boolean knowsWhoLacks() {
+        return false;
+      }
+    };
+  }
+
+  static BugHooks quorumListingOfOne() {
+    return new BugHooks() {
+      @Override
+      ConsistencyLevel asked(ConsistencyLevel r) {
+        return ConsistencyLevel.ONE;
+      }
+    };
+  }
+
+  static BugHooks deleteAllSkipsKey() {
+    return new BugHooks() {
+      @Override
+      ListOutcome page(ListOutcome outcome) {
+        return outcome instanceof ListOutcome.Page page && !page.entries().isEmpty()
+            ? new ListOutcome.Page(
+                page.entries().subList(0, page.entries().size() - 1), page.next())
+            : outcome;
+      }
+    };
+  }
+
+  static BugHooks lostReplicaTrusted() {
+    return new BugHooks() {
+      @Override
+      boolean fresh(boolean isFresh) {
+        return true;
+      }
+    };
+  }
+
+  static BugHooks rollbackUnnoticed() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            question instanceof RangeMessage.Confirm confirm
+                ? new RangeMessage.Confirmed(
+                    confirm.id(),
+                    confirm.incarnations().stream()
+                        .mapToInt(RangeMessage.RangeIncarnation::range)
+                        .toArray(),
+                    new int[0])
+                : reply);
+  }
+
+  static BugHooks unverifiedEventsClaimed() {
+    return new BugHooks() {
+      @Override
+      LocalReplicas replicas(LocalReplicas replicas) {
+        return claimingAll(replicas);
+      }
+    };
+  }
+
+  static BugHooks catchingUpRead() {
+    return BugHooks.answered(
+        (node, question, reply) -> {
+          if (reply instanceof PeerMessage.DataReply full) {
+            return new PeerMessage.DataReply(full.id(), full.siblings(), true);
+          }
+          return reply instanceof PeerMessage.DigestReply known
+              ? new PeerMessage.DigestReply(known.id(), known.digest(), true)
+              : reply;
+        });
+  }
+
+  static BugHooks catchingUpContext() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            reply instanceof PeerMessage.ContextReply known
+                ? new PeerMessage.ContextReply(known.id(), known.context(), true)
+                : reply);
+  }
+
+  static BugHooks catchingUpTimestamp() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            reply instanceof PeerMessage.Stored stored
+                ? new PeerMessage.Stored(
+                    stored.id(),
+                    stored.newestTimestamp(),
+                    true,
+                    stored.concurrent(),
+                    stored.incarnation(),
+                    stored.seqNr())
+                : reply);
+  }
+
+  static BugHooks caughtUpTooEarly() {
+    return new BugHooks() {
+      @Override
+      LocalReplicas replicas(LocalReplicas replicas) {
+        return (LocalReplicas)
+            wrapped(
+                LocalReplicas.class,
+                replicas,
+                (method, arguments) ->
+                    replicas
+                        .of((int) arguments[0])
+                        .ifPresent(
+                            replica ->
+                                replicas.caughtUp((int) arguments[0], replica.incarnation())),
+                "of");
+      }
+    };
+  }
+
+  static BugHooks exchangeStoresNothing() {
+    return BugHooks.asked(
+        (node, question, reply) -> {
+          if (question instanceof RangeMessage.StoreSiblings) {
+            reply.accept(new PeerMessage.Stored(question.id(), 0));
+            return null;
+          }
+          return question;
+        });
+  }
+
+  /** BugHooks by which a row of a replica is written but not found when read. */
+  static BugHooks forgetting(byte... row) {
+    return new BugHooks() {
+      @Override
+      RowStore store(RowStore store) {
+        return (RowStore)
+            wrapped(
+                RowStore.class,
+                store,
+                (method, arguments) -> {
+                  if (Arrays.equals((byte[]) arguments[1], row)) {
+                    arguments[1] = new byte[] {0, 'x'};
+                  }
+                },
+                "get");
+      }
+    };
+  }
+
+  private static LocalReplicas claimingAll(LocalReplicas replicas) {
+    return (LocalReplicas)
+        Proxy.newProxyInstance(
+            LocalReplicas.class.getClassLoader(),
+            new Class<?>[] {LocalReplicas.class},
+            (proxy, method, arguments) ->
+                method.getName().equals("of")
+                    ? replicas.of((int) arguments[0]).map(ReplicaBugs::withAll)
+                    : method.invoke(replicas, arguments));
+  }
+
+  private static ReplicaStatistics.ReplicaSummary withAll(
+      ReplicaStatistics.ReplicaSummary replica) {
+    return new ReplicaStatistics.ReplicaSummary(
+        replica.table(),
+        replica.statistics(),
+        replica.status(),
+        replica.recovery(),
+        replica.status().seqNr(),
+        replica.replicaSet(),
+        replica.sealed(),
+        replica.canVerifyPeer(),
+        replica.predecessor());
+  }
+
+  interface Before {
+    void call(String method, Object[] arguments);
+  }
+
+  /** Wraps {@code real} and calls {@code before} ahead of each call of one method. */
+  static Object wrapped(Class<?> type, Object real, Before before, String name) {
+    return Proxy.newProxyInstance(
+        type.getClassLoader(),
+        new Class<?>[] {type},
+        (proxy, method, arguments) -> {
+          if (method.getName().equals(name)) {
+            before.call(name, arguments);
+          }
+          try {
+            return method.invoke(real, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        });
+  }
+}

@@ -1,0 +1,240 @@
+package aitta.simulation;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Request;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Context;
+import aitta.core.version.Digest;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.coordinator.VersionAssigner;
+import aitta.server.peer.PeerMessage;
+import aitta.server.replica.RangeReplica;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+
+/** Planted bugs in siblings sent between nodes, and in their contexts. */
+final class SiblingsBugs {
+  private SiblingsBugs() {}
+
+  static BugHooks reusedDot() {
+    return new BugHooks() {
+      @Override
+      RandomGenerator random(SimulatedNode node, RandomGenerator random) {
+        return new SplittableRandom(node.id.hashCode());
+      }
+    };
+  }
+
+  static BugHooks historyOfUnseenVersion() {
+    return new HistoryOfUnseenVersion();
+  }
+
+  static BugHooks expiryDropped() {
+    return changing(
+        siblings ->
+            new Siblings(
+                siblings.context(),
+                siblings.versions().stream().map(SiblingsBugs::withoutExpiry).toList(),
+                siblings.newest()));
+  }
+
+  static BugHooks cartSiblingHidden() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            reply instanceof PeerMessage.DataReply data && data.siblings().versions().size() > 1
+                ? new PeerMessage.DataReply(
+                    data.id(),
+                    new Siblings(
+                        data.siblings().context(),
+                        data.siblings().versions().subList(0, 1),
+                        data.siblings().newest()),
+                    data.caughtUp())
+                : reply);
+  }
+
+  static BugHooks truncatedContext() {
+    return changing(
+        siblings -> new Siblings(ofVersions(siblings), siblings.versions(), siblings.newest()));
+  }
+
+  static BugHooks siblingSentAlone() {
+    return changing(
+        siblings -> {
+          int last = siblings.versions().size() - 1;
+          return last < 1
+              ? siblings
+              : new Siblings(
+                  Context.EMPTY.advancedTo(siblings.versions().get(last).dot()),
+                  siblings.versions().subList(last, last + 1),
+                  siblings.newest());
+        });
+  }
+
+  static BugHooks newerTimestampIgnored() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            reply instanceof PeerMessage.Stored stored
+                ? new PeerMessage.Stored(
+                    stored.id(),
+                    0,
+                    stored.caughtUp(),
+                    stored.concurrent(),
+                    stored.incarnation(),
+                    stored.seqNr())
+                : reply);
+  }
+
+  static BugHooks readWithoutContext() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            reply instanceof PeerMessage.DataReply full
+                ? new PeerMessage.DataReply(
+                    full.id(),
+                    new Siblings(
+                        ofVersions(full.siblings()),
+                        full.siblings().versions(),
+                        full.siblings().newest()),
+                    full.caughtUp())
+                : reply);
+  }
+
+  static BugHooks mergeKeepsOneSibling() {
+    return changing(
+        siblings ->
+            siblings.versions().size() < 2
+                ? siblings
+                : new Siblings(
+                    siblings.context(), siblings.versions().subList(0, 1), siblings.newest()));
+  }
+
+  static BugHooks storeWithoutMerge() {
+    return BugHooks.asked(
+        (node, question, reply) -> {
+          if (!(question instanceof PeerMessage.Store store)) {
+            return question;
+          }
+          Siblings held = node.process().state().held(store.key());
+          Siblings incoming = store.siblings();
+          return new PeerMessage.Store(
+              store.id(),
+              store.key(),
+              new Siblings(
+                  incoming.context().join(held.context()), incoming.versions(), incoming.newest()),
+              store.epoch());
+        });
+  }
+
+  static BugHooks overwriteWithoutContext() {
+    return new BugHooks() {
+      @Override
+      VersionAssigner assigner(SimulatedNode node, VersionAssigner assigner) {
+        return (VersionAssigner)
+            ReplicaBugs.wrapped(
+                VersionAssigner.class,
+                assigner,
+                (method, arguments) -> {
+                  if (arguments.length == 2) {
+                    arguments[1] = withoutContext((RangeReplica.AssignVersion) arguments[1]);
+                  }
+                },
+                "assign");
+      }
+    };
+  }
+
+  static BugHooks repairWithoutVersions() {
+    return BugHooks.asked(
+        (node, question, reply) -> {
+          boolean repair =
+              question instanceof PeerMessage.Store store
+                  && store.id() == 0
+                  && store.epoch() == PeerMessage.OfReplica.ANY_EPOCH;
+          if (!repair) {
+            return question;
+          }
+          PeerMessage.Store store = (PeerMessage.Store) question;
+          Siblings bare =
+              new Siblings(store.siblings().context(), List.of(), store.siblings().newest());
+          return new PeerMessage.Store(0, store.key(), bare);
+        });
+  }
+
+  private static RangeReplica.AssignVersion withoutContext(RangeReplica.AssignVersion request) {
+    return new RangeReplica.AssignVersion(
+        request.epoch(),
+        request.write(),
+        new ClientContext(Context.EMPTY, request.replaced().timestamp()),
+        request.mode(),
+        request.waiting());
+  }
+
+  /** Context of the versions alone, without those that they replaced. */
+  static Context ofVersions(Siblings siblings) {
+    Context context = Context.EMPTY;
+    for (Version version : siblings.versions()) {
+      context = context.advancedTo(version.dot());
+    }
+    return context;
+  }
+
+  /** Changes siblings that arrive to be stored. */
+  private static BugHooks changing(UnaryOperator<Siblings> change) {
+    return BugHooks.asked(
+        (node, question, reply) ->
+            question instanceof PeerMessage.Store store
+                ? new PeerMessage.Store(
+                    store.id(),
+                    store.key(),
+                    change.apply(store.siblings()),
+                    store.incarnation(),
+                    store.seqNr(),
+                    store.epoch())
+                : question);
+  }
+
+  private static Version withoutExpiry(Version version) {
+    return new Version(
+        version.dot(),
+        version.timestamp(),
+        version.latest(),
+        version.deleted(),
+        0,
+        version.contentType(),
+        version.contentEncoding(),
+        version.value());
+  }
+
+  /**
+   * Removes the versions from the digest of an owner, so that its whole context passes for history.
+   */
+  private static final class HistoryOfUnseenVersion extends BugHooks {
+    private boolean isNextFetchForHistory;
+    private long historyFetch;
+
+    @Override
+    Request request(Request request) {
+      isNextFetchForHistory = request instanceof Request.Write write && write.seen().abbreviated();
+      return request;
+    }
+
+    @Override
+    PeerMessage.Reply reply(
+        SimulatedNode node, NodeId to, PeerMessage.Question question, PeerMessage.Reply reply) {
+      if (isNextFetchForHistory
+          && question instanceof PeerMessage.Fetch fetch
+          && fetch.epoch() == PeerMessage.OfReplica.ANY_EPOCH) {
+        isNextFetchForHistory = false;
+        historyFetch = fetch.id();
+      }
+      return reply instanceof PeerMessage.DigestReply told && told.id() == historyFetch
+          ? new PeerMessage.DigestReply(
+              told.id(),
+              new Digest(told.digest().context(), List.of(), told.digest().newest()),
+              told.caughtUp())
+          : reply;
+    }
+  }
+}

@@ -1,0 +1,231 @@
+package aitta.simulation;
+
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import aitta.core.model.Spread;
+import aitta.simulation.Plan.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Plans in which clients use a strong bucket. Its objects hash to the range of the plan's first
+ * eventual key.
+ */
+final class StrongScenarios {
+  private static final String BUCKET = "strong";
+  private static final Kind[] FAULTS = {
+    Kind.CRASH,
+    Kind.CRASH,
+    Kind.FREEZE,
+    Kind.FREEZE,
+    Kind.CUT,
+    Kind.CUT,
+    Kind.ISOLATE,
+    Kind.ISOLATE,
+    Kind.DISTURB,
+    Kind.SUSPECT,
+    Kind.SLOW_DISKS,
+    Kind.DISK_FAILS,
+    Kind.FLUSH
+  };
+
+  private static final Kind[] FAULTS_OF_DISKS = {
+    Kind.LOSE_DISK, Kind.LOSE_DISK, Kind.BACK_UP, Kind.BACK_UP, Kind.RESTORE, Kind.RESTORE
+  };
+
+  private static final Kind[] FAULTS_OF_LOGS = {
+    Kind.DAMAGE_LOG, Kind.DAMAGE_LOG, Kind.DAMAGE_LOG, Kind.FILL_DISK, Kind.FILL_DISK
+  };
+
+  /** Duration of an action that only reads. */
+  static final long READ = 1;
+
+  /** Most milliseconds from one request to the next. */
+  private static final int[] APART = {1, 2, 4, 12, 200, 1_000};
+
+  private StrongScenarios() {}
+
+  /** What a plan has in addition to crashes, pauses and partitions. */
+  private enum Extra {
+    NOTHING,
+    LOST_DISKS,
+    JOBS,
+    STORAGE_FAULTS
+  }
+
+  static Plan plain(long seed, SplittableRandom random) {
+    return plan(seed, random, Extra.NOTHING);
+  }
+
+  static Plan lostDisks(long seed, SplittableRandom random) {
+    return plan(seed, random, Extra.LOST_DISKS);
+  }
+
+  /**
+   * The clocks differ only moderately, because they decide how long a leader keeps the responses to
+   * workers.
+   */
+  static Plan jobs(long seed, SplittableRandom random) {
+    return plan(seed, random, Extra.JOBS).with(Option.MODERATE_SKEW);
+  }
+
+  static Plan storageFaults(long seed, SplittableRandom random) {
+    return plan(seed, random, Extra.STORAGE_FAULTS)
+        .with(Option.MODERATE_SKEW)
+        .with(Option.RAFT_STORAGE_FAULTS);
+  }
+
+  /**
+   * Sends an eventual request together with some of the strong ones, so that both meet each fault.
+   */
+  static Plan mixed(long seed, SplittableRandom random) {
+    Plan strong = storageFaults(seed, random);
+    int oneIn = 2 + random.nextInt(7);
+    List<Plan.Action> all = new ArrayList<>();
+    for (Plan.Action action : strong.actions()) {
+      all.add(action);
+      if (action.kind() == Kind.STRONG && random.nextInt(oneIn) == 0) {
+        all.add(
+            new Plan.Action(
+                action.atMillis(),
+                random.nextInt(3) == 0 ? Kind.READ : Kind.WRITE,
+                random.nextLong()));
+      }
+    }
+    return strong.with(all);
+  }
+
+  static Plan timesToLive(long seed, SplittableRandom random) {
+    return mixed(seed, random).with(Option.STRONG_TTLS);
+  }
+
+  private static Plan plan(long seed, SplittableRandom random, Extra extra) {
+    List<Key> keys = Plan.keys(random);
+    Script script = new Script(random, keys);
+    boolean isMoving = random.nextInt(4) == 0;
+    boolean hasLogFaults = extra == Extra.STORAGE_FAULTS;
+    boolean hasJobs = hasLogFaults ? random.nextInt(4) == 0 : extra == Extra.JOBS;
+    int founders = 3 + (random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0);
+    for (int bursts = 4 + random.nextInt(8); bursts > 0; bursts--) {
+      if (random.nextInt(5) == 0) {
+        deposed(script, random);
+      } else {
+        burst(script, random, FAULTS);
+      }
+      if (hasLogFaults && random.nextInt(5) == 0) {
+        replaced(script, random);
+      } else if (hasLogFaults) {
+        burst(script, random, random.nextInt(6) == 0 ? FAULTS_OF_DISKS : FAULTS_OF_LOGS);
+      } else if (extra == Extra.LOST_DISKS) {
+        burst(script, random, FAULTS_OF_DISKS);
+      }
+      if (random.nextInt(4) == 0) {
+        script.some(1 + random.nextInt(3));
+      }
+      if (isMoving && random.nextInt(3) == 0) {
+        boolean leaves = founders > 3 && random.nextBoolean();
+        script.add(leaves ? Kind.LEAVE : Kind.JOIN, 0, random.nextInt(3), 0);
+      }
+      script.after(random.nextLong(random.nextInt(3) == 0 ? 4_000 : 600));
+    }
+    int replicas = founders == 5 && random.nextBoolean() ? 5 : 3;
+    int nodes = isMoving ? founders + 1 : founders;
+    List<Plan.Action> actions = hasJobs ? withJobs(script.actions()) : script.actions();
+    return new Plan(seed, founders, nodes, replicas, keys, actions).with(Option.STRONG_BUCKET);
+  }
+
+  /** Makes most requests such that are about jobs. */
+  private static List<Plan.Action> withJobs(List<Plan.Action> actions) {
+    return actions.stream()
+        .map(one -> one.kind() == Kind.STRONG && (one.number() & 3) != 0 ? one.as(Kind.JOB) : one)
+        .toList();
+  }
+
+  /** Requests at once, or with time for an election between them, and mostly a fault. */
+  private static void burst(Script script, SplittableRandom random, Kind[] faults) {
+    int apart = APART[random.nextInt(APART.length)];
+    int requests = 3 + random.nextInt(8);
+    int faultAfter = random.nextInt(3 * requests / 2);
+    for (int i = 0; i < requests; i++) {
+      script.add(Kind.STRONG, 0, Plan.ANY, 0);
+      script.after(random.nextInt(apart));
+      if (i == faultAfter) {
+        Kind fault = faults[random.nextInt(faults.length)];
+        int owner = random.nextBoolean() ? 0 : random.nextInt(4) - 1; // mostly the first one leads
+        script.add(fault, 0, owner, 20 + random.nextLong(5_000));
+      }
+    }
+  }
+
+  /** The leader is cut off while it has requests, and is still asked while others have another. */
+  private static void deposed(Script script, SplittableRandom random) {
+    for (int requests = random.nextInt(9); requests > 0; requests--) {
+      script.add(Kind.STRONG, 0, 0, 0);
+    }
+    script.after(random.nextInt(8));
+    script.add(Kind.ISOLATE, 0, 0, 3_000 + random.nextLong(3_000));
+    for (int requests = 20; requests > 0; requests--) {
+      script.after(random.nextInt(250));
+      boolean isOfOld = random.nextBoolean();
+      script.add(Kind.STRONG, 0, isOfOld ? 0 : 1 + random.nextInt(2), isOfOld ? READ : 0);
+    }
+  }
+
+  /**
+   * The leader A replaces its table. With the new one it has entries decided that C misses, and
+   * crashes before that table is flushed. Then B, which has them too, is away.
+   */
+  private static void replaced(Script script, SplittableRandom random) {
+    script.add(Kind.DAMAGE_LOG, 0, 0, 0);
+    requests(script, random, Plan.ANY, 120);
+    script.add(Kind.ISOLATE, 0, 2, 700);
+    requests(script, random, 0, 60);
+    script.add(Kind.CRASH, 0, 0, 20 + random.nextLong(300));
+    script.add(random.nextBoolean() ? Kind.CRASH : Kind.ISOLATE, 0, 1, 5_000);
+    requests(script, random, 2, 1_200);
+  }
+
+  /** Some requests at an owner, up to so many milliseconds apart. */
+  private static void requests(Script script, SplittableRandom random, int owner, int apart) {
+    for (int i = 0; i < 8; i++) {
+      script.add(Kind.STRONG, 0, owner, 0);
+      script.after(random.nextInt(apart));
+    }
+  }
+
+  /** Objects of a run, all in the range of this key. */
+  static List<Key> objects(Key beside) {
+    return List.of(
+        object(beside, "a"),
+        object(beside, "b"),
+        object(beside, "number"),
+        object(beside, "map").part(PartKind.MAP, new byte[] {'x'}),
+        object(beside, "map").part(PartKind.MAP, new byte[] {'y'}),
+        object(beside, "map"));
+  }
+
+  /** Object in which the leader notes all writes. */
+  static Key history(Key beside) {
+    return object(beside, "history");
+  }
+
+  /** List from which clients take jobs. */
+  static Key jobs(Key beside) {
+    return object(beside, "jobs");
+  }
+
+  static int rangeOf(Key object) {
+    return Spread.BY_TAG.rangeOf(object, SimulatedCluster.RANGES);
+  }
+
+  private static Key object(Key beside, String name) {
+    int range = beside.range(SimulatedCluster.RANGES);
+    for (int tag = 0; ; tag++) {
+      Key key = Key.of(BUCKET, "{" + tag + "}" + name);
+      if (rangeOf(key) == range) {
+        return key;
+      }
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package aitta.simulation;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.version.Siblings;
+import aitta.server.peer.PeerMessage;
+import aitta.server.peer.PeerMessage.Question;
+import aitta.server.peer.PeerMessage.Reply;
+import aitta.server.peer.RangeMessage;
+import aitta.server.peer.ReplicaStatus;
+import java.util.function.Consumer;
+
+/** Planted bugs that remove tombstones too early. */
+final class TombstoneBugs {
+  private TombstoneBugs() {}
+
+  static BugHooks oldHintsDelivered() {
+    return new BugHooks() {
+      @Override
+      boolean forgetsOldHints() {
+        return false;
+      }
+    };
+  }
+
+  static BugHooks collectedBeforeBackup() {
+    return new BugHooks() {
+      @Override
+      boolean savesDeletesFirst() {
+        return false;
+      }
+    };
+  }
+
+  static BugHooks collectionsNotCompared() {
+    return new BugHooks() {
+      @Override
+      Question question(SimulatedNode node, NodeId from, Question question, Consumer<Reply> reply) {
+        if (question instanceof RangeMessage.StoreSiblings store) {
+          long own = node.process().ownReplica(store.range()).collections();
+          return new RangeMessage.StoreSiblings(
+              store.id(), store.range(), marked(store.mine(), own), store.siblings());
+        }
+        return question instanceof RangeMessage.Compare compare
+            ? new RangeMessage.Compare(
+                compare.id(),
+                compare.range(),
+                marked(compare.mine(), 0),
+                compare.root(),
+                compare.at(),
+                compare.had())
+            : question;
+      }
+
+      @Override
+      Reply reply(SimulatedNode node, NodeId to, Question question, Reply reply) {
+        return reply instanceof RangeMessage.Compared compared
+            ? new RangeMessage.Compared(
+                compared.id(),
+                marked(compared.theirs(), 0),
+                compared.keys(),
+                compared.branches(),
+                compared.at())
+            : reply;
+      }
+    };
+  }
+
+  static BugHooks collectedByAge() {
+    return BugHooks.asked(
+        (node, question, reply) -> {
+          if (question instanceof PeerMessage.Store store && !store.siblings().isEmpty()) {
+            collect(node, store.key());
+          }
+          return question;
+        });
+  }
+
+  static BugHooks collectionIgnoresHints() {
+    return BugHooks.asked(
+        (node, question, reply) -> {
+          if (question instanceof RangeMessage.HintsAbout about) {
+            reply.accept(new RangeMessage.HeldHints(about.id(), new int[0]));
+            return null;
+          }
+          return question;
+        });
+  }
+
+  private static ReplicaStatus marked(ReplicaStatus status, long collections) {
+    return new ReplicaStatus(
+        status.incarnation(),
+        status.seqNr(),
+        collections,
+        status.caughtUp(),
+        status.epoch(),
+        status.acceptorState());
+  }
+
+  /** Removes a deleted key here, whatever the other replicas have. */
+  private static void collect(SimulatedNode node, Key key) {
+    Siblings held = node.process().state().held(key);
+    long now = node.clock.millis();
+    boolean dead =
+        !held.isEmpty()
+            && held.versions().stream()
+                .allMatch(v -> v.deleted() && v.lastModifiedMillis() + 500 < now);
+    if (dead) {
+      node.process().forget(key);
+    }
+  }
+}
