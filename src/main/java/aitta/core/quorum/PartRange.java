@@ -1,6 +1,5 @@
 package aitta.core.quorum;
 
-
 /**
  * Fields of an object that are asked for.
  *
