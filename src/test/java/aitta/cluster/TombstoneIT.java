@@ -65,7 +65,7 @@ class TombstoneIT {
     old.startAndAwaitReady();
     await("the copies to be built anew")
         .atMost(LIMIT)
-        .until(() -> old.logSinceStart().contains("collected tombstones"));
+        .until(() -> old.logSinceStart().contains("it missed a tombstone collection"));
     // An empty copy remembers no delete either: first there has to be something in it.
     await("what was not deleted").atMost(LIMIT).untilAsserted(() -> expectOddAt(cluster));
     awaitForgotten(cluster, 0);
