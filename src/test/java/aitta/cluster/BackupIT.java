@@ -198,8 +198,11 @@ class BackupIT {
     assertThat(aitta.run("restore " + monday + " --progress plain")).as(aitta.err()).isZero();
     assertThat(aitta.err()).contains("verify monday: 3 shares", "restore monday: ", " keys");
     try (AittaClient client = clientOf(cluster)) {
-      long buckets = client.buckets().list(null).count();
-      assertThat(aitta.out().lines().toList().get(1).strip()).endsWith(" " + buckets);
+      String summary = aitta.out().lines().toList().get(1).strip();
+      await("the list of buckets, which may lag behind writes")
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(
+              () -> assertThat(summary).endsWith(" " + client.buckets().list(null).count()));
       check(client);
       takeNewWrites(client);
       exportAndImportNumbers(aitta, client, cluster.home().resolve("sums.ndjson"));
