@@ -7,6 +7,7 @@ import aitta.core.version.SiblingsFormat;
 import aitta.server.backup.IncrementHeader.Places;
 import aitta.server.backup.IncrementHeader.Section;
 import aitta.server.peer.ColdFormat;
+import aitta.server.storage.NativeLibrary;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -40,6 +41,7 @@ final class IncrementReader implements AutoCloseable {
    * @throws BackupFormatException if this version cannot read it
    */
   IncrementReader(Path file) throws IOException {
+    NativeLibrary.ZSTD.load();
     this.file = file;
     try {
       raw = Files.newInputStream(file);

@@ -7,6 +7,7 @@ import aitta.server.backup.IncrementHeader.Places;
 import aitta.server.backup.IncrementHeader.Section;
 import aitta.server.peer.ColdFormat;
 import aitta.server.storage.Folders;
+import aitta.server.storage.NativeLibrary;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
@@ -41,6 +42,7 @@ final class IncrementWriter implements AutoCloseable {
    * @throws java.nio.file.FileAlreadyExistsException if there is one
    */
   IncrementWriter(Path file, IncrementHeader header) throws IOException {
+    NativeLibrary.ZSTD.load();
     this.file = file;
     channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     try {

@@ -1,34 +1,93 @@
 package aitta.server.storage;
 
+import com.github.luben.zstd.util.Native;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads RocksDB's native library, unpacked beside the store.
+ * The native libraries in the jar, which must be unpacked to a file system that allows execution.
  *
- * <p>By default RocksDB unpacks its 17 MB into the temporary directory under a new name each time,
- * and a killed process leaves them there. Beside the store, the next start replaces the file.
+ * <p>A node unpacks them next to its store, where the next start replaces what a killed process has
+ * left. A process without a store, such as {@code aitta restore}, uses a temporary folder.
  */
-final class NativeLibrary {
+public enum NativeLibrary {
+  ROCKSDB {
+    @Override
+    void unpackAndLoad(Path directory) throws IOException {
+      NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+      RocksDB.loadLibrary();
+    }
+  },
+  ZSTD {
+    @Override
+    void unpackAndLoad(Path directory) {
+      Native.load(directory.toFile());
+    }
+  };
+
   private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
 
-  private NativeLibrary() {}
+  private boolean isLoaded;
 
-  /** Loads the library once per process; later calls find it loaded. */
-  static synchronized void load(Path storeDirectory) {
-    Path directory = storeDirectory.resolve("native");
-    try {
-      Files.createDirectories(directory);
-      NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
-    } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
-      // For example a full disk, or one mounted with noexec.
-      LOG.info("unpacking RocksDB's library to the temporary directory instead: {}", e.toString());
+  abstract void unpackAndLoad(Path directory) throws IOException;
+
+  /** Loads the libraries of a node. Only RocksDB is required for the node to start. */
+  static void loadForStore(Path storeDirectory) {
+    for (NativeLibrary library : values()) {
+      library.tryToLoad(storeDirectory.resolve("native"));
     }
-    RocksDB.loadLibrary();
+    ROCKSDB.load();
+  }
+
+  private synchronized void tryToLoad(Path directory) {
+    try {
+      if (!isLoaded) {
+        Files.createDirectories(directory);
+        unpackAndLoad(directory);
+        isLoaded = true;
+      }
+    } catch (IOException | RuntimeException | LinkageError e) {
+      // For example, the disk is full or is mounted with noexec.
+      LOG.info("cannot load the {} library from {}: {}", this, directory, e.toString());
+    }
+  }
+
+  /**
+   * Loads the library unless it is already loaded. It is unpacked under the temporary directory or,
+   * if that fails, under the user's home directory, and the file is deleted afterwards.
+   *
+   * @throws UnsatisfiedLinkError if neither directory works
+   */
+  public synchronized void load() {
+    List<String> failures = new ArrayList<>();
+    for (String property : List.of("java.io.tmpdir", "user.home")) {
+      if (isLoaded) {
+        return;
+      }
+      try {
+        Path folder = Files.createTempDirectory(Path.of(System.getProperty(property)), "aitta-");
+        try {
+          unpackAndLoad(folder);
+          isLoaded = true;
+        } finally {
+          Folders.delete(folder);
+        }
+      } catch (IOException | RuntimeException | LinkageError e) {
+        failures.add(e.toString());
+      }
+    }
+    if (!isLoaded) {
+      throw new UnsatisfiedLinkError(
+          ("cannot load the %s library. Set java.io.tmpdir to a writable directory that is not"
+                  + " mounted with noexec. The attempts failed with %s")
+              .formatted(this, failures));
+    }
   }
 }

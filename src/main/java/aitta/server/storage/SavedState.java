@@ -34,13 +34,13 @@ public final class SavedState implements TableRows, AutoCloseable {
   }
 
   /**
-   * Opens a checkpoint.
+   * Opens a checkpoint without writing to its directory.
    *
    * @throws CorruptionException if a file is missing or damaged. Damage within a table file is
    *     found when it is read.
    */
   public static SavedState open(Path directory) {
-    NativeLibrary.load(directory);
+    NativeLibrary.ROCKSDB.load();
     RocksOptions rocksOptions = new RocksOptions(settings());
     try {
       RocksDB rocks = RocksDB.openReadOnly(rocksOptions.options(), directory.toString());

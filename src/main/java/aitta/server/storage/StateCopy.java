@@ -18,7 +18,7 @@ final class StateCopy {
    * @throws RocksDBException if one cannot be read, or there is no room
    */
   static void make(Path directory, Path target, StateSettings settings) throws RocksDBException {
-    NativeLibrary.load(directory);
+    NativeLibrary.loadForStore(directory);
     StoreDirectory.prepare(target);
     try (RocksOptions options = new RocksOptions(settings);
         ReadOptions once = new ReadOptions().setFillCache(false);

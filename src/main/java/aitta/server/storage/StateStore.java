@@ -89,7 +89,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   static StateStore open(
       Path directory, StateSettings settings, Set<TableId> without, boolean compacts) {
     StoreDirectory.prepare(directory);
-    NativeLibrary.load(directory);
+    NativeLibrary.loadForStore(directory);
     RocksOptions rocksOptions = new RocksOptions(settings);
     rocksOptions.options().setDisableAutoCompactions(!compacts || !without.isEmpty());
     StateStore store;
