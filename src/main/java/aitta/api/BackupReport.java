@@ -41,7 +41,8 @@ public record BackupReport(String name, State state, String started, long bytes,
    *
    * @param bytes size; of a continuous backup that of the last save
    * @param path directory on that node
-   * @param detail reason of a failure; null otherwise
+   * @param detail reason of a failure, or why a continuous backup has started a new base; null
+   *     otherwise
    * @param saved of a continuous backup: time up to which the node has saved everything, RFC 3339;
    *     null if it has not yet, and for other backups
    */

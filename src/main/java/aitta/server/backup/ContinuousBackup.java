@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +84,13 @@ public final class ContinuousBackup implements AutoCloseable {
   private final ScheduledExecutorService folding = thread("aitta-backup-folding");
   private final Instant started;
   private volatile Progress progress; // null while there is no backup
-  private volatile boolean isDamaged;
+
+  /** Damage that compaction has found and the saving thread has not handled yet. */
+  private final AtomicReference<BackupDamagedException> damage = new AtomicReference<>();
+
+  /** Describes the last loss of files for the operator; null if there was none. */
+  private volatile String loss;
+
   private String foldedName; // of the backup that was folded last
   private long folded; // number of the last save then; for the folding thread
   private IncrementSaver saver; // null until the folder was read; for the saving thread, as below
@@ -139,6 +147,7 @@ public final class ContinuousBackup implements AutoCloseable {
     if (progress == null || !progress.name().equals(schedule.name())) {
       progress = new Progress(schedule.name(), now, null, 0, 0, Map.of(), null);
       saver = null;
+      loss = null;
       due = now;
     }
     if (now.isBefore(due) && !due.isAfter(now.plus(schedule.every()))) {
@@ -175,9 +184,19 @@ public final class ContinuousBackup implements AutoCloseable {
     if (saver == null) {
       saver = new IncrementSaver(folder(name), new StoredReplicas(source, identity, name), clock);
     }
-    if (isDamaged) {
+    BackupDamagedException found = damage.getAndSet(null);
+    try {
+      saver.checkChain();
+    } catch (BackupDamagedException e) {
+      found = e;
+    }
+    if (found != null) {
+      loss =
+          ("started a new base at %s because %s; check earlier times with"
+                  + " 'aitta restore --verify-only'")
+              .formatted(clock.instant().truncatedTo(ChronoUnit.SECONDS), found.getMessage());
+      LOG.error("backup '{}' {}", name, loss);
       saver.beginAnew();
-      isDamaged = false;
     }
     saver.save();
   }
@@ -203,8 +222,7 @@ public final class ContinuousBackup implements AutoCloseable {
             .run(now.number(), clock.instant());
         folded = now.number();
       } catch (BackupDamagedException e) {
-        LOG.error("backup '{}' gets a new base, as {}", now.name(), e.getMessage());
-        isDamaged = true;
+        damage.set(e);
         folded = now.number() + 1;
       } catch (IOException | RuntimeException | LinkageError e) {
         LOG.error("this node can't fold backup '{}': {}", now.name(), e.toString());
@@ -260,7 +278,7 @@ public final class ContinuousBackup implements AutoCloseable {
         null,
         now == null ? 0 : now.bytes(),
         folder.path().toAbsolutePath().toString(),
-        now == null ? null : now.failure(),
+        now == null ? null : now.failure() == null ? loss : now.failure(),
         isSaved ? now.savedUntil().toString() : null);
   }
 

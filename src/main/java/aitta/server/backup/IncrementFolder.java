@@ -5,12 +5,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -59,7 +63,7 @@ record IncrementFolder(Path path) {
       List<Increment> path = Increment.path(Increment.byStart(all), 0, Long.MAX_VALUE, at);
       List<Increment> cutShort = new ArrayList<>();
       for (Increment one : path) {
-        if (!hasEnd(file(one))) {
+        if (!isComplete(one)) {
           cutShort.add(one);
         }
       }
@@ -71,6 +75,44 @@ record IncrementFolder(Path path) {
   }
 
   /**
+   * Returns the most recent span in which any time can be restored. For example, if the files 0-1,
+   * 2-3, 0-4 and 4-5 exist, the span starts with 0-4, because 2-3 is useless without 1-2.
+   *
+   * @return null if nothing can be restored
+   */
+  TimeSpan span() throws IOException {
+    List<Increment> all = new ArrayList<>(list());
+    all.sort(Comparator.comparingLong(Increment::to));
+    NavigableMap<Long, Instant> restorable = new TreeMap<>(); // by Increment.to
+    for (Increment one : all) {
+      boolean hasPredecessor = one.from() == 0 || restorable.containsKey(one.from());
+      if (!one.isMark() && hasPredecessor && isComplete(one)) {
+        restorable.put(one.to(), one.until());
+      }
+    }
+    if (restorable.isEmpty()) {
+      return null;
+    }
+    long last = restorable.lastKey();
+    long first = last;
+    while (restorable.containsKey(first - 1)) {
+      first--;
+    }
+    Instant until =
+        all.stream()
+            .filter(one -> one.isMark() && one.to() == last)
+            .map(Increment::until)
+            .reduce(restorable.get(last), (one, other) -> one.isAfter(other) ? one : other);
+    return new TimeSpan(restorable.get(first), until);
+  }
+
+  /** Describes the {@link #span} for an error message. */
+  String describeSpan() throws IOException {
+    TimeSpan span = span();
+    return path + (span == null ? " has no time that can be restored" : " covers " + span);
+  }
+
+  /**
    * Last bytes of a file that was written to its end.
    *
    * @param length of what is before them
@@ -79,8 +121,9 @@ record IncrementFolder(Path path) {
     return ByteBuffer.allocate(END.length + Long.BYTES).put(END).putLong(length).flip();
   }
 
-  private static boolean hasEnd(Path file) throws IOException {
-    try (SeekableByteChannel channel = Files.newByteChannel(file)) {
+  /** Whether a file exists and was written to its end. */
+  boolean isComplete(Increment one) throws IOException {
+    try (SeekableByteChannel channel = Files.newByteChannel(file(one))) {
       long length = channel.size() - END.length - Long.BYTES;
       if (length < 0) {
         return false;
@@ -91,6 +134,8 @@ record IncrementFolder(Path path) {
         // the rest comes with the next read
       }
       return end.flip().equals(end(length));
+    } catch (NoSuchFileException e) {
+      return false;
     }
   }
 }

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 final class IncrementSaver {
   private static final Logger LOG = LoggerFactory.getLogger(IncrementSaver.class);
 
+  /** Number of incremental backups after which {@link #chain} is shortened to compacted files. */
+  private static final int SAVES_PER_LISTING = 64;
+
   /** Data of this node. */
   interface Source {
     /**
@@ -62,6 +65,11 @@ final class IncrementSaver {
   private long bytes; // of the last save
   private Increment mark; // says that nothing has changed since; null for none
 
+  /** The files from which the latest state is restored, starting with a base. */
+  private List<Increment> chain;
+
+  private long listedAt; // the value of number when chain was read from the folder
+
   /**
    * Goes on after the last save in a folder.
    *
@@ -79,10 +87,11 @@ final class IncrementSaver {
     }
     List<Increment> all = new ArrayList<>(folder.list());
     checkOwnFolder(all);
-    List<Increment> path = folder.path(all, Instant.MAX);
+    chain = folder.path(all, Instant.MAX);
     number = all.stream().mapToLong(Increment::to).max().orElse(0);
-    if (!path.isEmpty() && path.get(path.size() - 1).to() == number) {
-      continueAfter(path.get(path.size() - 1));
+    listedAt = number;
+    if (!chain.isEmpty() && chainEnd() == number) {
+      continueAfter(chain.get(chain.size() - 1));
     }
     for (Increment one : folder.list()) {
       if (one.isMark() && mark == null) {
@@ -163,6 +172,34 @@ final class IncrementSaver {
   /** Has everything saved once more, as an earlier file is of no use. */
   void beginAnew() {
     hasBase = false;
+  }
+
+  /**
+   * Checks that the latest state can still be restored: each file that it needs exists and has its
+   * full length. The contents are not read.
+   *
+   * @throws BackupDamagedException if a file is lost, so that a new base is needed
+   */
+  void checkChain() throws IOException {
+    boolean isIntact = chainEnd() == number && number < listedAt + SAVES_PER_LISTING;
+    for (Increment one : chain) {
+      isIntact = isIntact && folder.isComplete(one);
+    }
+    // Compaction may replace files during a listing, so one listing does not prove a loss.
+    for (int attempt = 0; attempt < 2 && !isIntact; attempt++) {
+      folder.create();
+      chain = folder.path(new ArrayList<>(folder.list()), Instant.MAX);
+      listedAt = number;
+      isIntact = chainEnd() == number;
+    }
+    if (!isIntact) {
+      throw new BackupDamagedException(
+          "the file %010d-… was missing or truncated".formatted(chainEnd()));
+    }
+  }
+
+  private long chainEnd() {
+    return chain.isEmpty() ? 0 : chain.get(chain.size() - 1).to();
   }
 
   /** Saves what has changed. Whatever fails, the next save has it. */
@@ -253,5 +290,9 @@ final class IncrementSaver {
       writer.finish();
       bytes = Files.size(folder.file(file));
     }
+    if (!hasBase) {
+      chain.clear();
+    }
+    chain.add(file);
   }
 }

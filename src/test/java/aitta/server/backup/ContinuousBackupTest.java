@@ -11,6 +11,7 @@ import aitta.core.model.Key;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.storage.Folders;
 import aitta.server.storage.TableId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node with a real store takes part in a continuous backup. */
 class ContinuousBackupTest {
@@ -164,6 +167,61 @@ class ContinuousBackupTest {
     node.put(KEY, siblings(71));
     passes(Duration.ofMinutes(1));
     assertThat(saved(null)).containsExactly(siblings(71));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "delete,0,false",
+    "delete,1,false",
+    "delete,2,false",
+    "truncate,0,false",
+    "delete all,0,false",
+    "delete,0,true",
+    "delete,2,true"
+  })
+  void aLostFileIsReportedAndFollowedByANewBase(String loss, int from, boolean restart)
+      throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    for (int i = 1; i <= 3; i++) {
+      node.put(KEY, siblings(i));
+      passes(Duration.ofMinutes(1));
+    }
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.report("shop").detail()).isNull();
+    IncrementFolder folder = new IncrementFolder(home.resolve("b/shop/n1"));
+    Path file = folder.file(folder.path(folder.list(), Instant.MAX).get(from));
+    switch (loss) {
+      case "delete" -> Files.delete(file);
+      case "truncate" -> Files.write(file, new byte[40]);
+      default -> Folders.delete(home.resolve("b"));
+    }
+    if (restart) {
+      backup.close();
+      backup = backupOf(node);
+    }
+    passes(Duration.ofMinutes(1));
+    Instant base = now;
+    passes(Duration.ofMinutes(1));
+    assertThat(saved(null)).containsExactly(siblings(3));
+    assertThat(backup.report("shop").state()).isEqualTo(State.RUNNING);
+    assertThat(backup.report("shop").detail())
+        .contains("new base at " + base, "000000000" + from + "-… was missing");
+    assertThat(folder.span().until()).isEqualTo(now);
+    assertThat(folder.span().from()).isEqualTo(base);
+  }
+
+  @Test
+  void filesThatCompactionHasReplacedAreNotALoss() throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 5m");
+    for (int i = 1; i <= 40; i++) {
+      node.put(KEY, siblings(i));
+      passes(Duration.ofMinutes(1));
+    }
+    backup.fold();
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.report("shop").detail()).isNull();
+    assertThat(new IncrementFolder(home.resolve("b/shop/n1")).span())
+        .isEqualTo(new TimeSpan(now.minus(Duration.ofMinutes(6)), now));
   }
 
   @Test
