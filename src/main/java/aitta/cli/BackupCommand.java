@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
           + " and show where they are. The backup has every write acknowledged before its start.",
       "With --every, nodes go on to save what changes, so that 'aitta restore --at' can go back to"
           + " any time. Without NAME, show how old the last save of each node is.",
+      "To check a backup and see the time span that it covers, use 'aitta restore --verify-only'.",
       "Exit code 1: it is incomplete. 6: it is not done after --wait; it continues."
     })
 final class BackupCommand extends ClientVerb {

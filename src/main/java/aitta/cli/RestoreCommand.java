@@ -10,17 +10,23 @@ import aitta.cli.output.ProgressBar;
 import aitta.cli.transfer.Restorer;
 import aitta.cli.transfer.Selection;
 import aitta.client.AittaClient;
+import aitta.client.ListOptions;
 import aitta.client.ListedKey;
 import aitta.client.error.AittaException;
 import aitta.client.error.RefusedException;
 import aitta.server.backup.SavedCluster;
+import aitta.server.backup.TimeSpan;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,14 +37,20 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Restore a backup into an empty cluster with any number of nodes, ranges and replicas: all"
-          + " keys with their siblings, types and times, and the properties of buckets. Contexts"
-          + " from before stay valid.",
-      "The shares of all nodes are checked first: a damaged one is named, and nothing"
-          + " is changed. A restore that failed can be continued with --from-range.",
-      "With --bucket, one bucket goes into a running cluster, under another name if need be."
+      "Restore a backup into an empty cluster of any size: all keys with their siblings, types and"
+          + " times, and the properties of buckets. In a new cluster, values keep their ETag and"
+          + " Last-Modified, and their contexts stay valid.",
+      "With --bucket, restore one bucket into a running cluster. Keys that were deleted since the"
+          + " backup come back as new versions.",
+      "The backup is verified first, and nothing is changed if it is damaged or lacks what you"
+          + " asked for."
     })
 final class RestoreCommand extends ClientVerb {
+  private static final int MAX_BUCKETS_SHOWN = 20;
+
+  /** The time that {@code aitta backup} reports can be slightly later than the file name says. */
+  private static final Duration TIME_TOLERANCE = Duration.ofSeconds(1);
+
   @Parameters(
       arity = "1..*",
       paramLabel = "FOLDER",
@@ -48,8 +60,8 @@ final class RestoreCommand extends ClientVerb {
   @Option(
       names = "--merge",
       description =
-          "Also into a cluster that is not empty: versions are merged as after a network"
-              + " partition.")
+          "Restore although the target has keys. In eventual buckets, newer versions and deletes"
+              + " win and are counted as covered. In strong buckets, the backup's values win.")
   private boolean merge;
 
   @Option(
@@ -60,9 +72,8 @@ final class RestoreCommand extends ClientVerb {
   @Option(
       names = "--from-range",
       paramLabel = "N",
-      defaultValue = "0",
-      description = "Continue with this range after a failed run; requires --merge.")
-  private int fromRange;
+      description = "Resume a failed restore at this range.")
+  private Integer fromRange;
 
   @Option(
       names = "--at",
@@ -92,11 +103,18 @@ final class RestoreCommand extends ClientVerb {
   @Option(names = "--no-verify", description = "Skip the check of the whole backup.")
   private boolean noVerify;
 
+  @Option(
+      names = "--verify-only",
+      description =
+          "Verify the backup and show its buckets and the time span that it covers. Needs no"
+              + " cluster and restores nothing.")
+  private boolean verifyOnly;
+
   @Mixin private ProgressOptions progress;
 
   @Override
   boolean asksMuch() {
-    return true;
+    return !verifyOnly;
   }
 
   @Override
@@ -104,8 +122,16 @@ final class RestoreCommand extends ClientVerb {
     if (bucket == null && (prefix != null || as != null)) {
       throw wrong("--prefix and --as are for one bucket: name it with --bucket");
     }
+    if (verifyOnly && noVerify) {
+      throw wrong("--verify-only and --no-verify contradict each other; give only one");
+    }
+    byte[] start = keys.typed(prefix, this);
+    Selection selection = new Selection(bucket, start == null ? new byte[0] : start, as);
     try (SavedCluster backup = SavedCluster.open(folders, at)) {
-      String refusal = refusal(client, backup);
+      String refusal = refusalOfBackup(backup, selection);
+      if (refusal == null && !verifyOnly) {
+        refusal = refusalOfCluster(client, selection);
+      }
       if (refusal != null) {
         say("aitta: " + refusal);
         return ExitCodes.FAILED;
@@ -113,17 +139,88 @@ final class RestoreCommand extends ClientVerb {
       if (!noVerify) {
         verify(backup);
       }
-      return restore(client, backup);
+      return verifyOnly ? describe(backup) : restore(client, backup, selection);
     }
   }
 
-  /** Reason why the restore can't begin; null where it can. */
-  private String refusal(AittaClient client, SavedCluster backup) {
+  /** Returns why the backup cannot provide what was asked for, or null if it can. */
+  private String refusalOfBackup(SavedCluster backup, Selection selection) throws IOException {
     if (!backup.missing().isEmpty() && !partial) {
       return "the shares of "
           + String.join(", ", backup.missing())
           + " are missing, and may have writes that no other has; --partial continues without them";
     }
+    if (!backup.incompleteRanges().isEmpty() && !partial) {
+      return ("the backup lacks the strong buckets of the ranges %s, because its nodes were still"
+              + " copying them; --partial continues without them")
+          .formatted(backup.incompleteRanges());
+    }
+    if (fromRange != null && (fromRange < 0 || fromRange >= backup.ranges())) {
+      return "--from-range is %d, but the backup has the ranges 0 to %d"
+          .formatted(fromRange, backup.ranges() - 1);
+    }
+    TimeSpan span = at == null ? null : backup.span();
+    if (span != null && at.isAfter(span.until().plus(TIME_TOLERANCE))) {
+      return "the backup covers %s, but not %s; omit --at to restore its latest state"
+          .formatted(span, at);
+    }
+    if (bucket == null) {
+      return null;
+    }
+    Map<String, Long> contents = contentsUnlessFound(selection);
+    return contents == null
+        ? null
+        : "the backup has no live keys%s in bucket '%s', so nothing was restored; it contains %s"
+            .formatted(
+                prefix == null ? "" : " with the prefix '" + prefix + "'", bucket, list(contents));
+  }
+
+  /**
+   * Counts the live keys of each bucket. The backup is opened again for this, because a continuous
+   * backup can be read only once.
+   *
+   * @param wanted the keys to look for; null to count in any case
+   * @return null as soon as a range has a live key that is wanted
+   */
+  private Map<String, Long> contentsUnlessFound(Selection wanted) throws IOException {
+    Map<String, Long> contents = new TreeMap<>();
+    long now = System.currentTimeMillis();
+    boolean[] isFound = {false};
+    try (SavedCluster backup = SavedCluster.open(folders, at)) {
+      for (int range = 0; range < backup.ranges() && !isFound[0]; range++) {
+        backup.visit(
+            range,
+            warning -> {}, // the restore itself reports them
+            entry -> {
+              if (entry.siblings().hasLive(now)) {
+                contents.merge(entry.key().bucket(), 1L, Long::sum);
+                isFound[0] |= wanted != null && wanted.target(entry.key()) != null;
+              }
+            });
+      }
+    }
+    return isFound[0] ? null : contents;
+  }
+
+  private static String list(Map<String, Long> contents) {
+    String shown =
+        contents.entrySet().stream()
+            .limit(MAX_BUCKETS_SHOWN)
+            .map(
+                one ->
+                    "'%s' (%d %s)"
+                        .formatted(
+                            one.getKey(), one.getValue(), one.getValue() == 1 ? "key" : "keys"))
+            .collect(Collectors.joining(", "));
+    int more = contents.size() - MAX_BUCKETS_SHOWN;
+    if (more > 0) {
+      return shown + " and " + more + " more buckets; '--verify-only -o json' lists them all";
+    }
+    return contents.isEmpty() ? "no live keys" : shown;
+  }
+
+  /** Returns why the cluster cannot take the restore, or null if it can. */
+  private String refusalOfCluster(AittaClient client, Selection selection) {
     ClusterReport cluster = client.cluster().status();
     List<String> away =
         cluster.nodes().stream()
@@ -133,22 +230,30 @@ final class RestoreCommand extends ClientVerb {
     if (!away.isEmpty()) {
       return "nodes of the cluster are not up: " + String.join(", ", away);
     }
+    if (merge || fromRange != null) {
+      return null;
+    }
     if (bucket != null) {
-      return merge ? null : refusalOfBucket(client, as == null ? bucket : as);
+      return refusalOfBucket(client, selection.target(bucket), selection.prefix());
     }
     try (Stream<String> buckets = client.buckets().list(null)) {
       String some = buckets.findFirst().orElse(null);
-      return some == null || merge
+      return some == null
           ? null
-          : "the cluster is not empty: it has a bucket '" + some + "'; --merge merges both";
+          : "the cluster is not empty: it has a bucket '"
+              + some
+              + "'; restore one bucket with --bucket, or merge with --merge";
     }
   }
 
-  private static String refusalOfBucket(AittaClient client, String target) {
-    try (Stream<ListedKey> there = client.buckets().keys(target)) {
+  private static String refusalOfBucket(AittaClient client, String target, byte[] start) {
+    try (Stream<ListedKey> there =
+        client.buckets().keys(target, ListOptions.DEFAULT.prefix(start))) {
       return there.findFirst().isEmpty()
           ? null
-          : "bucket '" + target + "' is not empty: name another with --as, or --merge both";
+          : ("bucket '%s' is not empty: choose only deleted keys with --prefix, name another"
+                  + " bucket with --as, or merge with --merge")
+              .formatted(target);
     }
   }
 
@@ -157,24 +262,51 @@ final class RestoreCommand extends ClientVerb {
     for (int share = 0; share < backup.shares(); share++) {
       bar.at(share, share, backup.shares());
       backup.verify(share);
+      if (verifyOnly) {
+        backup.verifyOtherTimes(share);
+      }
     }
     bar.end(backup.shares());
   }
 
-  private int restore(AittaClient client, SavedCluster backup) throws IOException {
+  private int describe(SavedCluster backup) throws IOException {
+    Map<String, Long> contents = contentsUnlessFound(null);
+    List<List<String>> rows = new ArrayList<>();
+    Map<String, Object> spans = new TreeMap<>();
+    backup
+        .spans()
+        .forEach(
+            (node, span) -> {
+              rows.add(row(node, span.from(), span.until()));
+              spans.put(
+                  node,
+                  new TreeMap<>(Map.of("from", "" + span.from(), "until", "" + span.until())));
+            });
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("backup", backup.name());
+    document.put("nodes", spans);
+    document.put("buckets", contents);
+    document.put("missing", backup.missing());
+    document.put("savedUntil", backup.savedUntil());
+    printTable(List.of("NODE", "FROM", "UNTIL"), rows, document);
+    say("Backup '%s' can be restored. It contains %s.".formatted(backup.name(), list(contents)));
+    return ExitCodes.OK;
+  }
+
+  private int restore(AittaClient client, SavedCluster backup, Selection selection)
+      throws IOException {
     ProgressBar bar = progress.bar(console(), "restore " + backup.name(), "keys");
-    byte[] start = keys.typed(prefix, this);
-    Selection selection = new Selection(bucket, start == null ? new byte[0] : start, as);
     Restorer restorer =
-        new Restorer(client, backup, selection, warning -> say("aitta: " + warning));
+        new Restorer(client, backup, selection, merge, warning -> say("aitta: " + warning));
     restorer.properties(client.cluster().status().replicas());
-    int[] next = {fromRange};
+    int first = fromRange == null ? 0 : fromRange;
+    int[] next = {first};
     try {
       restorer.run(
-          fromRange,
+          first,
           (range, keys) -> {
             next[0] = range + 1;
-            bar.at(keys, next[0] - fromRange, backup.ranges() - fromRange);
+            bar.at(keys, next[0] - first, backup.ranges() - first);
           });
     } catch (AittaException | IOException e) {
       bar.breakOff();
@@ -185,20 +317,28 @@ final class RestoreCommand extends ClientVerb {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("backup", backup.name());
     document.put("keys", restorer.keys());
+    document.put("covered", restorer.covered());
     document.put("bytes", restorer.bytes());
     document.put("buckets", restorer.buckets());
     document.put("missing", backup.missing());
     document.put("savedUntil", backup.savedUntil());
     printTable(
-        List.of("BACKUP", "AS OF", "KEYS", "BYTES", "BUCKETS"),
+        List.of("BACKUP", "AS OF", "KEYS", "COVERED", "BYTES", "BUCKETS"),
         List.of(
             row(
                 backup.name(),
                 Collections.min(backup.savedUntil().values()),
                 restorer.keys(),
+                restorer.covered(),
                 restorer.bytes(),
                 restorer.buckets())),
         document);
+    if (restorer.covered() > 0) {
+      say(
+          ("aitta: %d of %d keys are covered by newer versions or deletes; to get their saved"
+                  + " values, restore their bucket under another name with --bucket and --as")
+              .formatted(restorer.covered(), restorer.keys()));
+    }
     return ExitCodes.OK;
   }
 
@@ -212,7 +352,7 @@ final class RestoreCommand extends ClientVerb {
                 + " use --bucket and --as to restore that bucket under a new name")
             .formatted(written)
         : ("the restore is incomplete: at least %d keys were written; repeat the same command with"
-                + " --merge --from-range %d")
+                + " --from-range %d")
             .formatted(written, nextRange);
   }
 }

@@ -9,6 +9,7 @@ import aitta.api.LocateReport;
 import aitta.api.LossReport;
 import aitta.api.MovePlan;
 import aitta.api.RepairReport;
+import aitta.api.RestoreReport;
 import aitta.api.RingReport;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;
@@ -144,14 +145,17 @@ public final class Cluster {
    * Restores a part of a backup, without waiting for it. Idempotent.
    *
    * @param piece as created by {@code aitta.server.backup.RestoreBatch}
+   * @param merge whether newer versions and tombstones in eventual buckets win over the backup
    */
-  public CompletionStage<Void> restore(byte[] piece) {
+  public CompletionStage<RestoreReport> restore(byte[] piece, boolean merge) {
     HttpCall call =
-        HttpCall.change("POST", "/v1/cluster/restore", Repeat.HARMLESS)
+        HttpCall.change("POST", "/v1/cluster/restore?merge=" + merge, Repeat.HARMLESS)
             .patient(CHANGE)
             .with("Content-Type", "application/octet-stream")
             .with(piece);
-    return dispatcher.send(call).thenAccept(reply -> ResultParser.expect(call, reply, 204));
+    return dispatcher
+        .send(call)
+        .thenApply(reply -> ResultParser.json(call, reply, RestoreReport.class));
   }
 
   /** Lets a node hand off its data, then stop. It disappears from {@link #status} when done. */

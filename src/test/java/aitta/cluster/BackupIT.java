@@ -49,6 +49,7 @@ class BackupIT {
   private Path folder;
   private final AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
   private String seenTwo;
+  private ReadResult.Found seatBefore;
   private final int[] before = new int[WRITERS];
 
   private static AittaClient clientOf(TestCluster cluster) {
@@ -129,6 +130,15 @@ class BackupIT {
       assertThat(aitta.run("restore " + folder.resolve("monday"))).isEqualTo(1);
       assertThat(aitta.err()).contains("not empty", "it has a bucket");
 
+      assertThat(aitta.run("restore --verify-only " + folder.resolve("monday"))).isZero();
+      client.delete(Key.of("odd", "two"), WriteOptions.DEFAULT.w("all"));
+      assertThat(
+              aitta.run(
+                  "restore " + folder.resolve("monday") + " --no-verify --bucket odd --prefix two"))
+          .as(aitta.err())
+          .isZero();
+      assertThat(text(client, Key.of("odd", "two"))).containsExactly("1", "2");
+
       cluster.node(2).kill();
       TestCluster.awaitUnreachable(cluster.node(0), List.of(cluster.node(2)));
       TestCluster.awaitUnreachable(cluster.node(1), List.of(cluster.node(2)));
@@ -178,6 +188,7 @@ class BackupIT {
         WriteOptions.DEFAULT.ttl(Duration.ofDays(9)));
     makeStrong(client, "seats");
     client.put(Key.of("seats", "1a"), Value.text("anna"));
+    seatBefore = (ReadResult.Found) client.get(Key.of("seats", "1a"));
     append(client, 0, "ben");
     client.buckets().change("redis-1", BucketChange.nothing().ttl(Duration.ofDays(1)));
     client.put(Key.of("odd", "gone"), Value.text("x"));
@@ -303,8 +314,9 @@ class BackupIT {
     client.put(two, Value.text("both"), WriteOptions.DEFAULT.after(seenTwo));
     assertThat(text(client, two)).containsExactly("both");
     Key seat = Key.of("seats", "1a");
-    String etag = ((ReadResult.Found) client.get(seat)).version().etag();
-    client.put(seat, Value.text("ben"), WriteOptions.DEFAULT.ifMatch(etag));
+    StoredVersion restored = ((ReadResult.Found) client.get(seat)).version();
+    assertThat(restored.lastModified()).isEqualTo(seatBefore.version().lastModified());
+    client.put(seat, Value.text("ben"), WriteOptions.DEFAULT.ifMatch(seatBefore.version().etag()));
     assertThat(text(client, seat)).containsExactly("ben");
     client.put(Key.of("clock", "time"), Value.text("tock"));
     assertThat(text(client, Key.of("clock", "time"))).containsExactly("tock");

@@ -77,7 +77,11 @@ class ContractAdminIT {
     client.post("/v1/cluster/backup", body, JSON).expectProblem(409, "backup-conflict");
     client.get("/v1/cluster/backup/never").expectProblem(404, "not-found");
     client
-        .post("/v1/cluster/restore", "nonsense", "Content-Type", "application/octet-stream")
+        .post(
+            "/v1/cluster/restore?merge=true",
+            "nonsense",
+            "Content-Type",
+            "application/octet-stream")
         .expectProblem(400, "invalid-request");
   }
 

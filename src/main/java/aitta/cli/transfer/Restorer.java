@@ -3,6 +3,7 @@ package aitta.cli.transfer;
 import aitta.api.BucketProperty;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
+import aitta.api.RestoreReport;
 import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
 import aitta.client.BatchResult;
@@ -43,9 +44,13 @@ public final class Restorer {
     void done(int range, long keys);
   }
 
+  /** The response to a batch that had this many live keys. */
+  private record Acknowledged(long keys, RestoreReport report) {}
+
   private final AittaClient client;
   private final SavedCluster backup;
   private final Selection selection;
+  private final boolean merge;
   private final List<byte[]> secrets;
   private final Consumer<String> warnings;
   private List<RestoreBatch.Entry> group = new ArrayList<>();
@@ -58,28 +63,40 @@ public final class Restorer {
 
   private long keys;
   private long written;
+  private long covered;
   private long bytes;
 
   /**
+   * @param merge whether newer versions and tombstones in eventual buckets win over the backup
    * @param warnings receives a line for each part of the backup that is skipped
    */
   public Restorer(
-      AittaClient client, SavedCluster backup, Selection selection, Consumer<String> warnings) {
+      AittaClient client,
+      SavedCluster backup,
+      Selection selection,
+      boolean merge,
+      Consumer<String> warnings) {
     this.client = client;
     this.backup = backup;
     this.selection = selection;
+    this.merge = merge;
     this.secrets = backup.secrets();
     this.warnings = warnings;
   }
 
-  /** Number of keys sent; keys that also occur among the hints count twice. */
+  /** Number of live keys sent. */
   public long keys() {
     return keys;
   }
 
-  /** Number of keys that the cluster has acknowledged. */
+  /** Number of live keys that the cluster has acknowledged. */
   public long written() {
     return written;
+  }
+
+  /** Number of acknowledged keys whose values are hidden by newer versions or tombstones. */
+  public long covered() {
+    return covered;
   }
 
   /** Size of the values sent. */
@@ -142,25 +159,27 @@ public final class Restorer {
   }
 
   /**
-   * Restores all ranges from one on, then the hints of unreachable nodes.
+   * Restores all ranges, starting with {@code fromRange}.
    *
    * @throws AittaException if the cluster refuses a batch, or at the first field, list or stream
    *     for an eventual bucket; {@code watcher} knows the range to continue from
    */
   public void run(int fromRange, Watcher watcher) throws IOException {
-    InOrder<Integer> underWay = new InOrder<>(MOST_UNDER_WAY, count -> written += count);
+    InOrder<Acknowledged> underWay = new InOrder<>(MOST_UNDER_WAY, this::count);
     for (int range = fromRange; range < backup.ranges(); range++) {
       backup.visit(range, warnings, entry -> add(entry, underWay));
       send(underWay);
       underWay.drain();
       watcher.done(range, keys);
     }
-    backup.visitHints(entry -> add(entry, underWay));
-    send(underWay);
-    underWay.drain();
   }
 
-  private void add(RestoreBatch.Entry saved, InOrder<Integer> underWay) throws IOException {
+  private void count(Acknowledged batch) {
+    written += batch.keys();
+    covered += batch.report().covered();
+  }
+
+  private void add(RestoreBatch.Entry saved, InOrder<Acknowledged> underWay) throws IOException {
     Key key = selection.target(saved.key());
     if (key == null) {
       return;
@@ -180,18 +199,22 @@ public final class Restorer {
     group.add(entry);
     if (entry.siblings().hasLive(nowMillis)) {
       buckets.add(entry.key().bucket());
+      keys++;
+      bytes += entry.siblings().valueBytes();
     }
     groupBytes += size;
-    keys++;
-    bytes += entry.siblings().valueBytes();
   }
 
-  private void send(InOrder<Integer> underWay) throws IOException {
+  private void send(InOrder<Acknowledged> underWay) throws IOException {
     if (!group.isEmpty()) {
       deleteLists();
-      int size = group.size();
+      long live = group.stream().filter(entry -> entry.siblings().hasLive(nowMillis)).count();
       byte[] piece = new RestoreBatch(secrets, group).encode();
-      underWay.add(client.cluster().restore(piece).thenApply(done -> size));
+      underWay.add(
+          client
+              .cluster()
+              .restore(piece, merge)
+              .thenApply(report -> new Acknowledged(live, report)));
       group = new ArrayList<>();
       groupBytes = 0;
     }

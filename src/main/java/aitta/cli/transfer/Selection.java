@@ -21,7 +21,7 @@ public record Selection(String bucket, byte[] prefix, String as) {
   }
 
   /** Returns the key under which an object or field is restored; null if it is not. */
-  Key target(Key key) {
+  public Key target(Key key) {
     byte[] name = key.name();
     boolean isIn =
         hasBucket(key.bucket())

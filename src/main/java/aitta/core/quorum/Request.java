@@ -2,6 +2,7 @@ package aitta.core.quorum;
 
 import aitta.core.model.Key;
 import aitta.core.version.ClientContext;
+import aitta.core.version.Dot;
 import aitta.core.version.Precondition;
 import aitta.core.version.Version;
 import java.time.Duration;
@@ -315,6 +316,14 @@ public sealed interface Request {
 
     /** The versions that the client has seen. */
     record Exactly(ClientContext seen) implements Supersedes {}
+
+    /**
+     * The present version, in a strong bucket: the content comes from a backup. If the key is new
+     * to the bucket, it keeps the dot and the modification time that it had in the backup.
+     *
+     * @param millis modification time, ms since 1970
+     */
+    record Restored(Dot dot, long millis) implements Supersedes {}
 
     /**
      * The present number, in a strong bucket: the content is added to it. The expiry of the content

@@ -32,8 +32,9 @@ record AnsweredWrites(RequestJudge judge) {
   private Outcome.WriteDone done(Request.Write write, StoredValue kept, long expires) {
     Request.Content content = write.content();
     if (content == null || content.isPresent()) {
-      Siblings without = Versions.without(kept.change());
-      return judge.done(without, content == null ? ClientContext.NOTHING : without.seen());
+      Siblings without = Versions.without(kept.dot());
+      return judge.done(
+          without, kept.dot(), content == null ? ClientContext.NOTHING : without.seen());
     }
     StoredValue value =
         write.adds()
@@ -43,9 +44,10 @@ record AnsweredWrites(RequestJudge judge) {
                 content.contentType(),
                 content.contentEncoding(),
                 kept.change(),
+                kept.dot(),
                 kept.millis());
     Siblings siblings = Versions.of(value, expires);
-    return judge.done(siblings, siblings.seen());
+    return judge.done(siblings, kept.dot(), siblings.seen());
   }
 
   void remember(Request.Write write, Outcome.WriteDone done) {
@@ -58,6 +60,7 @@ record AnsweredWrites(RequestJudge judge) {
             isSum ? version.contentType() : Version.DEFAULT_TYPE,
             "",
             done.dot().counter(),
+            done.dot(),
             objects.millis());
     Output out = new Output(80).putVarint(version == null ? 0 : version.expiresAtMillis());
     kept.writeTo(out);

@@ -249,7 +249,7 @@ public final class Elements {
     return ByteBuffer.wrap(list.value().bytes()).getLong();
   }
 
-  private static byte[] row(StoredObject list, long place) {
+  static byte[] row(StoredObject list, long place) {
     return rowAt(list, first(list) + place);
   }
 

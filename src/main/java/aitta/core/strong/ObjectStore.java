@@ -1,7 +1,9 @@
 package aitta.core.strong;
 
 import aitta.core.model.Key;
+import aitta.core.version.Dot;
 import aitta.core.version.Version;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -292,7 +294,34 @@ public final class ObjectStore {
 
   /** Makes a value by a change of now. */
   StoredValue changed(byte[] bytes, String contentType, String contentEncoding) {
-    return new StoredValue(bytes, contentType, contentEncoding, rows.nextChange(), rows.millis());
+    long change = rows.nextChange();
+    return new StoredValue(
+        bytes, contentType, contentEncoding, change, rows.lastDot(), rows.millis());
+  }
+
+  /**
+   * Gives the value or part that was just written the dot and time that it had in a backup. An
+   * object with parts keeps its own new dot, because it passes through states that no client saw.
+   */
+  void restoreVersion(Key key, Dot dot, long millis) {
+    StoredObject object = find(key.object());
+    if (object == null) {
+      return; // it has already expired
+    }
+    if (!key.isPart()) {
+      StoredValue value = object.value().restoredAs(dot, millis);
+      long expires = object.expiresAtMillis();
+      put(object, new StoredObject(key, Kind.VALUE, value, expires, 0, 0, object.bytes()));
+      return;
+    }
+    byte[] row =
+        object.kind() == Kind.LIST
+            ? Elements.row(object, ByteBuffer.wrap(key.part()).getLong())
+            : Layout.numbered(Layout.FIELDS, object.generation(), key.part());
+    byte[] part = rows.get(row);
+    if (part != null) { // the head of a stream has no row of its own
+      rows.put(row, StoredValue.decode(part).restoredAs(dot, millis).encode());
+    }
   }
 
   private StoredObject with(StoredObject object, Key key, long generation, long expiresAtMillis) {

@@ -8,6 +8,7 @@ import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
+import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Numbers;
 import aitta.core.version.Siblings;
@@ -18,7 +19,7 @@ import java.util.Locale;
 
 /**
  * Carries out the requests of the HTTP API, each against what all before it have left. A key has
- * one version at most; its dot is the id of the last change, so contexts and entity tags name that.
+ * one version at most; contexts and entity tags name its dot.
  *
  * @param n owners of the range: outcomes say that a majority of them has answered
  */
@@ -102,7 +103,9 @@ public record RequestJudge(ObjectStore objects, int n) {
                 FieldPages.read(objects, read.key(), read.range()),
                 majority(),
                 n,
-                object == null ? ClientContext.NOTHING : Versions.without(object.change()).seen());
+                object == null
+                    ? ClientContext.NOTHING
+                    : Versions.without(object.value().dot()).seen());
           }
           Request.Write write = (Request.Write) request;
           if (write.id().isEmpty()) {
@@ -128,7 +131,7 @@ public record RequestJudge(ObjectStore objects, int n) {
   private Outcome read(Key key) {
     StoredObject object = objects.find(key.object());
     boolean hasFields = !key.isPart() && object != null && object.kind() != Kind.VALUE;
-    Siblings shown = hasFields ? Versions.without(object.change()) : present(key, object);
+    Siblings shown = hasFields ? Versions.without(object.value().dot()) : present(key, object);
     return new Outcome.ReadDone(shown, majority(), n, hasFields);
   }
 
@@ -182,24 +185,43 @@ public record RequestJudge(ObjectStore objects, int n) {
             : wrongKind(object);
       }
     }
+    boolean hasHistory = hasOtherHistory(write, object, present);
     if (fits) {
       put(key, content, object);
       WriteNotices.add(objects, key, content, object);
     }
-    Siblings after =
-        content == null
-            ? Versions.without(objects.rows().lastChange())
-            : present(key, objects.find(key.object()));
-    return done(after, content == null ? ClientContext.NOTHING : after.seen());
+    if (write.supersedes() instanceof Request.Supersedes.Restored saved && !hasHistory) {
+      objects.restoreVersion(key, saved.dot(), saved.millis());
+    }
+    if (content == null) {
+      Dot dot = objects.rows().lastDot();
+      return done(Versions.without(dot), dot, ClientContext.NOTHING);
+    }
+    Siblings after = present(key, objects.find(key.object()));
+    Dot dot = after.isEmpty() ? objects.rows().lastDot() : after.versions().get(0).dot();
+    return done(after, dot, after.seen());
+  }
+
+  /**
+   * Whether a write from a backup replaces another version or a recent delete. It then becomes a
+   * new version, so that the key's modification time does not move backwards.
+   */
+  private boolean hasOtherHistory(Request.Write write, StoredObject object, Siblings present) {
+    if (!(write.supersedes() instanceof Request.Supersedes.Restored saved)) {
+      return false;
+    }
+    if (object == null) {
+      return objects.lastChange(write.key().object()) != 0;
+    }
+    // Elements that arrive out of order replace placeholders.
+    return write.key().kind() != PartKind.LIST && !present.isEmpty() && !present.has(saved.dot());
   }
 
   private static Outcome wrongKind(StoredObject object) {
     return new Outcome.WrongKind("a " + object.kind().name().toLowerCase(Locale.ROOT));
   }
 
-  Outcome.WriteDone done(Siblings shown, ClientContext seen) {
-    long change = shown.context().highestOf(Dot.DECIDED);
-    Dot dot = new Dot(Dot.DECIDED, change == 0 ? objects.rows().lastChange() : change);
+  Outcome.WriteDone done(Siblings shown, Dot dot, ClientContext seen) {
     return new Outcome.WriteDone(shown, dot, seen, majority(), n);
   }
 
@@ -240,18 +262,18 @@ public record RequestJudge(ObjectStore objects, int n) {
 
   /** Whether the client knows what it replaces, as far as it says so. */
   private static boolean isSeen(Request.Write write, Siblings present) {
-    long change = present.context().highestOf(Dot.DECIDED);
     if (write.supersedes() == Request.Supersedes.Nothing.INSTANCE) {
-      return change == 0;
+      return present.isEmpty();
     }
     if (write.supersedes() instanceof Request.Supersedes.Exactly exactly) {
-      long seen = exactly.seen().context().highestOf(Dot.DECIDED);
+      Context seen = exactly.seen().context();
       // What it saw may be gone: a value would bring it back, a delete does no harm.
-      if (change == 0) {
-        return seen == 0 || write.content() == null;
+      if (present.isEmpty()) {
+        return seen.isEmpty() || write.content() == null;
       }
-      // Fields that a renaming has brought keep their older changes.
-      return write.key().isPart() ? seen == change : seen >= change;
+      // A higher counter proves nothing: a rename or a restore can bring back an older version.
+      Dot dot = present.versions().get(0).dot();
+      return seen.highestOf(dot.writer()) == dot.counter();
     }
     return true;
   }

@@ -84,12 +84,12 @@ public final class SavedObjects {
     if (row == null) {
       byte[] deleted = rows.get(Layout.deleted(object));
       if (deleted != null) { // else it has ended long ago
-        visitor.visit(object, Versions.without(new Input(deleted).getVarint()));
+        visitor.visit(object, marker(new Input(deleted).getVarint()));
       }
       return;
     }
     StoredObject found = StoredObject.decode(object, row);
-    Siblings whole = Versions.without(found.change());
+    Siblings whole = marker(found.change());
     if (found.kind() != Kind.VALUE) {
       visitor.visit(object, whole);
     }
@@ -98,7 +98,15 @@ public final class SavedObjects {
         found,
         (key, version) ->
             visitor.visit(
-                key, new Siblings(whole.context(), version.versions(), version.newest())));
+                key,
+                new Siblings(
+                    whole.context().join(version.context()),
+                    version.versions(),
+                    version.newest())));
+  }
+
+  private static Siblings marker(long change) {
+    return Versions.without(new Dot(Dot.DECIDED, change));
   }
 
   /** Visits all objects as {@link #visitForJoin} does. */

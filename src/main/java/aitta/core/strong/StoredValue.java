@@ -1,7 +1,9 @@
 package aitta.core.strong;
 
 import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.version.Dot;
 import aitta.core.version.Version;
 
 /**
@@ -11,19 +13,26 @@ import aitta.core.version.Version;
  * @param contentType as given by the client
  * @param contentEncoding as given by the client; empty for none
  * @param change id of the change that made it so; of two changes the later has the higher one
- * @param millis time of that change, ms since 1970
+ * @param dot identifies the version to clients, in ETags and contexts. It consists of the leader's
+ *     writer id and {@code change}, unless the value was restored from a backup with its old dot
+ * @param millis time of the write that created the version, ms since 1970
  */
 public record StoredValue(
-    byte[] bytes, String contentType, String contentEncoding, long change, long millis) {
+    byte[] bytes, String contentType, String contentEncoding, long change, Dot dot, long millis) {
 
   private static final byte[] NOTHING = new byte[0];
 
   /** Most bytes of the metadata, but for type and encoding. */
-  static final int MAX_METADATA = 30;
+  static final int MAX_METADATA = 50;
 
   /** Returns the same change of nothing. */
   StoredValue without() {
-    return new StoredValue(NOTHING, Version.DEFAULT_TYPE, "", change, millis);
+    return new StoredValue(NOTHING, Version.DEFAULT_TYPE, "", change, dot, millis);
+  }
+
+  /** Returns the same change with the dot and time of a version from a backup. */
+  StoredValue restoredAs(Dot saved, long savedMillis) {
+    return new StoredValue(bytes, contentType, contentEncoding, change, saved, savedMillis);
   }
 
   void writeTo(Output out) {
@@ -31,8 +40,10 @@ public record StoredValue(
         .putVarint(millis)
         .putString(contentType.equals(Version.DEFAULT_TYPE) ? "" : contentType)
         .putString(contentEncoding)
-        .putBytes(bytes)
-        .endRecord();
+        .putBytes(bytes);
+    // The dot is in the record's extension area. A counter of 0 stands for the change id.
+    long counter = dot.counter() == change ? 0 : dot.counter();
+    out.putBytes(new Output(20).putLong(dot.writer()).putVarint(counter).toBytes());
   }
 
   static StoredValue readFrom(Input in) {
@@ -41,9 +52,16 @@ public record StoredValue(
     String type = in.getString();
     String encoding = in.getString();
     byte[] bytes = in.getBytes();
-    in.endRecord();
+    Input extension = new Input(in.getBytes());
+    boolean hasDot = extension.remaining() > 0;
+    long writer = hasDot ? extension.getLong() : Dot.DECIDED;
+    long counter = hasDot ? extension.getVarint() : 0;
+    if (change < 1 || counter < 0) {
+      throw new MalformedException("a value with change id " + change + " and counter " + counter);
+    }
+    Dot dot = new Dot(writer, counter == 0 ? change : counter);
     return new StoredValue(
-        bytes, type.isEmpty() ? Version.DEFAULT_TYPE : type, encoding, change, millis);
+        bytes, type.isEmpty() ? Version.DEFAULT_TYPE : type, encoding, change, dot, millis);
   }
 
   byte[] encode() {

@@ -1,5 +1,6 @@
 package aitta.core.strong;
 
+import aitta.core.version.Dot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,19 +21,28 @@ public final class Transaction implements Rows {
 
   private final Overlay rows;
   private final long millis;
+  private final long writer;
   private final Deque<TreeMap<byte[], byte[]>> savepoints = new ArrayDeque<>(); // what was there
   private final long beforeFirst; // id of a change
   private long lastChange;
   private final long maxChange;
   private long bytes;
 
+  /** Creates a transaction whose new versions, if it has any, are never shown to clients. */
+  public Transaction(Rows decided, long entry, long millis) {
+    this(decided, entry, millis, Dot.DECIDED);
+  }
+
   /**
    * @param decided rows as all earlier entries left them; they stay so until the end
    * @param entry number of the entry, higher than all before; below 2^43
    * @param millis time of the entry, ms since 1970; not before that of an earlier one
+   * @param writer writer id for new versions, unique to this range and leader term. It keeps dots
+   *     unique when entry numbers are reused, as in a restored cluster
    */
-  public Transaction(Rows decided, long entry, long millis) {
+  public Transaction(Rows decided, long entry, long millis, long writer) {
     this.rows = new Overlay(decided);
+    this.writer = writer;
     this.millis = millis;
     this.beforeFirst = entry << CHANGES_BITS;
     this.lastChange = beforeFirst;
@@ -55,6 +65,11 @@ public final class Transaction implements Rows {
   /** Id of the last change made. */
   long lastChange() {
     return lastChange;
+  }
+
+  /** Dot of the last change made. */
+  Dot lastDot() {
+    return new Dot(writer, lastChange);
   }
 
   @Override

@@ -14,7 +14,7 @@ final class Versions {
 
   static Version version(StoredValue value, long expiresAtMillis) {
     return new Version(
-        new Dot(Dot.DECIDED, value.change()),
+        value.dot(),
         HybridTime.ofMillis(value.millis()),
         false,
         false,
@@ -28,8 +28,8 @@ final class Versions {
     return Siblings.of(version(value, expiresAtMillis));
   }
 
-  /** No version, but a context that names a change. */
-  static Siblings without(long change) {
-    return new Siblings(Context.upTo(Dot.DECIDED, change), List.of(), Newest.NONE);
+  /** No version, but a context that names a dot. */
+  static Siblings without(Dot dot) {
+    return new Siblings(Context.upTo(dot.writer(), dot.counter()), List.of(), Newest.NONE);
   }
 }

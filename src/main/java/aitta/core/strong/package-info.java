@@ -4,7 +4,7 @@
  * leader runs what waits, one after the other, and the log decides what has changed:
  *
  * <pre>{@code
- * Transaction entry = new Transaction(decidedRows, entryNumber, timeOfTheEntry);
+ * Transaction entry = new Transaction(decidedRows, entryNumber, timeOfTheEntry, writerId);
  * ObjectStore objects = new ObjectStore(entry);
  *
  * byte[] old = objects.value(key);                        // GET; throws WrongKindException
@@ -33,7 +33,8 @@
  *   <li>Fields lie under the generation of their object, not under its name: deleting, renaming or
  *       replacing an object costs a few rows, however many fields it has. What is left of it is
  *       {@linkplain aitta.core.strong.Cleaner cleared} later.
- *   <li>Each change has an id that is higher than all before: by it clients name versions.
+ *   <li>Each change has an id that is higher than all earlier ones in its log. Clients identify a
+ *       version by that id together with the random writer id of the leader's term.
  * </ul>
  */
 package aitta.core.strong;

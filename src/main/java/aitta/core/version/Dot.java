@@ -9,15 +9,18 @@ import java.util.random.RandomGenerator;
 
 /**
  * Unique id of one write: a writer id and a counter. A replica has one counter for all its keys, so
- * those of one key have gaps. Never reused, since each start of a replica draws a new writer id.
- * Preguiça et al., <em>Dotted Version Vectors</em>, 2012, section 4.
+ * those of one key have gaps. Never reused, since each start of a replica, and each term of a Raft
+ * leader, has a new writer id. Preguiça et al., <em>Dotted Version Vectors</em>, 2012, section 4.
  *
  * @param writer 64 random bits, or {@link #DECIDED}
  * @param counter from 1 on
  */
 public record Dot(long writer, long counter) implements Comparable<Dot> {
 
-  /** Writer id of all changes in strong buckets; their counters are ids of these changes. */
+  /**
+   * Reserved writer id whose counters are the change ids of one range's Raft log. These restart in
+   * a new cluster, so the versions that clients see have the random writer id of a leader instead.
+   */
   public static final long DECIDED = 2;
 
   /** Lowest random writer id, unsigned. */
@@ -47,10 +50,6 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
   /** Strong entity tag, without quotes. */
   public String etag() {
     return Long.toHexString(writer) + "-" + Long.toHexString(counter);
-  }
-
-  Dot renamed(long from, long to) {
-    return writer == from ? new Dot(to, counter) : this;
   }
 
   public void writeTo(Output out) {

@@ -40,24 +40,19 @@ public record Version(
     return new Version(dot, timestamp, latest, true, 0, DEFAULT_TYPE, "", NO_VALUE);
   }
 
-  /** Copies the version with another dot. */
-  Version as(Dot other) {
-    return with(other, deleted, value);
-  }
-
   /** Copies the version with an empty value. */
   public Version withoutValue() {
-    return with(dot, deleted, NO_VALUE);
+    return with(deleted, NO_VALUE);
   }
 
   /** Returns a tombstone with the same dot if the version has expired by {@code nowMillis}. */
   Version at(long nowMillis) {
-    return deleted || isLive(nowMillis) ? this : with(dot, true, NO_VALUE);
+    return deleted || isLive(nowMillis) ? this : with(true, NO_VALUE);
   }
 
-  private Version with(Dot id, boolean isDeleted, byte[] bytes) {
+  private Version with(boolean isDeleted, byte[] bytes) {
     return new Version(
-        id, timestamp, latest, isDeleted, expiresAtMillis, contentType, contentEncoding, bytes);
+        dot, timestamp, latest, isDeleted, expiresAtMillis, contentType, contentEncoding, bytes);
   }
 
   /** Whether it is neither a tombstone nor expired. */

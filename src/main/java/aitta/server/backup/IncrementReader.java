@@ -166,7 +166,7 @@ final class IncrementReader implements AutoCloseable {
           @Override
           public void close() {} // the next section goes on
         };
-    return new MergedRows(List.of(keys, new ForgottenRows(section.forgotten())));
+    return new MergedRows(List.of(keys, MemoryRows.forgotten(section.forgotten())));
   }
 
   @Override

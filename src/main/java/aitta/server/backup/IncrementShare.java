@@ -1,14 +1,18 @@
 package aitta.server.backup;
 
+import aitta.core.model.Key;
 import aitta.core.strong.SavedObjects;
-import aitta.server.hint.SavedHints;
+import aitta.core.version.Siblings;
 import aitta.server.log.SavedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** A node's share of a continuous backup, as it was at some time. */
@@ -42,7 +46,7 @@ final class IncrementShare implements NodeShare {
     long reached = path.isEmpty() ? 0 : path.get(path.size() - 1).to();
     if (all.stream().anyMatch(one -> one.to() > reached && !one.until().isAfter(at))) {
       throw new BackupDamagedException(
-          "%s: the file %010d-… is missing, or cut short".formatted(share, reached));
+          "the file %010d-… is missing or truncated; %s".formatted(reached, folder.describeSpan()));
     }
     if (path.isEmpty()) {
       return null;
@@ -114,13 +118,38 @@ final class IncrementShare implements NodeShare {
   public void visit(SavedLog log, SavedObjects.Visitor<IOException> visitor) {}
 
   @Override
-  public void hints(SavedHints.Visitor<IOException> visitor) {}
+  public void hints(int range, BiConsumer<Key, Siblings> visitor) {}
 
   @Override
   public void verify() throws IOException {
     for (Increment one : path) {
       IncrementReader.verify(folder.file(one));
     }
+  }
+
+  @Override
+  public void verifyOtherTimes() throws IOException {
+    Instant from = span().from();
+    List<Increment> all = new ArrayList<>(folder.list());
+    Set<Increment> needed = new HashSet<>(folder.path(all, from));
+    for (Increment one : all) {
+      if (!one.isMark() && one.until().isAfter(from) && folder.isComplete(one)) {
+        needed.add(one);
+      }
+    }
+    path.forEach(needed::remove);
+    for (Increment one : needed) {
+      IncrementReader.verify(folder.file(one));
+    }
+  }
+
+  @Override
+  public TimeSpan span() throws IOException {
+    TimeSpan span = folder.span();
+    if (span == null) {
+      throw new BackupDamagedException(folder.path() + " has lost files while it was being read");
+    }
+    return span;
   }
 
   @Override

@@ -1,11 +1,13 @@
 package aitta.server.backup;
 
+import aitta.core.model.Key;
 import aitta.core.strong.SavedObjects;
-import aitta.server.hint.SavedHints;
+import aitta.core.version.Siblings;
 import aitta.server.log.SavedLog;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** Read-only access to one node's share of a backup. For one thread. */
 interface NodeShare extends AutoCloseable {
@@ -27,8 +29,8 @@ interface NodeShare extends AutoCloseable {
   /** Visits the objects of a log that have not ended. */
   void visit(SavedLog log, SavedObjects.Visitor<IOException> visitor) throws IOException;
 
-  /** Visits the hints that the node stored for others. */
-  void hints(SavedHints.Visitor<IOException> visitor) throws IOException;
+  /** Visits the hints that the node stored for the keys of a range. */
+  void hints(int range, BiConsumer<Key, Siblings> visitor) throws IOException;
 
   /**
    * Reads the whole share to check it.
@@ -36,6 +38,18 @@ interface NodeShare extends AutoCloseable {
    * @throws BackupDamagedException if a file is damaged; names it
    */
   void verify() throws IOException;
+
+  /**
+   * Reads the files that only other times in the {@link #span} need.
+   *
+   * @throws BackupDamagedException if a file is damaged; names it
+   */
+  void verifyOtherTimes() throws IOException;
+
+  /**
+   * The most recent span in which any time can be restored, according to file names and lengths.
+   */
+  TimeSpan span() throws IOException;
 
   /** Time up to which the share has everything. */
   Instant savedUntil();

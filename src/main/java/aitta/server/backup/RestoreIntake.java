@@ -3,12 +3,13 @@ package aitta.server.backup;
 import aitta.api.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
-import aitta.core.version.ContextTransplant;
 import aitta.core.version.Siblings;
 import aitta.server.concurrent.Stages;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
+import aitta.server.settings.BucketProperties;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,18 +24,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Writes restored keys to their owners, which merge them with what they have. A batch succeeds once
- * each key is on disk at a majority of its owners. Never blocks.
+ * Receives the batches of a restore. A batch succeeds once each key is on disk at a majority of its
+ * owners. {@link KeyRestorer} decides how each key is written. Never blocks.
  *
  * @param secrets keys for context tokens of this cluster, the signing key first
- * @param strong takes what belongs into strong buckets
+ * @param buckets returns the properties of a bucket
+ * @param requests runs an ordinary request
  */
 public record RestoreIntake(
     Peers peers,
     BackupNodes nodes,
     Function<Key, Route> routes,
     Supplier<List<byte[]>> secrets,
-    StrongIntake strong) {
+    Function<String, BucketProperties> buckets,
+    Function<Request, CompletionStage<aitta.core.quorum.Outcome>> requests) {
   /** Topic of the request to accept further secrets for context tokens. */
   public static final String SECRETS = "restore-secrets";
 
@@ -42,10 +45,20 @@ public record RestoreIntake(
 
   /** Result of a batch. */
   public sealed interface Outcome {
-    /** Every key of the batch is on disk. */
-    enum Done implements Outcome {
-      INSTANCE
+    /** Combines the outcomes of two sets of keys. The first failure wins. */
+    default Outcome and(Outcome other) {
+      if (!(this instanceof Done done)) {
+        return this;
+      }
+      return other instanceof Done more ? new Done(done.covered() + more.covered()) : other;
     }
+
+    /**
+     * Every key of the batch is on disk.
+     *
+     * @param covered number of keys whose saved values are hidden by newer versions or tombstones
+     */
+    record Done(int covered) implements Outcome {}
 
     /** The batch is not completely restored. */
     sealed interface Failed extends Outcome {
@@ -75,14 +88,25 @@ public record RestoreIntake(
    * now: their ranges have decided everything without the node that brings these.
    */
   public CompletionStage<Outcome> restoreOwn(List<RestoreBatch.Entry> entries) {
-    List<RestoreBatch.Entry> joined =
-        entries.stream().filter(entry -> !strong.isFor(entry)).toList();
-    return restore(new RestoreBatch(secrets.get(), joined));
+    return all(
+        entries.stream()
+            .filter(entry -> !isStrong(entry))
+            .map(entry -> join(entry.key(), entry.siblings()))
+            .toList());
   }
 
-  public CompletionStage<Outcome> restore(RestoreBatch batch) {
+  private boolean isStrong(RestoreBatch.Entry entry) {
+    return buckets.apply(entry.key().bucket()).strong();
+  }
+
+  /**
+   * Restores a batch.
+   *
+   * @param merge see {@link KeyRestorer#merge}
+   */
+  public CompletionStage<Outcome> restore(RestoreBatch batch, boolean merge) {
     for (RestoreBatch.Entry entry : batch.entries()) {
-      if (entry.key().isPart() && !strong.isFor(entry)) {
+      if (entry.key().isPart() && !isStrong(entry)) {
         return CompletableFuture.completedFuture(
             new Outcome.StrongBucketRequired(entry.key().bucket()));
       }
@@ -94,7 +118,7 @@ public record RestoreIntake(
     return sent.thenCompose(
         problem ->
             problem == null
-                ? store(batch)
+                ? store(batch, merge)
                 : CompletableFuture.completedFuture(new Outcome.NotReady(problem)));
   }
 
@@ -129,34 +153,20 @@ public record RestoreIntake(
     return BackupSteps.read(document, Secrets.class).secrets();
   }
 
-  private CompletionStage<Outcome> store(RestoreBatch batch) {
-    // Values from a strong bucket share one writer id, which must not enter an eventual bucket.
-    ContextTransplant transplant = ContextTransplant.from(batch.secrets().get(0));
-    List<CompletableFuture<Outcome>> stored = new ArrayList<>(batch.entries().size());
-    List<RestoreBatch.Entry> toLeaders = new ArrayList<>();
-    for (RestoreBatch.Entry entry : batch.entries()) {
-      if (strong.isFor(entry)) {
-        toLeaders.add(entry);
-      } else {
-        stored.add(store(entry.key(), transplant.of(entry.siblings())));
-      }
-    }
-    stored.add(strong.write(toLeaders, System.currentTimeMillis()).toCompletableFuture());
-    return all(stored);
+  private CompletionStage<Outcome> store(RestoreBatch batch, boolean merge) {
+    boolean isOwnBackup = Arrays.equals(batch.secrets().get(0), secrets.get().get(0));
+    long now = System.currentTimeMillis();
+    return new KeyRestorer(buckets, requests, this::join, isOwnBackup, merge, now)
+        .restore(batch.entries());
   }
 
-  /** Waits for all, and returns the first that failed, if any. */
-  static CompletionStage<Outcome> all(List<CompletableFuture<Outcome>> outcomes) {
-    return Stages.all(outcomes)
-        .thenApply(
-            all ->
-                all.stream()
-                    .filter(Outcome.Failed.class::isInstance)
-                    .findFirst()
-                    .orElse(Outcome.Done.INSTANCE));
+  /** Waits for all outcomes and combines them. */
+  static CompletionStage<Outcome> all(List<CompletionStage<Outcome>> outcomes) {
+    return Stages.all(outcomes.stream().map(CompletionStage::toCompletableFuture).toList())
+        .thenApply(all -> all.stream().reduce(new Outcome.Done(0), Outcome::and));
   }
 
-  private CompletableFuture<Outcome> store(Key key, Siblings siblings) {
+  private CompletionStage<Outcome> join(Key key, Siblings siblings) {
     Route route = routes.apply(key);
     List<NodeId> all = route.owners();
     int required = all.size() / 2 + 1;
@@ -182,7 +192,7 @@ public record RestoreIntake(
         .thenApply(
             done ->
                 done
-                    ? Outcome.Done.INSTANCE
+                    ? new Outcome.Done(0)
                     : new Outcome.QuorumNotMet(
                         "key " + key + " is not on disk at enough of its owners " + all,
                         required,

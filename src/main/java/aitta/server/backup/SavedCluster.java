@@ -1,6 +1,7 @@
 package aitta.server.backup;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.version.Siblings;
 import aitta.server.log.SavedLog;
 import aitta.server.replica.RowNames;
 import aitta.server.settings.BucketProperties;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -37,6 +39,7 @@ public final class SavedCluster implements AutoCloseable {
    */
   public static SavedCluster open(List<Path> folders, Instant at) throws IOException {
     SavedCluster cluster = new SavedCluster();
+    List<Path> unused = new ArrayList<>();
     try {
       for (Path folder : folders) {
         for (Path share : sharesIn(folder)) {
@@ -44,13 +47,19 @@ public final class SavedCluster implements AutoCloseable {
           if (opened != null) {
             cluster.shares.add(opened);
           } else {
+            unused.add(share);
             cluster.addNewcomer(IncrementShare.first(share), at);
           }
         }
       }
       if (cluster.shares.isEmpty()) {
-        throw new BackupDamagedException(
-            "nothing was saved " + (at == null ? "yet" : "before " + at) + " in " + folders);
+        StringBuilder message =
+            new StringBuilder(
+                "nothing was saved " + (at == null ? "yet" : "before " + at) + " in " + folders);
+        for (Path share : unused) {
+          message.append("; ").append(new IncrementFolder(share).describeSpan());
+        }
+        throw new BackupDamagedException(message.toString());
       }
       cluster.checkSameBackup();
       // What all nodes know is taken from the newest share.
@@ -67,7 +76,9 @@ public final class SavedCluster implements AutoCloseable {
       return IncrementShare.open(share, at == null ? Instant.MAX : at);
     }
     if (at != null) {
-      throw new BackupDamagedException(share + " has one time only, and not " + at);
+      throw new BackupDamagedException(
+          "%s has one time only, %s, and not %s; restore it without --at"
+              .formatted(share, Manifest.read(share).started(), at));
     }
     return SavedShare.open(share);
   }
@@ -159,6 +170,29 @@ public final class SavedCluster implements AutoCloseable {
     return all;
   }
 
+  /** The most recent span in which any time can be restored, by the name of the node. */
+  public Map<String, TimeSpan> spans() throws IOException {
+    Map<String, TimeSpan> spans = new TreeMap<>();
+    for (NodeShare share : shares) {
+      spans.put(share.manifest().node(), share.span());
+    }
+    return spans;
+  }
+
+  /** The span from the earliest to the latest time in {@link #spans}. */
+  public TimeSpan span() throws IOException {
+    return spans().values().stream().reduce(TimeSpan::union).orElseThrow();
+  }
+
+  /** Ranges whose strong objects every node with a share here was still copying. */
+  public Set<Integer> incompleteRanges() {
+    List<SavedLog> logs = shares.stream().flatMap(share -> share.logs().stream()).toList();
+    Set<Integer> ranges = new TreeSet<>();
+    logs.forEach(log -> ranges.add(log.range()));
+    logs.stream().filter(SavedLog::isWhole).forEach(log -> ranges.remove(log.range()));
+    return ranges;
+  }
+
   /** Keys for context tokens, the signing key first. */
   public List<byte[]> secrets() {
     return shares.get(0).secrets().secrets();
@@ -184,19 +218,37 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   /**
+   * Reads the files of a share that only other times in its span need.
+   *
+   * @throws BackupDamagedException if a file is damaged; names it
+   */
+  public void verifyOtherTimes(int share) throws IOException {
+    shares.get(share).verifyOtherTimes();
+  }
+
+  /**
    * Visits each key of a range once. A key of an eventual bucket has the merged siblings of all its
-   * replicas. A key of a strong bucket has its state in the newest Raft log of the range.
+   * replicas and hints. A key of a strong bucket has its state in the newest Raft log of the range.
    */
   public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
-    new SavedRange(replicas(IncrementHeader.part(range, false)), warnings)
-        .visit(RowNames::keyOf, visitor);
+    SavedRange eventual = new SavedRange(replicas(IncrementHeader.part(range, false)), warnings);
+    for (NodeShare share : shares) {
+      share.hints(range, eventual::addHint);
+    }
+    eventual.visit(RowNames::keyOf, visitor);
     List<SavedReplica> newest =
         replicas(IncrementHeader.part(range, true)).stream()
             .sorted(Comparator.comparingLong(SavedReplica::collections).reversed())
             .limit(1)
             .toList();
-    new SavedRange(newest, warnings).visit(StrongRowNames::keyOf, visitor);
+    new SavedRange(newest, warnings)
+        .visit(StrongRowNames::keyOf, entry -> visitor.visit(withoutChangeId(entry)));
     visitLog(range, warnings, visitor);
+  }
+
+  /** Removes the change id by which a continuous backup orders the states of a strong object. */
+  private static RestoreBatch.Entry withoutChangeId(RestoreBatch.Entry entry) {
+    return new RestoreBatch.Entry(entry.key(), Siblings.of(entry.siblings().versions().get(0)));
   }
 
   private List<SavedReplica> replicas(int part) throws IOException {
@@ -234,13 +286,6 @@ public final class SavedCluster implements AutoCloseable {
   /** Receives the keys. */
   public interface Visitor {
     void visit(RestoreBatch.Entry entry) throws IOException;
-  }
-
-  /** Visits the hints that nodes stored for others. */
-  public void visitHints(Visitor visitor) throws IOException {
-    for (NodeShare share : shares) {
-      share.hints((key, siblings) -> visitor.visit(new RestoreBatch.Entry(key, siblings)));
-    }
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.function.Function;
 final class SavedRange {
 
   private final List<SavedReplica> replicas = new ArrayList<>();
+  private final MemoryRows hints = new MemoryRows();
 
   /**
    * @param all saved replicas of the range
@@ -35,8 +36,13 @@ final class SavedRange {
     }
   }
 
+  /** Adds a hint for a key of the range, which is merged like the row of another replica. */
+  void addHint(Key key, Siblings siblings) {
+    hints.add(key, siblings);
+  }
+
   /**
-   * Visits all keys in order, with one key in memory at a time.
+   * Visits all keys in order. Only the hints and the current key are held in memory.
    *
    * @param keyOfRow decodes the name of a row
    */
@@ -54,7 +60,7 @@ final class SavedRange {
   }
 
   private SavedRows rows() throws IOException {
-    List<SavedRows> sources = new ArrayList<>();
+    List<SavedRows> sources = new ArrayList<>(List.of(hints));
     try {
       for (SavedReplica replica : replicas) {
         sources.add(replica.rows());

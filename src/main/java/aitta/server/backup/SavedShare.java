@@ -1,6 +1,7 @@
 package aitta.server.backup;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.Key;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** A node's share that consists of checkpoints. For one thread. */
@@ -39,7 +41,7 @@ final class SavedShare implements NodeShare {
     @Override
     public SavedRows rows() throws IOException {
       TableScan scan = share.reading(() -> state.scan(table, RowNames.FIRST_KEY, null));
-      return new MergedRows(List.of(new Rows(share, scan), new ForgottenRows(forgotten)));
+      return new MergedRows(List.of(new Rows(share, scan), MemoryRows.forgotten(forgotten)));
     }
 
     @Override
@@ -71,6 +73,7 @@ final class SavedShare implements NodeShare {
   private final List<SavedState> states = new ArrayList<>();
   private final List<Replica> replicas = new ArrayList<>();
   private final List<SavedLog> logs = new ArrayList<>();
+  private SavedHints hints;
 
   private SavedShare(Path folder, Manifest manifest, ClusterSecrets secrets) {
     this.folder = folder;
@@ -124,6 +127,7 @@ final class SavedShare implements NodeShare {
             .forEach((table, mark) -> logs.add(new SavedLog(state, table, mark)));
       }
     }
+    hints = new SavedHints(states, manifest.ranges());
   }
 
   private Replica replicaIn(SavedState state, TableId table, TableMark mark) {
@@ -146,6 +150,14 @@ final class SavedShare implements NodeShare {
   public Instant savedUntil() {
     return Instant.parse(manifest.started());
   }
+
+  @Override
+  public TimeSpan span() {
+    return new TimeSpan(savedUntil(), savedUntil());
+  }
+
+  @Override
+  public void verifyOtherTimes() {} // a full backup has only one time
 
   @Override
   public List<Replica> replicas(int part) {
@@ -185,16 +197,13 @@ final class SavedShare implements NodeShare {
           }
           return null;
         });
-    hints((key, siblings) -> {});
   }
 
   @Override
-  public void hints(SavedHints.Visitor<IOException> visitor) throws IOException {
+  public void hints(int range, BiConsumer<Key, Siblings> visitor) throws IOException {
     reading(
         () -> {
-          for (SavedState state : states) {
-            SavedHints.read(state, visitor);
-          }
+          hints.visit(range, visitor);
           return null;
         });
   }

@@ -25,8 +25,10 @@
  *   <li>A restore joins what all nodes have of a range before it sends anything: a delete that one
  *       of them knows meets the value that another has.
  *   <li>A share gets its final name only once it is complete and on disk.
- *   <li>A restore merges: siblings, timestamps and contexts stay valid, and repeating it does no
- *       harm.
+ *   <li>A restored key keeps its versions if it is new to the cluster. Otherwise its values become
+ *       new versions, unless the operator asks for a merge; see {@link
+ *       aitta.server.backup.KeyRestorer}. Repeating a restore does no harm.
+ *   <li>Reading a backup never writes to its folder.
  * </ul>
  */
 package aitta.server.backup;

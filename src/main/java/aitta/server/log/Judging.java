@@ -60,12 +60,15 @@ final class Judging {
   private final LogStatistics statistics;
   private final NodeClock clock;
   private final LongSupplier terms;
+  private final LongSupplier writers;
   private final Consumer<LogReplica.Command> log;
   private final Deque<LogRequest> waiting = new ArrayDeque<>();
   private final Deque<LogRequest> held = new ArrayDeque<>(); // behind those who came before
   private LogRequest slow; // which takes too long for this thread; null for none
   private LongRun aside; // null for none
   private long termOfChanges; // the last in which this node has changed something
+  private long termOfWriter = -1;
+  private long writer; // writer id of the versions that this node creates in that term
 
   /**
    * @param n owners of the range
@@ -90,6 +93,7 @@ final class Judging {
     this.statistics = shared.statistics();
     this.clock = shared.clock();
     this.terms = terms;
+    this.writers = shared.starts()::nextWriter;
     this.judge = shared.judge();
     this.pending = pending;
     this.waiters =
@@ -237,13 +241,17 @@ final class Judging {
    * @return null if there is nothing to do
    */
   Step run(Position turn, DecidedRows rows, long millis) {
+    if (turn.term() != termOfWriter) {
+      termOfWriter = turn.term();
+      writer = writers.getAsLong();
+    }
     if (aside == null && slow != null && slow == waiting.peek()) {
-      aside = LongRun.begin(waiting.remove(), turn, rows.copy(), millis, judge, whole, log);
+      aside = LongRun.begin(waiting.remove(), turn, rows.copy(), millis, writer, judge, whole, log);
       slow = null;
       waiting.removeIf(aside::answers);
     }
     if (aside == null) {
-      Transaction entry = new Transaction(rows, turn.index(), millis);
+      Transaction entry = new Transaction(rows, turn.index(), millis, writer);
       ObjectStore objects = new ObjectStore(entry);
       return end(turn, entry, objects, runWaiting(objects));
     }

@@ -21,11 +21,11 @@ final class LongRun {
   private boolean isAnnounced;
   private Outcome outcome; // null until it has ended
 
-  private LongRun(LogRequest request, Position turn, DecidedRows rows, long millis) {
+  private LongRun(LogRequest request, Position turn, DecidedRows rows, long millis, long writer) {
     this.request = request;
     this.turn = turn;
     this.rows = rows;
-    this.entry = new Transaction(rows, turn.index(), millis);
+    this.entry = new Transaction(rows, turn.index(), millis, writer);
     this.objects = new ObjectStore(entry);
   }
 
@@ -38,10 +38,11 @@ final class LongRun {
       Position turn,
       DecidedRows rows,
       long millis,
+      long writer,
       Judge judge,
       AllOrNothing whole,
       Consumer<LogReplica.Command> log) {
-    LongRun run = new LongRun(request, turn, rows, millis);
+    LongRun run = new LongRun(request, turn, rows, millis, writer);
     run.aside =
         judge.runAside(
             request.request(),

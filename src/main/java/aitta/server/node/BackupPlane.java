@@ -13,7 +13,6 @@ import aitta.server.backup.ContinuousBackup;
 import aitta.server.backup.NodeBackup;
 import aitta.server.backup.RestoreBatch;
 import aitta.server.backup.RestoreIntake;
-import aitta.server.backup.StrongIntake;
 import aitta.server.config.Settings;
 import aitta.server.http.backend.Administration;
 import aitta.server.membership.RingKeeper;
@@ -88,7 +87,8 @@ final class BackupPlane implements Administration {
             control,
             routes::of,
             () -> context.view().get().secrets(),
-            new StrongIntake(bucket -> context.buckets().propertiesOf(bucket).strong(), requests));
+            bucket -> context.buckets().propertiesOf(bucket),
+            requests);
     BackupThreads threads = new BackupThreads();
     for (String topic : BackupSteps.TOPICS) {
       control.on(
@@ -193,7 +193,7 @@ final class BackupPlane implements Administration {
   }
 
   @Override
-  public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch) {
-    return intake.restore(batch);
+  public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch, boolean merge) {
+    return intake.restore(batch, merge);
   }
 }

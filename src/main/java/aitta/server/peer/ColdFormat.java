@@ -117,6 +117,7 @@ public final class ColdFormat {
           "all-known", Request.Supersedes.AllKnown.class,
           "nothing", Request.Supersedes.Nothing.class,
           "exactly", Request.Supersedes.Exactly.class,
+          "restored", Request.Supersedes.Restored.class,
           "own-total", Request.Supersedes.OwnTotal.class);
 
   private static final Map<String, Class<?>> PRECONDITIONS =

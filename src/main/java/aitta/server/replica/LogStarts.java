@@ -2,6 +2,7 @@ package aitta.server.replica;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Gives an id to each start of a replica or of a range's log, for cursors of the feed of changes.
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LogStarts {
   private final long first;
   private final Map<Integer, Long> last = new ConcurrentHashMap<>(); // by range
+  private final AtomicLong writers = new AtomicLong();
 
   /**
    * @param first fresh and random
@@ -22,5 +24,10 @@ public final class LogStarts {
   /** Returns a name that no earlier start of the range has had, at any node. */
   public long next(int range) {
     return last.merge(range, first, (before, any) -> before + 1);
+  }
+
+  /** Returns a writer id for a leader's term, which no other term of any range or node has had. */
+  public long nextWriter() {
+    return first + (writers.incrementAndGet() << Integer.SIZE);
   }
 }

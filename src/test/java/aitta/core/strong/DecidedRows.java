@@ -2,6 +2,7 @@ package aitta.core.strong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.version.Dot;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,18 @@ public final class DecidedRows implements Rows {
   long entry;
   long sought; // rows that were looked for by their place
   long millis = 1_000_000;
+  private final long writer;
+
+  public DecidedRows() {
+    this(Dot.DECIDED);
+  }
+
+  /**
+   * @param writer writer id of the leader
+   */
+  public DecidedRows(long writer) {
+    this.writer = writer;
+  }
 
   /** Lets time pass, if it is later now. */
   public void passTo(long now) {
@@ -23,7 +36,7 @@ public final class DecidedRows implements Rows {
 
   /** Does something in an entry, and applies it. */
   public <T> T decide(Function<ObjectStore, T> work) {
-    Transaction transaction = new Transaction(this, ++entry, millis);
+    Transaction transaction = new Transaction(this, ++entry, millis, writer);
     T result = work.apply(new ObjectStore(transaction));
     apply(transaction.effects());
     return result;

@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.api.BackupReport.State;
 import aitta.api.Json;
+import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.strong.Kind;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
 import aitta.server.log.WrittenLog;
 import aitta.server.peer.RangeMessage.DeadKey;
+import aitta.server.replica.RowNames;
 import aitta.server.storage.Folders;
+import aitta.server.storage.RowChange;
 import aitta.server.storage.TableId;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -103,6 +107,35 @@ class BackupTest {
       assertThat(cluster.secrets()).containsExactly(SavedNode.SECRET);
       return found;
     }
+  }
+
+  @Test
+  void readingABackupDoesNotWriteToIt() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    save("monday");
+    List<String> before = listing();
+    assertThat(read("monday")).containsOnlyKeys(KEY);
+    assertThat(listing()).isEqualTo(before);
+  }
+
+  private List<String> listing() throws IOException {
+    try (Stream<Path> paths = Files.walk(backups)) {
+      return paths.map(path -> path + " " + path.toFile().length()).sorted().toList();
+    }
+  }
+
+  /** A restore that wrote the replica's value as a new version would undo the delete. */
+  @Test
+  void aDeleteInAHintIsJoinedWithTheReplicas() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    Siblings deleted =
+        siblings(ONE).write(siblings(ONE).context(), Version.tombstone(TWO, 1L << 41, false));
+    byte[] row = new Output(16).putString("n3").putRaw(RowNames.of(KEY)).toBytes();
+    byte[] hint =
+        new Output(64).putByte(1).putVarint(5).putRaw(SiblingsFormat.encode(deleted)).toBytes();
+    n2.store().apply(TableId.hints(0), 1, List.of(RowChange.put(row, hint)), new byte[0]);
+    save("monday");
+    assertThat(read("monday")).isEqualTo(Map.of(KEY, deleted));
   }
 
   @Test

@@ -12,11 +12,13 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RequestJudge;
 import aitta.server.http.RunningEdge;
 import aitta.server.log.WrittenLog;
+import aitta.server.settings.BucketProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -45,13 +47,14 @@ class BrokenRestoreTest {
           .append(objects -> JOBS.forEach(job -> objects.list(SAVED).addLast(Key.utf8(job))));
       node.save("monday", "n1");
     }
-    StrongIntake intake = new StrongIntake(bucket -> true, this::run);
+    BucketProperties strong = BucketProperties.of(Map.of("consistency", "strong"));
+    KeyRestorer restorer = new KeyRestorer(bucket -> strong, this::run, null, false, false, 0);
     EDGE.backend.script = this::run;
     EDGE.backend.administration.intake =
         batch ->
             isBroken && batch.entries().size() < JOBS.size() / 2 // the last one
                 ? CompletableFuture.failedStage(new IllegalStateException("the break"))
-                : intake.write(batch.entries(), 0);
+                : restorer.restore(batch.entries());
     CommandLineRun aitta = new CommandLineRun("http://127.0.0.1:" + EDGE.edge.address().getPort());
     String command = "restore " + home.resolve("backups/monday") + " --bucket redis-0 --as queues";
 
@@ -59,10 +62,10 @@ class BrokenRestoreTest {
     assertThat(copied()).isEqualTo(JOBS.subList(0, 500));
     // Without --bucket and --as it would replace what clients use, and leave the copy as it is.
     assertThat(aitta.err())
-        .contains("at least 500 keys were written", "the same command with --merge --from-range 5");
+        .contains("at least 500 keys were written", "the same command with --from-range 5");
 
     isBroken = false;
-    assertThat(aitta.run(command + " --merge --from-range 5")).as(aitta.err()).isZero();
+    assertThat(aitta.run(command + " --from-range 5")).as(aitta.err()).isZero();
     assertThat(copied()).isEqualTo(JOBS);
   }
 

@@ -11,6 +11,7 @@ import aitta.core.version.Siblings;
 import aitta.server.http.RunningEdge;
 import aitta.server.log.WrittenLog;
 import aitta.server.settings.BucketNotEmptyException;
+import aitta.server.settings.BucketProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -96,8 +97,8 @@ class RestoreIntoEventualBucketTest {
                 new RestoreBatch.Entry(key, value),
                 new RestoreBatch.Entry(Key.of("plain", "b").inMap("f"), value)));
     RestoreIntake intake =
-        new RestoreIntake(null, null, null, null, new StrongIntake(bucket -> false, null));
-    assertThat(intake.restore(batch))
+        new RestoreIntake(null, null, null, null, bucket -> BucketProperties.DEFAULT, null);
+    assertThat(intake.restore(batch, true))
         .isCompletedWithValue(new RestoreIntake.Outcome.StrongBucketRequired("plain"));
   }
 }

@@ -22,8 +22,9 @@ public final class FakeAdministration implements Administration {
   public final Map<String, String> settings =
       new ConcurrentHashMap<>(Map.of("repair.rate", "16MiB", "repair.concurrency", "2"));
   public final Queue<RestoreBatch> restored = new ConcurrentLinkedQueue<>();
+  public volatile boolean merged;
   public volatile RuntimeException changesFail;
-  public volatile RestoreIntake.Outcome restore = RestoreIntake.Outcome.Done.INSTANCE;
+  public volatile RestoreIntake.Outcome restore = new RestoreIntake.Outcome.Done(0);
   public volatile Function<RestoreBatch, CompletionStage<RestoreIntake.Outcome>> intake;
 
   @Override
@@ -67,7 +68,8 @@ public final class FakeAdministration implements Administration {
   }
 
   @Override
-  public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch) {
+  public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch, boolean merge) {
+    merged = merge;
     restored.add(batch);
     return intake == null ? CompletableFuture.completedFuture(restore) : intake.apply(batch);
   }

@@ -7,7 +7,10 @@ import aitta.core.log.Members;
 import aitta.core.log.Message;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.version.Dot;
 import aitta.server.peer.PeerMessage;
 import aitta.server.replica.RangeStatistics;
 import aitta.server.replica.TestSystem;
@@ -54,6 +57,21 @@ class LogReplicaTest {
     // The leader's first entry, the write, and the delete.
     await().atMost(PATIENCE).until(() -> log.statistics.decidedCount() == 3);
     await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+  }
+
+  @Test
+  void logsWithTheSameEntriesIssueDifferentDots(@TempDir Path otherDir) {
+    try (TestSystem other = TestSystem.real(otherDir)) {
+      Dot here = firstDot(log);
+      Dot there = firstDot(new LogUnderTest(other, TABLE));
+      assertThat(here.writer()).isNotEqualTo(there.writer());
+    }
+  }
+
+  private static Dot firstDot(LogUnderTest log) {
+    log.write(KEY, "12", 0);
+    Outcome read = log.run(new Request.Read(KEY, ConsistencyLevel.QUORUM, true, PATIENCE));
+    return ((Outcome.ReadDone) read).siblings().versions().get(0).dot();
   }
 
   @Test

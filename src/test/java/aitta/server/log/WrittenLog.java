@@ -7,6 +7,7 @@ import aitta.core.log.Write;
 import aitta.core.strong.EntryEffects;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.Transaction;
+import aitta.core.version.Dot;
 import aitta.server.replica.RowsChanged;
 import aitta.server.storage.StateStore;
 import aitta.server.storage.TableId;
@@ -43,7 +44,7 @@ public final class WrittenLog {
   }
 
   private void append(HardState state, Consumer<ObjectStore> change) {
-    Transaction entry = new Transaction(decided, last + 1, 1_000);
+    Transaction entry = new Transaction(decided, last + 1, 1_000, Dot.FIRST_RANDOM);
     change.accept(new ObjectStore(entry));
     EntryEffects effects = entry.effects();
     Position at = new Position(1, 1, last + 1);

@@ -168,6 +168,10 @@ final class MessageSamples {
             37,
             17,
             new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place.repeated())));
+    Request.Supersedes restored = new Request.Supersedes.Restored(new Dot(-5, 7), 9);
+    all.put(
+        "ask-leader-restored",
+        new PeerMessage.AskLeader(37, 17, write(restored, null, ConsistencyLevel.QUORUM)));
     writes()
         .forEach(
             (name, write) ->

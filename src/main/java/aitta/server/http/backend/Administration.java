@@ -40,6 +40,10 @@ public interface Administration {
    */
   CompletionStage<Map<String, String>> changeSettings(Map<String, String> changes);
 
-  /** Restores one batch of a backup. */
-  CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch);
+  /**
+   * Restores one batch of a backup.
+   *
+   * @param merge whether newer versions and tombstones in eventual buckets win over the backup
+   */
+  CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch, boolean merge);
 }

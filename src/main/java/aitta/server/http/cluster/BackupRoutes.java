@@ -5,6 +5,7 @@ import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
+import aitta.api.RestoreReport;
 import aitta.core.codec.MalformedException;
 import aitta.server.backup.BackupCoordinator;
 import aitta.server.backup.RestoreBatch;
@@ -122,14 +123,16 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
   }
 
   public CompletionStage<HttpResponse> restore(ApiCall call) throws Refusal {
-    call.query(List.of());
+    boolean merge = call.query(List.of("merge")).flag("merge", false);
     return bodies.with(
         call,
         RestoreBatch.MAX_BYTES,
         bytes -> {
           RestoreBatch batch = batchIn(bytes);
           return backendCall.run(
-              TIMEOUT, () -> backend.administration().restore(batch), BackupRoutes::restored);
+              TIMEOUT,
+              () -> backend.administration().restore(batch, merge),
+              BackupRoutes::restored);
         });
   }
 
@@ -156,6 +159,6 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
     }
     return outcome instanceof RestoreIntake.Outcome.Failed failed
         ? Problems.answer(Problems.notReady(failed.detail()))
-        : AnswerBuilder.empty(204);
+        : AnswerBuilder.ok(new RestoreReport(((RestoreIntake.Outcome.Done) outcome).covered()));
   }
 }

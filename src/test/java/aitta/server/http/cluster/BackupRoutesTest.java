@@ -23,7 +23,7 @@ class BackupRoutesTest {
   void forget() {
     edge.backend.administration.backups.clear();
     edge.backend.administration.restored.clear();
-    edge.backend.administration.restore = RestoreIntake.Outcome.Done.INSTANCE;
+    edge.backend.administration.restore = new RestoreIntake.Outcome.Done(0);
   }
 
   private static RawConnection.Answer begin(String body) throws Exception {
