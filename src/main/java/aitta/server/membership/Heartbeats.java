@@ -1,47 +1,59 @@
 package aitta.server.membership;
 
-import java.util.HashSet;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * This node's own heartbeat results for the other members.
+ * Decides which members this node reaches directly. Not thread-safe.
  *
- * @param answering members that answer
- * @param silent members that have stopped answering
- * @param <A> type of an address
+ * <p>Pekko counts a member as unreachable as long as any observer reports it. Such a report says
+ * little about this node's own link: if the link between A and C fails, A reports C and C reports
+ * A, although B reaches both. The observer may also be overloaded or dead. So a member that answers
+ * this node's heartbeats is reachable, whatever the gossip says. Gossip decides for all other
+ * members, and includes this node's own reports.
+ *
+ * @param <A> identifies one incarnation of a member
  */
-record Heartbeats<A>(Set<A> answering, Set<A> silent) {
-  Heartbeats {
-    answering = Set.copyOf(answering);
-    silent = Set.copyOf(silent);
-  }
+public final class Heartbeats<A> {
+  /**
+   * Pekko's failure detector assumes a first response when it begins to monitor a member, so even a
+   * dead member seems to answer for up to four seconds.
+   */
+  private static final Duration TRUSTED_AFTER = Duration.ofSeconds(5);
+
+  private final Map<A, Long> monitoredSinceNanos = new HashMap<>();
 
   /**
-   * @param sent whether this node has been sending heartbeats to a member
-   * @param answered whether the member has answered the latest ones
+   * Returns the members that are reachable now.
+   *
+   * @param isMonitored whether this node's failure detector monitors a member
+   * @param isAnswering whether that detector considers a member alive
+   * @param reported members that any observer has reported as unreachable
+   * @param nowNanos monotonic clock
    */
-  static <A> Heartbeats<A> of(Set<A> members, Predicate<A> sent, Predicate<A> answered) {
-    Set<A> answering = new HashSet<>();
-    Set<A> silent = new HashSet<>();
-    for (A member : members) {
-      if (sent.test(member)) {
-        (answered.test(member) ? answering : silent).add(member);
-      }
-    }
-    return new Heartbeats<>(answering, silent);
+  public Set<A> reachable(
+      Set<A> members,
+      Predicate<A> isMonitored,
+      Predicate<A> isAnswering,
+      Set<A> reported,
+      long nowNanos) {
+    Set<A> monitored = members.stream().filter(isMonitored).collect(Collectors.toSet());
+    monitoredSinceNanos.keySet().retainAll(monitored);
+    monitored.forEach(member -> monitoredSinceNanos.putIfAbsent(member, nowNanos));
+    return members.stream()
+        .filter(
+            member ->
+                !reported.contains(member)
+                    || isTrusted(member, nowNanos) && isAnswering.test(member))
+        .collect(Collectors.toSet());
   }
 
-  /**
-   * Whether a member can be reached.
-   *
-   * <p>Pekko counts a member as unreachable as long as any observer says so. An observer that has
-   * died never takes this back. So while some member is silent, and may be that observer, a member
-   * that answers this node directly counts as reachable.
-   *
-   * @param unreachable members that some observer reported as unreachable
-   */
-  boolean isReachable(A member, Set<A> unreachable) {
-    return !unreachable.contains(member) || answering.contains(member) && !silent.isEmpty();
+  private boolean isTrusted(A member, long nowNanos) {
+    Long since = monitoredSinceNanos.get(member);
+    return since != null && nowNanos - since >= TRUSTED_AFTER.toNanos();
   }
 }

@@ -11,9 +11,10 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.remote.FailureDetectorRegistry;
 
-/** Reads {@link ObservedMember}s from Pekko's cluster state. */
+/** Reads {@link ObservedMember}s from Pekko's cluster state. Not thread-safe. */
 final class MemberReader {
   /** Other members are removed, or in a full shutdown, which Aitta never requests. */
   private static final Map<MemberStatus, MemberStage> STAGES =
@@ -31,14 +32,22 @@ final class MemberReader {
           MemberStatus.down(),
           MemberStage.DOWN);
 
-  private MemberReader() {}
+  private final FailureDetectorRegistry<Address> detector;
+  private final Heartbeats<UniqueAddress> heartbeats = new Heartbeats<>();
+
+  MemberReader(FailureDetectorRegistry<Address> detector) {
+    this.detector = detector;
+  }
 
   /** Reads all members that carry the roles of an Aitta node. */
-  static List<ObservedMember> of(
-      CurrentClusterState state, FailureDetectorRegistry<Address> detector) {
-    Set<Address> unreachable = addresses(state.getUnreachable());
-    Heartbeats<Address> heartbeats =
-        Heartbeats.of(addresses(state.getMembers()), detector::isMonitoring, detector::isAvailable);
+  List<ObservedMember> read(CurrentClusterState state) {
+    Set<UniqueAddress> reachable =
+        heartbeats.reachable(
+            addresses(state.getMembers()),
+            member -> detector.isMonitoring(member.address()),
+            member -> detector.isAvailable(member.address()),
+            addresses(state.getUnreachable()),
+            System.nanoTime());
     List<ObservedMember> observedMembers = new ArrayList<>();
     for (Member member : state.getMembers()) {
       Optional<MemberRoles> roles = MemberRoles.of(member.getRoles());
@@ -51,15 +60,15 @@ final class MemberReader {
                 member.uniqueAddress().longUid(),
                 stage,
                 member.upNumber(),
-                heartbeats.isReachable(member.address(), unreachable)));
+                reachable.contains(member.uniqueAddress())));
       }
     }
     return observedMembers;
   }
 
-  private static Set<Address> addresses(Iterable<Member> members) {
-    Set<Address> addresses = new HashSet<>();
-    members.forEach(member -> addresses.add(member.address()));
+  private static Set<UniqueAddress> addresses(Iterable<Member> members) {
+    Set<UniqueAddress> addresses = new HashSet<>();
+    members.forEach(member -> addresses.add(member.uniqueAddress()));
     return addresses;
   }
 }

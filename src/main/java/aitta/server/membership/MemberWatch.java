@@ -14,7 +14,7 @@ final class MemberWatch {
   private static final int CONVINCED = 3;
 
   private final Cluster cluster;
-  private final FailureDetectorRegistry<Address> detector;
+  private final MemberReader reader;
   private final ProcessWatch processes;
   private final LocalNode self;
   private List<ObservedMember> observedMembers = List.of();
@@ -26,13 +26,13 @@ final class MemberWatch {
   MemberWatch(ActorSystem<?> system, ProcessWatch processes, LocalNode self) {
     this.processes = processes;
     this.cluster = Cluster.get(system);
-    this.detector = org.apache.pekko.cluster.Cluster.get(system).failureDetector();
+    this.reader = new MemberReader(org.apache.pekko.cluster.Cluster.get(system).failureDetector());
     this.self = self;
   }
 
   /** Reads the members again. Returns whether anything has changed. */
   boolean look() {
-    List<ObservedMember> now = withoutEnded(MemberReader.of(cluster.state(), detector));
+    List<ObservedMember> now = withoutEnded(reader.read(cluster.state()));
     isMember = now.stream().anyMatch(member -> isSelf(member) && !member.status().isOver());
     hasBeenMember |= isMember;
     boolean changed = !now.equals(observedMembers);
