@@ -93,6 +93,42 @@ class PartitionIT {
     cluster.nodes().forEach(node -> awaitSiblings(node, "split-", KEYS));
   }
 
+  @Test
+  @FaultyCluster(nodes = 4, separate = true)
+  void everyNodeServesEveryKeyWhileOneLinkIsCut(Faults faults) {
+    begin(faults);
+    String strong = cluster.client(0).createStrongBucket("partition-strong");
+    for (int i = 0; i < KEYS; i++) {
+      cluster.client(0).put(Paths.key(strong, "k" + i) + "?timeout=30s", "before").expect(204);
+    }
+    cluster.network().cut(Set.of(0), Set.of(2));
+    for (int end : List.of(0, 2)) {
+      TestNode other = cluster.node(2 - end);
+      TestCluster.awaitUnreachable(cluster.node(end), List.of(other));
+      await("a relay to " + other.id())
+          .atMost(TestCluster.HEAL_LIMIT)
+          .until(() -> isWrittenToAllOwners(cluster.node(end)));
+    }
+
+    for (TestNode node : cluster.nodes()) {
+      for (int i = 0; i < KEYS; i++) {
+        node.client().put(path("k", i) + "?strict=true&timeout=30s", node.id()).expect(204);
+        node.client().put(Paths.key(strong, "k" + i) + "?timeout=30s", node.id()).expect(204);
+      }
+      Reply listing = node.client().get(Paths.bucket(strong) + "/keys?timeout=30s").expect(200);
+      assertThat(listing.json().path("keys")).hasSize(KEYS);
+    }
+    assertThat(TestCluster.statuses(cluster.node(1)).values()).containsOnly("up");
+    cluster.network().heal();
+    expectHealedWithoutRestart();
+  }
+
+  private boolean isWrittenToAllOwners(TestNode through) {
+    return IntStream.range(0, KEYS)
+        .mapToObj(i -> through.client().put(path("all", i) + "?w=all&strict=true", "v"))
+        .allMatch(reply -> reply.status() == 204);
+  }
+
   /** Whether a connection of the node waits for the other end to take it. */
   private static boolean isConnecting(TestNode node) throws IOException {
     for (String family : List.of("tcp", "tcp6")) {
@@ -118,7 +154,7 @@ class PartitionIT {
           .atMost(Duration.ofSeconds(30))
           .until(
               () ->
-                  TestCluster.statuses(cluster.node(2)).containsValue("unreachable")
+                  TestCluster.statuses(cluster.node(0)).containsValue("unreachable")
                       || running.isDone());
       int before = registers.acknowledged();
       await("writes to go on")

@@ -36,9 +36,17 @@ public record ClusterView(
     return ring.orElseThrow(() -> new IllegalStateException("no ring yet"));
   }
 
-  /** Whether {@code id} can be reached. This node always can. */
+/**
+ * Whether messages reach a node, directly or through a relay. They always reach this node.
+ */
   public boolean isReachable(NodeId id) {
     Peer peer = peers.get(id);
     return id.equals(self) || peer != null && peer.reachable();
+  }
+
+  /** Whether a node is reachable without a relay. Pekko's own messages are never relayed. */
+  public boolean isDirect(NodeId id) {
+    return id.equals(self)
+        || isReachable(id) && peers.get(id).status() != Peer.PeerStatus.UNREACHABLE;
   }
 }

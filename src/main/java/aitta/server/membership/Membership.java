@@ -1,5 +1,6 @@
 package aitta.server.membership;
 
+import aitta.core.model.NodeId;
 import aitta.core.codec.FeatureLevel;
 import aitta.server.config.ClusterSettings;
 import aitta.server.config.HostPort;
@@ -60,6 +61,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   public record Unwatch(ActorRef<ClusterView> watcher) implements Command {}
 
+  /** Reports the nodes that this node now reaches through a relay. */
+  public record RelayedChanged(Set<NodeId> nodes) implements Command {}
+
   /**
    * Announces to the peers that this actor system ends, so that they need not detect it. Answered
    * once the reachable ones know.
@@ -81,6 +85,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private final LocalNode self;
   private final Cluster cluster;
   private final MemberWatch watch;
+  private final PeerDirectory knownPeers;
   private final ViewPublisher views;
   private final JoinPlan plan;
   private final SplitDetector split;
@@ -133,7 +138,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     FeatureLevel level = data.level();
     this.state = data.ring().map(ring -> new RingState(ring, claims, level));
     this.secrets = data.secrets();
-    PeerDirectory knownPeers = new PeerDirectory(self.node(), data.peers());
+    this.knownPeers = new PeerDirectory(self.node(), data.peers());
     this.views = new ViewPublisher(self, data, setup.board(), knownPeers);
     this.split = new SplitDetector(self.node(), settings.seeds());
     this.probes =
@@ -168,7 +173,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onMessage(ClusterChanged.class, message -> onChanged())
         .onMessageEquals(ProcessChanged.INSTANCE, this::onChanged)
-        .onMessage(Probe.class, this::onProbe)
+        .onMessage(RelayedChanged.class, this::onRelayedChanged)
+.onMessage(Probe.class, this::onProbe)
         .onMessage(Answer.class, this::onAnswer)
         .onMessage(RingIs.class, this::onRingIs)
         .onMessageEquals(Settled.INSTANCE, this::onSettled)
@@ -277,6 +283,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private Behavior<Command> onChanged() {
     look();
     tellReadiness();
+    return this;
+  }
+
+  private Behavior<Command> onRelayedChanged(RelayedChanged message) {
+    knownPeers.setRelayed(message.nodes());
+    publish();
     return this;
   }
 

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 final class PeerDirectory {
   private final NodeId self;
   private final Map<NodeId, KnownPeer> known = new TreeMap<>();
+  private Set<NodeId> relayed = Set.of();
 
   PeerDirectory(NodeId self, List<KnownPeer> remembered) {
     this.self = self;
@@ -41,6 +42,11 @@ final class PeerDirectory {
       }
     }
     return changed;
+  }
+
+  /** Sets the nodes that are reachable through a relay. */
+  void setRelayed(Set<NodeId> nodes) {
+    relayed = nodes;
   }
 
   List<KnownPeer> peers() {
@@ -92,9 +98,9 @@ final class PeerDirectory {
         false);
   }
 
-  private static Peer present(ObservedMember member) {
-    return peer(
-        member.roles(), member.at(), status(member), member.reachable() && isServing(member));
+  private Peer present(ObservedMember member) {
+    boolean hasPath = member.reachable() || relayed.contains(member.node());
+    return peer(member.roles(), member.at(), status(member), hasPath && isServing(member));
   }
 
   private static boolean isServing(ObservedMember member) {

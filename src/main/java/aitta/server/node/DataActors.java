@@ -1,5 +1,9 @@
 package aitta.server.node;
 
+import java.util.Collection;
+import aitta.server.peer.Envelope;
+import aitta.server.membership.Membership;
+import aitta.server.peer.Relays;
 import static aitta.server.node.Supervision.restarting;
 
 import aitta.api.Json;
@@ -99,9 +103,14 @@ final class DataActors {
     Supplier<ClusterView> views = node.view();
     NodeId self = views.get().self();
     LocalAnswers answers = new LocalAnswers(this::answer);
-    Peers peers =
-        new Peers(
-            self, clock, answers, new ArteryTransport(self, system, id -> address(views, id)));
+    Relays relays =
+        new Relays(
+            self,
+            clock,
+            new ArteryTransport(self, system, id -> address(views, id)),
+            links(views),
+            relayed -> node.membership().tell(new Membership.RelayedChanged(relayed)));
+    Peers peers = new Peers(self, clock, answers, relays);
     Owners owners =
         new Owners(self, () -> views.get().knownRing(), id -> views.get().isReachable(id));
     shared = new SharedContext(clock, new SecureRandom(), peers, owners);
@@ -178,8 +187,10 @@ final class DataActors {
 
     answers.by(answering());
     // Last, as peers can send questions from now on.
-    guardian.spawn(restarting(PeerEndpoint.create(peers)), PeerEndpoint.NAME);
-    guardian.spawn(restarting(PeerEndpoint.createBulk(peers, clock)), PeerEndpoint.BULK_NAME);
+    Consumer<Envelope> receiver = envelope -> relays.received(envelope, peers::received);
+    guardian.spawn(restarting(relays.prober()), "relay-prober");
+    guardian.spawn(restarting(PeerEndpoint.create(receiver)), PeerEndpoint.NAME);
+    guardian.spawn(restarting(PeerEndpoint.createBulk(receiver, clock)), PeerEndpoint.BULK_NAME);
   }
 
   /** Two changes of owners in a row could lose what a log decided before the first. */
@@ -191,6 +202,20 @@ final class DataActors {
   private static Optional<Address> address(Supplier<ClusterView> views, NodeId node) {
     Peer peer = views.get().peers().get(node);
     return peer == null ? Optional.empty() : Optional.ofNullable(peer.address());
+  }
+
+  private static Relays.Links links(Supplier<ClusterView> views) {
+    return new Relays.Links() {
+      @Override
+      public Collection<NodeId> nodes() {
+        return views.get().peers().keySet();
+      }
+
+      @Override
+      public boolean isDirect(NodeId node) {
+        return views.get().isDirect(node);
+      }
+    };
   }
 
   private ServedBuckets served() {

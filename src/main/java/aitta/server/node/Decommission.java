@@ -71,7 +71,7 @@ public final class Decommission {
       return;
     }
     tellIfHeldBack(ring, view.self());
-    boolean isHeard = isHeard(ring, view.self(), view::isReachable);
+    boolean isHeard = isHeard(ring, view.self(), view::isDirect);
     if (isHeard && ring.isRemoved(view.self())) {
       going = true;
       end(hasBegunToGo ? LEFT : ExitReason.removed("this node itself"));
@@ -116,7 +116,7 @@ public final class Decommission {
    */
   private boolean isOneAway() {
     ClusterView view = context.view().get();
-    return view.peers().keySet().stream().anyMatch(peer -> !view.isReachable(peer));
+    return view.peers().keySet().stream().anyMatch(peer -> !view.isDirect(peer));
   }
 
   private void tellIfHeldBack(Ring ring, NodeId self) {

@@ -113,7 +113,7 @@ final class NodeReadings extends Readings {
     gauge(
         "aitta_membership_unreachable",
         "Nodes that this node cannot reach",
-        view.peers().keySet().stream().filter(peer -> !view.isReachable(peer)).count());
+        view.peers().keySet().stream().filter(peer -> !view.isDirect(peer)).count());
     gauge("aitta_ring_version", "Version of the ring", view.ring().map(Ring::version).orElse(0L));
     gauge(
         "aitta_ring_ranges_owned",

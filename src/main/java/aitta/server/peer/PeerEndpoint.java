@@ -3,6 +3,7 @@ package aitta.server.peer;
 import aitta.core.codec.MalformedException;
 import aitta.server.clock.NodeClock;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
@@ -21,31 +22,31 @@ public final class PeerEndpoint {
   private PeerEndpoint() {}
 
   /** Actor for ordinary messages. */
-  public static Behavior<Bundle> create(Peers peers) {
+  public static Behavior<Bundle> create(Consumer<Envelope> receiver) {
     return Behaviors.receive(
         (context, bundle) -> {
-          bundle.messages().forEach(bytes -> take(peers, bytes, context.getLog()));
+          bundle.messages().forEach(bytes -> take(receiver, bytes, context.getLog()));
           return Behaviors.same();
         });
   }
 
-  private static void take(Peers peers, byte[] message, Logger log) {
+  private static void take(Consumer<Envelope> receiver, byte[] message, Logger log) {
     try {
-      peers.received(PeerFormat.decode(message));
+      receiver.accept(PeerFormat.decode(message));
     } catch (MalformedException e) {
       log.error("Cannot read a message of a bundle: {}", e.getMessage());
     }
   }
 
   /** Actor for the pieces of large messages. */
-  public static Behavior<Chunk> createBulk(Peers peers, NodeClock clock) {
+  public static Behavior<Chunk> createBulk(Consumer<Envelope> receiver, NodeClock clock) {
     Chunks chunks = new Chunks(MAX_UNFINISHED_BYTES, MAX_UNFINISHED_AGE.toNanos());
     return Behaviors.receive(
         (context, chunk) -> {
           byte[] whole = chunks.add(chunk, clock.nanos());
           if (whole != null) {
             try {
-              peers.received(PeerFormat.decode(whole));
+              receiver.accept(PeerFormat.decode(whole));
             } catch (MalformedException e) {
               context
                   .getLog()

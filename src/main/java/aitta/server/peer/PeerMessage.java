@@ -34,7 +34,8 @@ public sealed interface PeerMessage {
           ListingMessage.OfNode,
           ChannelMessage.OfListeners,
           FeedMessage.OfFeeds,
-          ControlMessage.Ask {}
+          RelayMessage,
+ ControlMessage.Ask {}
 
   /** Reply to the question with the same id. */
   sealed interface Reply extends PeerMessage

@@ -5,7 +5,7 @@
  * two paths per node. Each travels in an {@code Envelope} with its sender, its time of sending, and
  * how long the sender waits for a reply; questions past their deadline are dropped. Large messages
  * go as {@code Chunk}s through a separate channel, so that heartbeats and gossip never wait behind
- * a value.
+ * a value. If the link to a node fails, {@code Relays} sends its messages through a third node.
  *
  * <p>After a broken link works again, it delivers old messages. Carrying them out late is
  * dangerous: a late write could replace newer ones, a late hint could bring back deleted data. So a

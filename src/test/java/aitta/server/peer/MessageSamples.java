@@ -133,6 +133,10 @@ final class MessageSamples {
     Duration time = Duration.ofMillis(1500);
     all.put("of-log", new PeerMessage.OfLog(0, 17, new byte[] {1, 2}));
     all.put("doubt-leader", new PeerMessage.DoubtLeader(0, 17, NODE));
+    NodeId origin = new NodeId("node-3");
+    all.put("relay-probe", new RelayMessage.Probe(0, origin, NODE, -5_000_000_000L));
+    all.put("relay-probe-response", new RelayMessage.ProbeResponse(0, origin, NODE, 7));
+    all.put("relay-carried", new RelayMessage.Carried(0, NODE, new byte[] {1, 2}));
     all.put("fetch-objects", new PeerMessage.FetchObjects(36, 17, new byte[] {3}));
     all.put("objects", new PeerMessage.Objects(36, new byte[] {4, 5}));
     all.put("leader-is", new PeerMessage.LeaderIs(37, List.of(NODE)));
