@@ -32,6 +32,15 @@ public final class PlainWrite {
    */
   public record Times(long deadline, long assignUntil, long fallbackAfter) {}
 
+  /** State of the coordinator's own replica of the range. */
+  public enum OwnReplica {
+    CAUGHT_UP,
+    /** It is catching up, or the coordinator has none. */
+    NOT_CAUGHT_UP,
+    /** It takes no writes in this epoch, so the coordinator acts as a fallback node. */
+    SEALED
+  }
+
   /** Time after which a fallback node without a stored hint is replaced. */
   private static final long HOLDER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -45,6 +54,7 @@ public final class PlainWrite {
   final Request.Write request;
   private final ClientContext made;
   private final Times times;
+  private final int sealedEpoch; // 0 unless the own replica is sealed
   Route route; // of the owners that the newest version is for
   private WritePhase phase;
   boolean isSlow; // whether owners have had their usual time
@@ -57,7 +67,6 @@ public final class PlainWrite {
    * Begins a write.
    *
    * @param made versions of the same write that other owners may have made
-   * @param isCaughtUp whether the coordinator's replica has caught up
    */
   public PlainWrite(
       NodeId self,
@@ -65,16 +74,17 @@ public final class PlainWrite {
       ClientContext made,
       Times times,
       Route route,
-      boolean isCaughtUp,
+      OwnReplica own,
       long nanos) {
     this.self = self;
     this.request = request;
     this.made = made;
     this.times = times;
     this.route = route;
+    this.sealedEpoch = own == OwnReplica.SEALED ? route.epoch() : 0;
     this.now = nanos;
     // A version of another owner may have replaced what this one has missed, and so hide it.
-    become(new Preparing(this)).begin(isCaughtUp && made.context().isEmpty());
+    become(new Preparing(this)).begin(own == OwnReplica.CAUGHT_UP && made.context().isEmpty());
   }
 
   /** Present phase, to be told something that happens now. */
@@ -98,6 +108,11 @@ public final class PlainWrite {
   /** Owners that the newest version is for. */
   public Route route() {
     return route;
+  }
+
+  /** Whether the coordinator acts as an owner, whose replica assigns the versions. */
+  public boolean isOwner() {
+    return route.isOwner(self) && route.epoch() != sealedEpoch;
   }
 
   /** Whether no version was sent yet. */

@@ -96,6 +96,7 @@ public final class ReadRound {
   private final Deque<Candidate> candidates = new ArrayDeque<>();
   private int slow; // number of timeouts; as many nodes are asked beyond r
   private boolean late;
+  private Siblings hinted = Siblings.EMPTY;
 
   /**
    * @param nowMillis wall clock at the start of the request: decides what has expired
@@ -129,6 +130,11 @@ public final class ReadRound {
       slot.catchingUp = !caughtUp;
       slot.waiting = false;
     }
+  }
+
+  /** Adds the hints that a sealed owner holds to the result. Its replica replies separately. */
+  public void hinted(Siblings siblings) {
+    hinted = hinted.join(siblings);
   }
 
   /** Records that a node refused or will never answer. */
@@ -231,7 +237,7 @@ public final class ReadRound {
    * @param all whether owners that are catching up count
    */
   private Siblings merged(boolean all) {
-    Siblings merged = Siblings.EMPTY;
+    Siblings merged = hinted;
     for (Slot slot : slots.values()) {
       if (slot.full != null && (all || !slot.catchingUp)) {
         merged = merged.join(slot.full);

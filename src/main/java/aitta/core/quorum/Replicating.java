@@ -41,7 +41,7 @@ final class Replicating extends WritePhase {
 
   void begin(boolean isStored) {
     write.add(new WriteStep.Replicate(version, isStored));
-    write.send(round.start());
+    write.send(write.isOwner() ? round.start() : round.startAsFallback());
     if (!isStored) {
       write.send(round.startHere());
     }

@@ -30,7 +30,7 @@ public final class WriteRound {
   /** Store the version at an owner. */
   public record SendStore(NodeId to) implements Send {}
 
-  /** Store a hint for {@code targets} at a fallback node, or at the coordinator itself. */
+  /** Store a hint for {@code targets} at a fallback node, a sealed owner or the coordinator. */
   public record SendHint(NodeId to, Set<NodeId> targets) implements Send {
     public SendHint {
       targets = Set.copyOf(targets);
@@ -83,6 +83,9 @@ public final class WriteRound {
   /** An owner refused it, or failed. */
   public record NotStored(NodeId from) implements Reply {}
 
+  /** An owner refused it because of a change of owners that the write no longer waits for. */
+  public record Sealed(NodeId from) implements Reply {}
+
   /** A node refused a hint, or failed. */
   public record HintNotStored(NodeId from) implements Reply {}
 
@@ -114,13 +117,7 @@ public final class WriteRound {
    * assigning the version has stored it.
    */
   public List<Send> start() {
-    List<Send> sends = new ArrayList<>();
-    if (plan.owners().contains(plan.self())) {
-      startAsOwner(sends);
-    } else {
-      startAsFallback(sends);
-    }
-    return sends;
+    return plan.owners().contains(plan.self()) ? startAsOwner() : startAsFallback();
   }
 
   /** Stores it at the coordinator, where assigning the version has not. */
@@ -159,6 +156,8 @@ public final class WriteRound {
       hintStored(hint.from(), hint.targets());
     } else if (reply instanceof NotStored) {
       notStored(reply.from(), sends);
+    } else if (reply instanceof Sealed) {
+      sealed(reply.from(), sends);
     } else {
       refusingHints.add(reply.from());
       replaceHolder(reply.from(), sends);
@@ -167,7 +166,8 @@ public final class WriteRound {
     return sends;
   }
 
-  private void startAsOwner(List<Send> sends) {
+  private List<Send> startAsOwner() {
+    List<Send> sends = new ArrayList<>();
     for (NodeId owner : plan.owners()) {
       boolean self = owner.equals(plan.self());
       if (self || plan.reachable().contains(owner)) {
@@ -180,9 +180,12 @@ public final class WriteRound {
         hint(owner, sends);
       }
     }
+    return sends;
   }
 
-  private void startAsFallback(List<Send> sends) {
+  /** Starts the replication of a version that the coordinator holds as a hint for every owner. */
+  List<Send> startAsFallback() {
+    List<Send> sends = new ArrayList<>();
     plan.owners().forEach(owner -> places.put(owner, Place.HINTED));
     hinted.put(plan.self(), Set.copyOf(plan.owners()));
     storingHints.add(plan.self());
@@ -197,6 +200,7 @@ public final class WriteRound {
         spread(owner, sends);
       }
     }
+    return sends;
   }
 
   private void stored(NodeId owner, boolean hasCaughtUp) {
@@ -221,6 +225,13 @@ public final class WriteRound {
     if (places.get(owner) == Place.SENT) {
       hint(owner, sends);
     }
+  }
+
+  /** Asks a sealed owner to hold the hint for itself, since there may be no other node to ask. */
+  private void sealed(NodeId owner, List<Send> sends) {
+    storing.remove(owner);
+    places.replace(owner, Place.SENT, Place.HINTED);
+    addHint(owner, owner, sends);
   }
 
   private void replaceHolder(NodeId holder, List<Send> sends) {
@@ -317,17 +328,24 @@ public final class WriteRound {
   }
 
   /**
-   * Pairs as many owners without the version as possible with a fallback node that has a hint for
-   * them, using each node once. This is a maximum bipartite matching.
+   * Pairs as many owners without the version as possible with a node that has a hint for them,
+   * using each node once. A sealed owner with a hint for itself needs no other node. This is a
+   * maximum bipartite matching.
    *
    * @param hints the targets of each holder
    * @return the holder of each paired owner
    */
   private Map<NodeId, NodeId> match(Map<NodeId, Set<NodeId>> hints) {
     Map<NodeId, NodeId> holderOf = new HashMap<>();
+    for (NodeId owner : plan.owners()) {
+      if (!replicas.contains(owner) && hints.getOrDefault(owner, Set.of()).contains(owner)) {
+        holderOf.put(owner, owner);
+      }
+    }
+    Set<NodeId> covered = union(replicas, holderOf.keySet());
     for (NodeId holder : hints.keySet()) {
       if (!plan.owners().contains(holder)) {
-        pair(holder, hints, holderOf, new HashSet<>(replicas));
+        pair(holder, hints, holderOf, new HashSet<>(covered));
       }
     }
     return holderOf;
@@ -352,8 +370,9 @@ public final class WriteRound {
   }
 
   /**
-   * Returns the number of copies on disk that count towards w. An owner counts only for its
-   * replica, not for hints that it holds. While too few owners have caught up, only those count.
+   * Returns the number of copies on disk that count towards w. An owner counts for its replica or a
+   * hint for itself, not for hints that it holds for others. While too few owners have caught up,
+   * only those count.
    */
   public int count() {
     if (lacksCaughtUp()) {
@@ -392,6 +411,9 @@ public final class WriteRound {
     Set<NodeId> possible = union(replicas, storing);
     if (!plan.strict()) {
       possible = union(possible, fallbacksAmong(union(storedHints.keySet(), storingHints)));
+      plan.owners().stream()
+          .filter(owner -> hinted.getOrDefault(owner, Set.of()).contains(owner))
+          .forEach(possible::add);
     }
     return slow
         && (possible.size() < plan.w() || union(caughtUp, storing).size() < plan.caughtUp());

@@ -44,8 +44,8 @@
  *
  * <ul>
  *   <li>An epoch adds, replaces or removes one owner, so majorities of successive epochs overlap.
- *   <li>An owner that has accepted the next replica set is sealed: no reads or writes until it
- *       learns the decision. Anyone may complete the decision.
+ *   <li>An owner that has accepted the next replica set is sealed: its replica takes no writes and
+ *       counts for no strict read until it learns the decision. Anyone may complete the decision.
  *   <li>The next epoch is proposed only while no owner is catching up and all have exchanged.
  *   <li>An owner that may have lost data has no vote, and a new one does not count for strict
  *       reads, until it has caught up.

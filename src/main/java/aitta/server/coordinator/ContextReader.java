@@ -57,11 +57,11 @@ final class ContextReader {
     this.isStrict = write.isStrictQuorum();
     this.latestNanos = latestNanos;
     this.slow = slow;
-    this.owner = route.isOwner(shared.self());
+    this.owner = write.isOwner();
     int half = route.owners().size() / 2;
     List<NodeId> others =
         route.owners().stream()
-            .filter(node -> !node.equals(shared.self()) && route.reachable().contains(node))
+            .filter(node -> node.equals(shared.self()) ? !owner : route.reachable().contains(node))
             .toList();
     this.round =
         new ContextRound(
@@ -83,9 +83,22 @@ final class ContextReader {
   }
 
   private void ask(NodeId node) {
+    ask(node, epoch);
+  }
+
+  private void ask(NodeId node, int inEpoch) {
     askedNanos.put(node, shared.clock().nanos());
-    PeerMessage.Question question = new PeerMessage.FetchContext(id, key, epoch);
+    PeerMessage.Question question = new PeerMessage.FetchContext(id, key, inEpoch);
     shared.peers().ask(node, question, shared.budgetMillis(running.deadlineNanos()));
+  }
+
+  /** Reads what an owner has that refused because it awaits the decision on the next owners. */
+  void sealed(NodeId from, PeerMessage.Reply refusal) {
+    if (Retry.hasReplica(refusal)) {
+      ask(from, PeerMessage.OfReplica.ANY_EPOCH);
+    } else {
+      replied(from, refusal);
+    }
   }
 
   void replied(NodeId from, PeerMessage.Reply reply) {

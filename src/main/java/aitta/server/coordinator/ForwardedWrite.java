@@ -29,7 +29,13 @@ final class ForwardedWrite extends WriteCoordinator {
       RoutedWrite task,
       long assignUntil,
       RunningRequest running) {
-    super(shared, task, assignUntil, running, refused -> refuse(from, refused));
+    super(
+        shared,
+        task,
+        ownReplica(shared, task),
+        assignUntil,
+        running,
+        refused -> refuse(from, refused));
     this.from = from;
     this.assignUntil = assignUntil;
   }

@@ -9,14 +9,19 @@ import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Coordinates one read: sends what {@link ReadRound} decides, answers the client, then repairs
  * stale owners.
+ *
+ * <p>If an owner stays sealed, a sloppy read asks for its hints and then for its replica. In this
+ * order it cannot miss a version that moves from one to the other.
  */
 final class ReadCoordinator implements Coordinator {
   private static final int REPAIR_BUDGET_MILLIS = 5_000;
@@ -34,6 +39,9 @@ final class ReadCoordinator implements Coordinator {
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
   private final ReadMemory memory;
   private final List<ReadRound.Ask> waiting = new ArrayList<>(); // for memory
+
+  private final Set<NodeId> sealed = new HashSet<>(); // owners that are read in any epoch
+  private long hintsId; // of the requests for their hints; 0 until there is one
 
   private ReadCoordinator(CoordinatorContext shared, Request.Read request, RunningRequest running) {
     this.shared = shared;
@@ -81,6 +89,9 @@ final class ReadCoordinator implements Coordinator {
   public Coordinator onReplied(Replied message) {
     NodeId from = message.from();
     running.caller().trace().add("answer of", from);
+    if (message.reply().id() != id) {
+      return message.reply().id() == hintsId ? onHints(from, message.reply()) : this;
+    }
     Long asked = askedNanos.remove(from);
     memory.replied(from, message.reply());
     if (from.equals(shared.self())) {
@@ -88,6 +99,8 @@ final class ReadCoordinator implements Coordinator {
     } else if (asked != null) {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
+    boolean goesAround =
+        Retry.awaitsDecision(message.reply()) && Retry.hasWaitedEnough(shared, request, running);
     if (message.reply() instanceof PeerMessage.DataReply data) {
       round.replied(from, data.siblings(), data.caughtUp());
     } else if (message.reply() instanceof PeerMessage.DigestReply digested) {
@@ -95,7 +108,11 @@ final class ReadCoordinator implements Coordinator {
     } else if (ReadMemory.isTooLarge(message.reply())) {
       ask(new ReadRound.Ask(from, false, true));
       return this;
-    } else if (Retry.isReplicaSetChanging(shared, message.reply())
+    } else if (goesAround && Retry.hasReplica(message.reply())) {
+      askForHints(from);
+      return this;
+    } else if (!goesAround
+        && Retry.isReplicaSetChanging(shared, message.reply())
         && Retry.isTime(shared, running.deadlineNanos())) {
       return restart();
     } else {
@@ -105,6 +122,27 @@ final class ReadCoordinator implements Coordinator {
       round.failed(from);
     }
     return follow();
+  }
+
+  private void askForHints(NodeId owner) {
+    sealed.add(owner);
+    if (hintsId == 0) {
+      hintsId = running.open(shared);
+    }
+    shared
+        .peers()
+        .ask(
+            owner,
+            new PeerMessage.FetchHint(hintsId, request.key(), route.owners(), true),
+            shared.budgetMillis(running.deadlineNanos()));
+  }
+
+  private Coordinator onHints(NodeId owner, PeerMessage.Reply reply) {
+    if (reply instanceof PeerMessage.DataReply hints) {
+      round.hinted(hints.siblings());
+    }
+    ask(new ReadRound.Ask(owner, false, true));
+    return this;
   }
 
   private Coordinator restart() {
@@ -176,9 +214,9 @@ final class ReadCoordinator implements Coordinator {
     if (step instanceof ReadRound.Answer answer) {
       running.answer(
           new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
-      if (shared.clock().nanos() - running.deadlineNanos() < 0) {
-        // Otherwise the process may have been paused, and tombstones of what it read be collected
-        // by now.
+      if (sealed.isEmpty() && shared.clock().nanos() - running.deadlineNanos() < 0) {
+        // A sealed replica takes no writes. After the deadline the process may have been paused,
+        // and the tombstones of what it read may have been collected since.
         answer.repairs().forEach(stale -> repair(stale, answer.merged()));
       }
     } else {
@@ -204,13 +242,14 @@ final class ReadCoordinator implements Coordinator {
       shared.statistics().fallbackAsked();
     }
     askedNanos.put(ask.node(), shared.clock().nanos());
+    int epoch = sealed.contains(ask.node()) ? PeerMessage.OfReplica.ANY_EPOCH : route.epoch();
     shared
         .peers()
         .ask(
             ask.node(),
             ask.fallback()
                 ? new PeerMessage.FetchHint(id, request.key(), route.owners(), ask.full())
-                : new PeerMessage.Fetch(id, request.key(), maxBytes, route.epoch()),
+                : new PeerMessage.Fetch(id, request.key(), maxBytes, epoch),
             budget);
   }
 
@@ -241,6 +280,7 @@ final class ReadCoordinator implements Coordinator {
   @Override
   public void close() {
     shared.peers().close(id);
+    shared.peers().close(hintsId);
     memory.giveBack();
   }
 }

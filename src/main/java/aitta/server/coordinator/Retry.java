@@ -1,5 +1,6 @@
 package aitta.server.coordinator;
 
+import aitta.core.quorum.Request;
 import aitta.server.peer.OwnerMessage;
 import aitta.server.peer.PeerMessage;
 import java.time.Duration;
@@ -53,6 +54,30 @@ final class Retry implements Coordinator {
   }
 
   /**
+   * Whether a sloppy request must stop waiting for a change of owners. The decision usually takes
+   * milliseconds, but a partition can delay it indefinitely. So a sealed owner gets as much time as
+   * a silent one.
+   */
+  static boolean hasWaitedEnough(
+      CoordinatorContext shared, Request request, RunningRequest running) {
+    boolean isStrict =
+        request instanceof Request.Write write ? write.strict() : ((Request.Read) request).strict();
+    long timeout = request.timeout().toNanos();
+    long waited = shared.clock().nanos() - (running.deadlineNanos() - timeout);
+    return !isStrict && waited >= Math.min(shared.fallbackAfter().toNanos(), timeout / 2);
+  }
+
+  /** Whether an owner refused because it does not know yet how a change of owners was decided. */
+  static boolean awaitsDecision(PeerMessage.Reply reply) {
+    return reply instanceof PeerMessage.Refused refused && isReplicaSetChanging(refused.reason());
+  }
+
+  /** Whether such an owner has a replica, which answers reads that name no epoch. */
+  static boolean hasReplica(PeerMessage.Reply refusal) {
+    return ((PeerMessage.Refused) refusal).reason() != PeerMessage.Reason.NOT_OWNER;
+  }
+
+  /**
    * Whether a replica refused because of a changing replica set. Learns the newer one from the
    * reply.
    */
@@ -61,7 +86,7 @@ final class Retry implements Coordinator {
       shared.routes().learn(is.replicaSet());
       return true;
     }
-    return reply instanceof PeerMessage.Refused refused && isReplicaSetChanging(refused.reason());
+    return awaitsDecision(reply);
   }
 
   static boolean isReplicaSetChanging(PeerMessage.Reason reason) {

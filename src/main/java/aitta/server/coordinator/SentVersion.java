@@ -72,12 +72,10 @@ final class SentVersion {
     return read(from, reply, reply.id() == hints);
   }
 
-  /** Reads the reply of this node, which has assigned the version and stores it. */
-  WriteRound.Reply readOwn(PeerMessage.Reply reply) {
-    return read(shared.self(), reply, !route.isOwner(shared.self()));
-  }
-
-  private WriteRound.Reply read(NodeId from, PeerMessage.Reply reply, boolean isHint) {
+  /**
+   * @param isHint whether the node was asked to store a hint
+   */
+  WriteRound.Reply read(NodeId from, PeerMessage.Reply reply, boolean isHint) {
     if (reply instanceof PeerMessage.Stored stored) {
       shared.clock().observe(stored.newestTimestamp());
       shared.assigner().recordPosition(route.range(), from, stored.incarnation(), stored.seqNr());

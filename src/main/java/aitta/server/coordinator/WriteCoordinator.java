@@ -60,6 +60,7 @@ class WriteCoordinator implements Coordinator {
   WriteCoordinator(
       CoordinatorContext shared,
       RoutedWrite task,
+      PlainWrite.OwnReplica own,
       long assignUntil,
       RunningRequest running,
       OnRefusal onRefusal) {
@@ -77,7 +78,7 @@ class WriteCoordinator implements Coordinator {
             task.earlierAttempts(),
             new PlainWrite.Times(running.deadlineNanos(), assignUntil, fallbackAfter),
             task.route(),
-            shared.assigner().isCaughtUp(task.route().range()),
+            own,
             now());
   }
 
@@ -85,7 +86,25 @@ class WriteCoordinator implements Coordinator {
   static Coordinator create(
       CoordinatorContext shared, RoutedWrite task, RunningRequest running, OnRefusal onRefusal) {
     long until = running.deadlineNanos();
-    return new WriteCoordinator(shared, task, until, running, onRefusal).follow();
+    return new WriteCoordinator(shared, task, ownReplica(shared, task), until, running, onRefusal)
+        .follow();
+  }
+
+  /**
+   * Coordinates a sloppy write of this node's client as a fallback node, although it is an owner.
+   */
+  static Coordinator createAtSealedOwner(
+      CoordinatorContext shared, RoutedWrite task, RunningRequest running, OnRefusal onRefusal) {
+    long until = running.deadlineNanos();
+    return new WriteCoordinator(
+            shared, task, PlainWrite.OwnReplica.SEALED, until, running, onRefusal)
+        .follow();
+  }
+
+  static PlainWrite.OwnReplica ownReplica(CoordinatorContext shared, RoutedWrite task) {
+    return shared.assigner().isCaughtUp(task.route().range())
+        ? PlainWrite.OwnReplica.CAUGHT_UP
+        : PlainWrite.OwnReplica.NOT_CAUGHT_UP;
   }
 
   final long now() {
@@ -93,7 +112,7 @@ class WriteCoordinator implements Coordinator {
   }
 
   final boolean isOwner() {
-    return write.route().isOwner(shared.self());
+    return write.isOwner();
   }
 
   /** Does the next steps. */
@@ -145,7 +164,16 @@ class WriteCoordinator implements Coordinator {
     return follow();
   }
 
+  /** Whether this is the refusal of an owner whose pending change the write no longer waits for. */
+  private boolean isSealedForTooLong(PeerMessage.Reply reply) {
+    return Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, request, running);
+  }
+
   private Coordinator onVersions(NodeId from, PeerMessage.Reply reply) {
+    if (isSealedForTooLong(reply)) {
+      reader.sealed(from, reply);
+      return onceContextIsRead();
+    }
     if (!Retry.isReplicaSetChanging(shared, reply)
         || !Retry.isTime(shared, running.deadlineNanos())) {
       reader.replied(from, reply);
@@ -263,6 +291,10 @@ class WriteCoordinator implements Coordinator {
       return this;
     }
     trace("answer of", from);
+    if (isSealedForTooLong(reply)) {
+      write.at(now()).replied(new WriteRound.Sealed(from));
+      return follow();
+    }
     if (Retry.isReplicaSetChanging(shared, reply) && write.at(now()).waitsForOwners()) {
       return follow();
     }
@@ -276,7 +308,7 @@ class WriteCoordinator implements Coordinator {
       return this;
     }
     trace("on disk of", shared.self());
-    write.at(now()).replied(sent.readOwn(message.reply()));
+    write.at(now()).replied(sent.read(shared.self(), message.reply(), !isOwner()));
     return follow();
   }
 

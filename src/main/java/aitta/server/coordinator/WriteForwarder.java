@@ -222,7 +222,9 @@ final class WriteForwarder implements Coordinator {
     waiting.remove(message.from());
     boolean ownersChanged =
         waiting.isEmpty() && Retry.isReplicaSetChanging(shared, message.reply());
-    if (ownersChanged && Retry.isTime(shared, deadlineNanos)) {
+    boolean goesAround =
+        Retry.awaitsDecision(message.reply()) && Retry.hasWaitedEnough(shared, write, running);
+    if (ownersChanged && !goesAround && Retry.isTime(shared, deadlineNanos)) {
       return restart();
     }
     return message.from().equals(asked.owner()) ? next() : this;

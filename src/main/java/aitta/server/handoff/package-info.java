@@ -13,8 +13,8 @@
  *       ({@link aitta.server.handoff.NonOwnerReplica}). A broken exchange goes on where it was.
  *   <li>When the new owner is filled and the present ones are compared with each other, the next
  *       replica set is decided. An owner that has accepted it is sealed until it hears the
- *       decision: it answers no read and no write under the old one. That takes a round trip and an
- *       fsync.
+ *       decision: its replica takes no writes and answers no strict reads. That takes a round trip
+ *       and an fsync.
  *   <li>All nodes hear of the new replica set: from the driver, from any replica asked under an
  *       older epoch, and by gossip. Coordinators repeat under the new one what they had asked under
  *       the old one.

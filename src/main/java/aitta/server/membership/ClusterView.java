@@ -36,9 +36,7 @@ public record ClusterView(
     return ring.orElseThrow(() -> new IllegalStateException("no ring yet"));
   }
 
-/**
- * Whether messages reach a node, directly or through a relay. They always reach this node.
- */
+  /** Whether messages reach a node, directly or through a relay. They always reach this node. */
   public boolean isReachable(NodeId id) {
     Peer peer = peers.get(id);
     return id.equals(self) || peer != null && peer.reachable();

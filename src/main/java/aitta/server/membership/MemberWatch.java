@@ -3,10 +3,8 @@ package aitta.server.membership;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.remote.FailureDetectorRegistry;
 
 /** Tracks the members of this node's cluster. Confined to one actor. */
 final class MemberWatch {

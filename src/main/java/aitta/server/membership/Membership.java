@@ -1,7 +1,7 @@
 package aitta.server.membership;
 
-import aitta.core.model.NodeId;
 import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
 import aitta.server.config.ClusterSettings;
 import aitta.server.config.HostPort;
 import aitta.server.membership.directory.DataDirectory;
@@ -174,7 +174,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         .onMessage(ClusterChanged.class, message -> onChanged())
         .onMessageEquals(ProcessChanged.INSTANCE, this::onChanged)
         .onMessage(RelayedChanged.class, this::onRelayedChanged)
-.onMessage(Probe.class, this::onProbe)
+        .onMessage(Probe.class, this::onProbe)
         .onMessage(Answer.class, this::onAnswer)
         .onMessage(RingIs.class, this::onRingIs)
         .onMessageEquals(Settled.INSTANCE, this::onSettled)

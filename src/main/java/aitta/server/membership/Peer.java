@@ -11,7 +11,8 @@ import org.apache.pekko.actor.Address;
  * @param http address of its HTTP API; null if it was never seen
  * @param start number of its actor system, counted on its data directory; 0 while it is not a
  *     member
- * @param reachable whether messages can reach it; if its status is {@code UNREACHABLE}, they go through a relay
+ * @param reachable whether messages can reach it; if its status is {@code UNREACHABLE}, they go
+ *     through a relay
  */
 public record Peer(
     NodeId id, Address address, HostPort http, PeerStatus status, long start, boolean reachable) {

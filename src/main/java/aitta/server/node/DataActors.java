@@ -1,9 +1,5 @@
 package aitta.server.node;
 
-import java.util.Collection;
-import aitta.server.peer.Envelope;
-import aitta.server.membership.Membership;
-import aitta.server.peer.Relays;
 import static aitta.server.node.Supervision.restarting;
 
 import aitta.api.Json;
@@ -24,22 +20,26 @@ import aitta.server.log.LogTables;
 import aitta.server.log.LostLogs;
 import aitta.server.log.RangeLogs;
 import aitta.server.membership.ClusterView;
+import aitta.server.membership.Membership;
 import aitta.server.membership.Peer;
 import aitta.server.peer.ArteryTransport;
 import aitta.server.peer.ChannelMessage;
 import aitta.server.peer.ControlMessage;
+import aitta.server.peer.Envelope;
 import aitta.server.peer.FeedMessage;
 import aitta.server.peer.ListingMessage;
 import aitta.server.peer.NodeReport;
 import aitta.server.peer.PeerEndpoint;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.Peers;
+import aitta.server.peer.Relays;
 import aitta.server.peer.SharedContext;
 import aitta.server.redis.channel.Channels;
 import aitta.server.settings.BucketRegistry;
 import aitta.server.settings.RuntimeSetting;
 import aitta.server.storage.StateSettings;
 import java.security.SecureRandom;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -35,7 +35,7 @@ public sealed interface PeerMessage {
           ChannelMessage.OfListeners,
           FeedMessage.OfFeeds,
           RelayMessage,
- ControlMessage.Ask {}
+          ControlMessage.Ask {}
 
   /** Reply to the question with the same id. */
   sealed interface Reply extends PeerMessage

@@ -66,7 +66,9 @@ class PlainWriteTest {
   private static PlainWrite begin(
       Request.Write write, ClientContext made, Route route, boolean isCaughtUp) {
     PlainWrite.Times times = new PlainWrite.Times(DEADLINE, DEADLINE, PATIENCE);
-    return new PlainWrite(node("a"), write, made, times, route, isCaughtUp, 0);
+    PlainWrite.OwnReplica own =
+        isCaughtUp ? PlainWrite.OwnReplica.CAUGHT_UP : PlainWrite.OwnReplica.NOT_CAUGHT_UP;
+    return new PlainWrite(node("a"), write, made, times, route, own, 0);
   }
 
   private static Request.Write strictDelete(boolean latest) {

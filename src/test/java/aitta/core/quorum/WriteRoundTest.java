@@ -46,6 +46,23 @@ class WriteRoundTest {
   }
 
   @Test
+  void aSealedOwnerCountsForItsOwnHintAndFreesItsFallbackNode() {
+    WriteRound round = round("a", Set.copyOf(nodes("a", "b", "c", "x")), nodes("x"), 3);
+    round.start();
+    round.replied(new Stored(node("a"), true, false, 0));
+    assertThat(round.slow()).contains(new SendHint(node("x"), Set.of(node("b"))));
+    round.replied(new HintStored(node("x"), Set.of(node("b"))));
+
+    assertThat(round.replied(new WriteRound.Sealed(node("b"))))
+        .containsExactly(
+            new SendHint(node("b"), Set.of(node("b"))), new SendHint(node("x"), Set.of(node("c"))));
+    round.replied(new HintStored(node("b"), Set.of(node("b"))));
+    assertThat(round.count()).isEqualTo(2);
+    round.replied(new HintStored(node("x"), Set.of(node("c"))));
+    assertThat(round.isMet()).isTrue();
+  }
+
+  @Test
   void anOwnerThatIsDownIsReplacedAtOnce() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b", "x")), nodes("x"), 3);
     assertThat(round.start())

@@ -162,6 +162,9 @@ final class FakeReplicas implements AutoCloseable {
     /** Refuses a request of another epoch, like a replica; null if there is no reason. */
     private PeerMessage.Reply refusal(long id, int version) {
       ReplicaSet now = replicaSet;
+      if (version == PeerMessage.OfReplica.ANY_EPOCH && now.isOwner(this.id)) {
+        return null;
+      }
       if (version != PeerMessage.OfReplica.ANY_EPOCH && version < now.epoch()) {
         return new OwnerMessage.ReplicaSetIs(id, now);
       }

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests during a change of the replica set: nodes a, b and c are owners, d joins. */
@@ -151,14 +152,70 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void aLastingSealEndsRequestsByTheirTimeout() {
+  void aLastingSealEndsStrictRequestsByTheirTimeout() {
     seal(true);
-    Request.Write write = within(put("value"), Duration.ofMillis(150));
+    Request.Write write =
+        within(putAt("value", ConsistencyLevel.QUORUM, true), Duration.ofMillis(150));
     assertThat(cluster.node("a").ask(write)).isInstanceOf(Outcome.QuorumNotMet.class);
     Request.Read reading =
         new Request.Read(KEY, ConsistencyLevel.QUORUM, true, Duration.ofMillis(150));
     assertThat(cluster.node("b").ask(reading)).isInstanceOf(Outcome.QuorumNotMet.class);
     cluster.settle();
     cluster.assertEveryRequestWasAnsweredOnce();
+  }
+
+  /** Only two nodes are left, so each of them has to count. */
+  @ParameterizedTest
+  @CsvSource({"a, b, ab", "a, b, a", "a, b, b", "d, a, a", "a, d, a"})
+  void sloppyRequestsSucceedDuringALastingSeal(String through, String other, String sealed) {
+    cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true));
+    Stream.of("a", "b", "c", "d")
+        .filter(node -> !node.equals(through) && !node.equals(other))
+        .forEach(cluster::takeAway);
+    sealed.chars().forEach(node -> cluster.node(Character.toString(node)).sealed = true);
+
+    assertThat(cluster.readAt(through)).containsExactly("old");
+    for (String value : List.of("new", "newer")) {
+      assertThat(cluster.node(through).ask(put(value))).isInstanceOf(Outcome.WriteDone.class);
+      assertThat(cluster.readAt(through)).containsExactly(value);
+      assertThat(cluster.readAt(other)).containsExactly(value);
+    }
+
+    cluster.settle();
+    cluster.assertEveryRequestWasAnsweredOnce();
+    for (String id : sealed.split("")) {
+      FakeReplicas.Node node = cluster.node(id);
+      assertThat(valuesOf(node.replica.stored(KEY))).as("replica of " + id).containsExactly("old");
+      assertThat(valuesOf(node.hints.heldFor(node.id, KEY))).containsExactly("newer");
+    }
+  }
+
+  @Test
+  void aSealedOwnerCountsOnceTowardsW() {
+    Stream.of("b", "c", "d").forEach(cluster::takeAway);
+    seal(true);
+
+    assertThat(cluster.node("a").ask(put("value"))).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(cluster.node("a").ask(putAt("value", ConsistencyLevel.ONE, false)))
+        .isInstanceOf(Outcome.WriteDone.class);
+  }
+
+  @Test
+  void aSealedOwnerThatRefusesTheHintDoesNotCount() {
+    Stream.of("c", "d").forEach(cluster::takeAway);
+    cluster.node("b").sealed = true;
+    cluster.node("b").hints.setFull(true);
+
+    assertThat(cluster.node("a").ask(put("value"))).isInstanceOf(Outcome.QuorumNotMet.class);
+  }
+
+  @Test
+  void sloppyRequestsDoNotWaitForAnOwnerToLearnOfTheDecision() {
+    cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true));
+    change(LAST_REPLACED, "a");
+    Stream.of("c", "d").forEach(cluster::takeAway);
+
+    assertThat(cluster.node("a").ask(put("new"))).isInstanceOf(Outcome.WriteDone.class);
+    assertThat(cluster.readAt("a")).containsExactly("new");
   }
 }
