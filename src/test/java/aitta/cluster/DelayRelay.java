@@ -34,9 +34,14 @@ final class DelayRelay implements AutoCloseable {
   private volatile boolean closed;
 
   DelayRelay(String host, List<InetSocketAddress> targets, Duration delay) throws IOException {
+    this(host, 0, targets, delay);
+  }
+
+  DelayRelay(String host, int port, List<InetSocketAddress> targets, Duration delay)
+      throws IOException {
     this.targets = targets;
     this.delay = delay;
-    listening.bind(new InetSocketAddress(InetAddress.getByName(host), 0));
+    listening.bind(new InetSocketAddress(InetAddress.getByName(host), port));
     start("relay to " + targets, this::accept);
   }
 

@@ -1,0 +1,91 @@
+package aitta.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Three zones with a round trip of 40 ms between them. Each node listens on 127.0.0.1 and
+ * advertises another loopback address, at which a {@link DelayRelay} receives its peers' traffic.
+ */
+@AcceptanceTest
+class ZonesIT {
+  private static final List<String> ZONES = List.of("a", "a", "b", "c");
+  private static final String ADVERTISED = "127.0.0.2";
+  private static final Duration ONE_WAY = Duration.ofMillis(20);
+  private static final int KEYS = 24;
+  private static final String STRICT = "?strict=true&timeout=30s";
+
+  private final TestCluster cluster = TestCluster.of("zones", ZONES.size());
+  private final List<DelayRelay> relays = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+    relays.forEach(DelayRelay::close);
+  }
+
+  @Test
+  void twoZonesServeEveryKeyAfterTheThirdIsLost() throws IOException {
+    start();
+    List<TestNode> lost = cluster.nodes().subList(0, 2);
+    List<TestNode> left = cluster.nodes().subList(2, 4);
+    List<String> paths = new ArrayList<>();
+    for (String bucket : List.of("eventual", cluster.client(0).createStrongBucket("strong"))) {
+      for (int i = 0; i < KEYS; i++) {
+        paths.add(Paths.key(bucket, "k" + i) + STRICT);
+      }
+    }
+    paths.parallelStream().forEach(path -> cluster.client(0).put(path, "before").expect(204));
+    assertThat(relays).allMatch(relay -> relay.passed() > 0);
+
+    // The relays keep accepting connections, so only the missing heartbeats reveal the loss.
+    lost.forEach(TestNode::kill);
+    left.forEach(observer -> TestCluster.awaitUnreachable(observer, lost));
+
+    TestClient b = left.get(0).client();
+    TestClient c = left.get(1).client();
+    paths.parallelStream()
+        .forEach(
+            path -> {
+              assertThat(b.get(path).expect(200).text()).isEqualTo("before");
+              c.put(path, "after").expect(204);
+              assertThat(b.get(path).expect(200).text()).isEqualTo("after");
+            });
+  }
+
+  private void start() throws IOException {
+    cluster.prepare();
+    for (int i = 0; i < ZONES.size(); i++) {
+      TestNode node = cluster.node(i);
+      int port = Integer.parseInt(node.env().get("AITTA_PORT"));
+      try {
+        relays.add(
+            new DelayRelay(
+                ADVERTISED, port, List.of(new InetSocketAddress(node.host(), port)), ONE_WAY));
+      } catch (BindException e) {
+        assumeTrue(false, "needs the loopback address " + ADVERTISED + ": " + e.getMessage());
+      }
+      node.env().put("AITTA_ZONE", ZONES.get(i));
+      node.env().put("AITTA_HOST", ADVERTISED);
+      node.env().put("AITTA_BIND", node.host());
+    }
+    String seeds =
+        relays.stream()
+            .map(relay -> ADVERTISED + ":" + relay.port())
+            .collect(Collectors.joining(","));
+    cluster.nodes().forEach(node -> node.env().put("AITTA_SEEDS", seeds));
+    cluster.nodes().forEach(TestNode::start);
+    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+    cluster.awaitWhole();
+  }
+}
