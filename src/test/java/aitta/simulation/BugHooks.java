@@ -132,6 +132,15 @@ class BugHooks {
     return random;
   }
 
+  /** Whether a node trusts its own heartbeats over the reports of other nodes. */
+  boolean trustsHeartbeats(SimulatedNode node) {
+    return true;
+  }
+
+  boolean probesForRelays() {
+    return true;
+  }
+
   /** Whether tombstones wait for the continuous backup. */
   boolean savesDeletesFirst() {
     return true;

@@ -27,6 +27,12 @@ enum Check {
   CONTEXT_ACCEPTED(Guarantee.UNIQUE_DOTS),
   /** No actor fails with an unexpected exception. */
   NO_ACTOR_FAILURE(Guarantee.ALWAYS_WRITABLE),
+  /** A sloppy request succeeds with r or w reachable nodes, even if the only owner is sealed. */
+  SLOPPY_DESPITE_SEAL(Guarantee.ALWAYS_WRITABLE),
+  /**
+   * Ten seconds after links fail, a node that reaches a majority of the owners serves everything.
+   */
+  SERVES_DESPITE_FAILED_LINKS(Guarantee.ALWAYS_WRITABLE, Guarantee.LINEARIZABILITY),
   /** A strict read includes every version that a strict quorum acknowledged before it began. */
   STRICT_READ(Guarantee.QUORUM_INTERSECTION),
   /** Every quorum that could serve a strict read knows what a strict quorum has acknowledged. */

@@ -67,6 +67,7 @@ final class Clients {
     }
     Open open = new Open(node, node.process(), cluster.timeline().now(), what);
     waiting.add(open);
+    Consumer<Outcome> promised = cluster.availability().asked(node, request);
     cluster.tell(() -> "client of " + node.id + ": " + what.get());
     node.run(
         () ->
@@ -86,6 +87,7 @@ final class Clients {
                               () -> what.get() + " got two responses");
                       cluster.tell(() -> "  " + what.get() + ": " + describe(outcome));
                       requireQuorum(request, outcome);
+                      promised.accept(outcome);
                       then.accept(outcome);
                     }));
     return open;

@@ -40,10 +40,16 @@ final class DecisionTrigger {
   void accepted(SimulatedNode voter, NodeId rebalancer, ReplicaSet next) {
     Action action = waiting.get(next.range());
     ReplicaSet before = cluster.decidedSets().newest(next.range());
-    if (action == null
-        || action.kind() != Kind.STRAGGLE
-        || voter.id.equals(rebalancer)
-        || before.epoch() >= next.epoch()) {
+    if (action == null || voter.id.equals(rebalancer) || before.epoch() >= next.epoch()) {
+      return;
+    }
+    if (action.kind() == Kind.ISOLATE_SEALED) {
+      waiting.remove(next.range());
+      List<SimulatedNode> owners = cluster.ownersOf(next.range());
+      SplittableRandom random = new SplittableRandom(action.number());
+      soon(() -> cluster.availability().isolateSealed(voter, owners, random));
+    }
+    if (action.kind() != Kind.STRAGGLE) {
       return;
     }
     for (SimulatedNode late : cluster.ownersOf(next.range())) {
@@ -60,7 +66,10 @@ final class DecisionTrigger {
    */
   void decided(SimulatedNode by, ReplicaSet before, ReplicaSet next) {
     Action action = waiting.get(next.range());
-    if (action == null || action.kind() == Kind.STRAGGLE || !before.isOwner(by.id)) {
+    if (action == null
+        || action.kind() == Kind.STRAGGLE
+        || action.kind() == Kind.ISOLATE_SEALED
+        || !before.isOwner(by.id)) {
       return;
     }
     waiting.remove(next.range());

@@ -22,6 +22,11 @@ enum Option {
   SMALL_SKEW,
   /** No wall clock is off by more than 2 s. */
   MODERATE_SKEW,
+  /**
+   * Nodes hear each other's reports and use relays, see {@link SimulatedReachability}. Otherwise
+   * each node follows only its own failure detector, so that a scenario controls who reaches whom.
+   */
+  RELAYS,
   /** All nodes save a continuous backup. */
   BACKUP,
   /** A {@link StaleOwner} comes and goes between the requests of the {@link LoneClient}. */

@@ -81,6 +81,8 @@ record Plan(
     LOSE_ENTRIES(0),
     /** The same for messages that bring it versions of eventual buckets. */
     LOSE_VERSIONS(0),
+    /** Links fail, but every node still reaches a majority of the owners. */
+    CUT_LINKS(0),
     /** An absent node joins. */
     JOIN(0),
     /** A member hands off its data and leaves. */
@@ -97,6 +99,8 @@ record Plan(
     SPLIT(0),
     /** At the next decision, one of the voting owners is late, and its messages too. */
     STRAGGLE(0),
+    /** At the next decision, a sealed owner is cut off from the other owners. */
+    ISOLATE_SEALED(0),
     /** After the next decision, all nodes that voted restart without the one that decided. */
     START_AGAIN(0),
     /**
@@ -336,6 +340,8 @@ record Plan(
   }
 
   long maxHintBytes() {
-    return (seed & 31) == 9 ? 600 : 64L << 20;
+    // A full hint store refuses sloppy writes, which these plans expect to succeed.
+    boolean needsHints = actions.stream().anyMatch(action -> action.kind() == Kind.ISOLATE_SEALED);
+    return (seed & 31) == 9 && !needsHints ? 600 : 64L << 20;
   }
 }

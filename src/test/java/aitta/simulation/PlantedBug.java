@@ -72,6 +72,19 @@ enum PlantedBug implements Supplier<BugHooks> {
       AcknowledgementBugs::hintCountsForAnyOwner, Check.COPIES_KEPT, "slow-owner:399"),
   /** A quorum read waits for only one replica. */
   QUORUM_OF_ONE(AcknowledgementBugs::quorumOfOne, Check.QUORUM_SIZE, "stale-replica:1"),
+  /** A node that misses no member itself believes every report that one is unreachable. */
+  GOSSIP_BELIEVED(
+      AvailabilityBugs::gossipBelieved, Check.SERVES_DESPITE_FAILED_LINKS, "failed-links:1"),
+  /** A node that cannot reach the leader does not go through a node that can. */
+  NO_RELAY(AvailabilityBugs::noRelay, Check.SERVES_DESPITE_FAILED_LINKS, "failed-links:1"),
+  /** A sealed owner does not store a sloppy write as a hint for itself. */
+  SEALED_OWNER_REFUSES_HINT(
+      AvailabilityBugs::sealedOwnerRefusesHint, Check.SLOPPY_DESPITE_SEAL, "lasting-seal:1"),
+  /** A sealed owner refuses sloppy reads like strict ones. */
+  SEALED_OWNER_REFUSES_SLOPPY_READ(
+      AvailabilityBugs::sealedOwnerRefusesSloppyRead,
+      Check.SLOPPY_DESPITE_SEAL,
+      "lasting-seal:795"),
   /** An owner uses the position in a cursor that another owner has issued. */
   CURSOR_OF_ANOTHER_OWNER(FeedBugs::cursorOfAnotherOwner, Check.FEED_COMPLETE, "stale-replica:1"),
   /** Two owners record their matching feed positions the wrong way round. */

@@ -94,7 +94,15 @@ enum Scenario {
   /** A busy leader learns late that the owners have changed. */
   RAFT_LATE_LEADER(LostEntryScenarios.of(LostEntryScenarios::lateLeader)),
   /** An entry on a majority is overwritten, as in figure 3.7 of Ongaro, 2014. */
-  RAFT_OVERWRITTEN_ENTRY(LostEntryScenarios.of(LostEntryScenarios::overwritten));
+  RAFT_OVERWRITTEN_ENTRY(LostEntryScenarios.of(LostEntryScenarios::overwritten)),
+  /**
+   * Links fail in one or both directions, but every node still reaches a majority of the owners.
+   */
+  FAILED_LINKS(AvailabilityScenarios::failedLinks),
+  /** A partition keeps a sealed owner from learning the decision. */
+  LASTING_SEAL(AvailabilityScenarios::lastingSeal),
+  /** Nodes relay messages around cut links during another scenario. */
+  RELAYS_UNDER_FAULTS(AvailabilityScenarios::relaysUnderFaults);
 
   /** Builds a plan. Changing the order of its random draws changes what the recorded seeds run. */
   interface Planner {

@@ -69,6 +69,7 @@ final class SimulatedCluster {
   private final WriteLedger ledger = new WriteLedger(audit, lostDisks, () -> timeline().now());
   private final CopiesOnDisk copies = new CopiesOnDisk(this);
   private final QuorumWatch watch;
+  private final Availability availability = new Availability(this);
   private DecisionTrigger trigger;
   private SimulatedBackup backup; // null in runs without
   private int reads;
@@ -217,6 +218,10 @@ final class SimulatedCluster {
 
   DecidedReplicaSets decidedSets() {
     return decidedSets;
+  }
+
+  Availability availability() {
+    return availability;
   }
 
   QuorumWatch watch() {

@@ -39,6 +39,10 @@ final class SimulatedFaults {
           cutFromNext(node, cluster.keyOf(action, random), lasts(action, random));
         }
       }
+      case CUT_LINKS ->
+          cluster
+              .availability()
+              .cutLinks(cluster.keyOf(action, random).range(SimulatedCluster.RANGES), random);
       case ISOLATE -> cut(1 << cluster.nodes().indexOf(node), lasts(action, random), false);
       case CUT_OFF_FALLBACKS ->
           cutOffFallbacks(node, cluster.keyOf(action, random), lasts(action, random));

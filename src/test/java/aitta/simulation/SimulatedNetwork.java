@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerFormat;
 import aitta.server.peer.PeerMessage;
+import aitta.server.peer.RelayMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -123,6 +124,9 @@ final class SimulatedNetwork {
   }
 
   private static boolean isDoneTwice(PeerMessage message) {
+    if (message instanceof RelayMessage.Carried carried) {
+      return isDoneTwice(PeerFormat.decode(carried.envelope()).message());
+    }
     return message instanceof PeerMessage.Forward || message instanceof PeerMessage.AskLeader;
   }
 

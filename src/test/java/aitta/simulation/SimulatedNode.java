@@ -344,11 +344,21 @@ final class SimulatedNode {
     }
   }
 
-  boolean believesReachable(NodeId other) {
-    return !unreachable.contains(other);
+  /** Nodes that this node's own failure detector considers unreachable. */
+  Set<NodeId> suspects() {
+    return unreachable;
   }
 
-  /** Discards the cached view after a change of the ring. */
+  /** Whether this node believes that it reaches another one without a relay. */
+  boolean believesReachable(NodeId other) {
+    return reachability() == null ? !unreachable.contains(other) : reachability().isDirect(other);
+  }
+
+  private SimulatedReachability reachability() {
+    return process == null ? null : process.reachability();
+  }
+
+  /** Discards the cached view after a change of the ring or of reachability. */
   void discardView() {
     view = null;
     run(this::tellReachable);
@@ -359,16 +369,17 @@ final class SimulatedNode {
       Map<NodeId, Peer> peers = new HashMap<>();
       Ring ring = register.ring();
       for (RingMember member : ring.members().values()) {
-        boolean reachable = !unreachable.contains(member.id());
+        boolean isDirect = believesReachable(member.id());
+        boolean isRelayed = reachability() != null && reachability().isRelayed(member.id());
         peers.put(
             member.id(),
             new Peer(
                 member.id(),
                 null,
                 null,
-                reachable ? Peer.PeerStatus.UP : Peer.PeerStatus.UNREACHABLE,
+                isDirect ? Peer.PeerStatus.UP : Peer.PeerStatus.UNREACHABLE,
                 1,
-                reachable));
+                isDirect || isRelayed));
       }
       view =
           new ClusterView(

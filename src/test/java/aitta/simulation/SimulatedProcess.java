@@ -14,6 +14,7 @@ import aitta.server.coordinator.WaitingClients;
 import aitta.server.node.LogHandoff;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
+import aitta.server.peer.PeerTransport;
 import aitta.server.peer.Peers;
 import aitta.server.peer.ReplicaStatus;
 import aitta.server.replica.RecoveryState;
@@ -31,6 +32,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 /** Process of a node, from one start to its end. Makes no decisions itself. */
 final class SimulatedProcess {
   private static final long READY_POLL_NANOS = 50_000_000;
+  private static final long MEMBERSHIP_TICK_NANOS = 200_000_000;
 
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
@@ -39,10 +41,12 @@ final class SimulatedProcess {
   private final RingRegister register;
   private final SimulatedDecommission decommission;
   private final NodeAnswers answers;
+  private final SimulatedReachability reachability; // null without Option.RELAYS
   private final Peers peers;
   private final NodeParts parts;
   private final NodeState state;
   private ActorRef<NodeParts.Nothing> root;
+  private ActorRef<?> prober; // null for none
   private final long startedNanos;
   private boolean dead;
   private int awaiting;
@@ -60,6 +64,16 @@ final class SimulatedProcess {
     this.register = node.register();
     this.startedNanos = cluster.timeline().now();
     this.answers = new NodeAnswers(node, cluster, () -> dead);
+    PeerTransport network =
+        (to, envelope) -> {
+          if (!dead) {
+            cluster.send(to, envelope);
+          }
+          return true;
+        };
+    this.reachability =
+        cluster.has(Option.RELAYS) ? new SimulatedReachability(node, cluster, network) : null;
+    PeerTransport transport = reachability == null ? network : reachability.relays();
     this.peers =
         new Peers(
             node.id,
@@ -67,7 +81,7 @@ final class SimulatedProcess {
             answers,
             (to, envelope) -> {
               if (!dead) {
-                cluster.send(to, envelope);
+                transport.send(to, envelope);
                 cluster.bug().sent(node, to, envelope.message());
               }
               return true;
@@ -106,6 +120,23 @@ final class SimulatedProcess {
     if (cluster.isMoving()) {
       look();
     }
+    if (reachability != null) {
+      updateReachability();
+      if (cluster.bug().probesForRelays()) {
+        prober = guardian.spawnAnonymous(reachability.relays().prober());
+      }
+    }
+  }
+
+  private void updateReachability() {
+    if (!dead) {
+      reachability.update();
+      cluster.timeline().after(MEMBERSHIP_TICK_NANOS, () -> node.run(this::updateReachability));
+    }
+  }
+
+  SimulatedReachability reachability() {
+    return reachability;
   }
 
   /** Whether its actors exist. Before that, nothing says what its disk has. */
@@ -163,6 +194,9 @@ final class SimulatedProcess {
 
   void stop(ActorContext<Machine.Order> guardian) {
     guardian.stop(root);
+    if (prober != null) {
+      guardian.stop(prober);
+    }
   }
 
   // Requests
@@ -172,7 +206,7 @@ final class SimulatedProcess {
     node.run(
         () -> {
           if (!dead) {
-            peers.received(envelope);
+            receive(envelope);
           }
         });
   }
@@ -245,6 +279,14 @@ final class SimulatedProcess {
   /** Takes in a question, and gives the reply without the network. */
   void answer(NodeId from, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
     node.run(() -> answers.answer(from, question, Long.MAX_VALUE, reply));
+  }
+
+  private void receive(Envelope envelope) {
+    if (reachability == null) {
+      peers.received(envelope);
+    } else {
+      reachability.relays().received(envelope, peers::received);
+    }
   }
 
   void tellReachable() {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /** Clients that use the objects of a strong bucket, at any node. */
 final class StrongClients {
@@ -121,6 +122,7 @@ final class StrongClients {
     StrongHistory.Known known = history.known();
     SimulatedProcess process = node.process();
     waiting.put(request, process);
+    Consumer<Outcome> promised = cluster.availability().asked(node, sent);
     cluster.tell(() -> "client of " + node.id + ": " + request);
     node.run(
         () ->
@@ -135,6 +137,7 @@ final class StrongClients {
                           waiting.remove(request) != null,
                           () -> "a request was answered twice: " + request);
                   answered(node, request, known, outcome);
+                  promised.accept(outcome);
                 }));
   }
 

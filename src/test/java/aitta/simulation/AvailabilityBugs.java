@@ -1,0 +1,57 @@
+package aitta.simulation;
+
+import aitta.server.peer.PeerMessage;
+import aitta.server.replica.ReplicaStatistics;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+
+/** Planted bugs that fail requests although enough nodes are within reach. */
+final class AvailabilityBugs {
+  private AvailabilityBugs() {}
+
+  static BugHooks gossipBelieved() {
+    return new BugHooks() {
+      @Override
+      boolean trustsHeartbeats(SimulatedNode node) {
+        return !node.suspects().isEmpty();
+      }
+    };
+  }
+
+  static BugHooks noRelay() {
+    return new BugHooks() {
+      @Override
+      boolean probesForRelays() {
+        return false;
+      }
+    };
+  }
+
+  static BugHooks sealedOwnerRefusesHint() {
+    return refusedWhileSealed(
+        (node, request) ->
+            request instanceof PeerMessage.StoreHint hint && hint.targets().contains(node.id));
+  }
+
+  static BugHooks sealedOwnerRefusesSloppyRead() {
+    return refusedWhileSealed((node, request) -> request instanceof PeerMessage.Fetch);
+  }
+
+  private static BugHooks refusedWhileSealed(
+      BiPredicate<SimulatedNode, PeerMessage.Question> isRefused) {
+    return BugHooks.asked(
+        (node, request, reply) -> {
+          if (!isRefused.test(node, request) || !isSealed(node)) {
+            return request;
+          }
+          reply.accept(new PeerMessage.Refused(request.id(), PeerMessage.Reason.DISK, "sealed"));
+          return null;
+        });
+  }
+
+  private static boolean isSealed(SimulatedNode node) {
+    ReplicaStatistics replicas = node.process().state().statistics();
+    return IntStream.range(0, SimulatedCluster.RANGES)
+        .anyMatch(range -> replicas.of(range).filter(replica -> replica.sealed()).isPresent());
+  }
+}

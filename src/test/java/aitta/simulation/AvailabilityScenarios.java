@@ -1,0 +1,63 @@
+package aitta.simulation;
+
+import aitta.core.model.Key;
+import aitta.simulation.Plan.Kind;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** Plans with partial partitions and lasting seals. See {@link Availability}. */
+final class AvailabilityScenarios {
+  private AvailabilityScenarios() {}
+
+  static Plan failedLinks(long seed, SplittableRandom random) {
+    List<Key> keys = List.of(Plan.keys(random).get(0));
+    Script script = new Script(random, keys);
+    int nodes = 3 + random.nextInt(3);
+    int replicas = nodes == 5 && random.nextBoolean() ? 5 : 3;
+    requests(script, random, random.nextLong(3_000), Kind.STRONG, Kind.WRITE);
+    script.add(Kind.CUT_LINKS, 0, Plan.ANY, 0);
+    requests(
+        script, random, Availability.FAULT_MILLIS, Kind.STRONG, Kind.STRONG, Kind.WRITE, Kind.READ);
+    return new Plan(seed, nodes, nodes, replicas, keys, script.actions())
+        .with(Option.RELAYS)
+        .with(Option.STRONG_BUCKET)
+        .with(Option.NARROW_LIMITS, false);
+  }
+
+  static Plan lastingSeal(long seed, SplittableRandom random) {
+    String bucket = List.of("plain", "beside", "latest").get(random.nextInt(3));
+    List<Key> keys = List.of(Key.of(bucket, "k" + random.nextInt(24)));
+    Script script = new Script(random, keys);
+    int founders = 3 + random.nextInt(2);
+    script.strictWrites(0, random.nextInt(3));
+    script.add(Kind.ISOLATE_SEALED, 0, Plan.ANY, 0);
+    script.add(Kind.JOIN, 0, Plan.ANY, 0);
+    requests(script, random, Availability.FAULT_MILLIS + 4_000, Kind.WRITE, Kind.READ);
+    return new Plan(seed, founders, founders + 1, 3, keys, script.actions())
+        .with(Option.NARROW_LIMITS, false);
+  }
+
+  static Plan relaysUnderFaults(long seed, SplittableRandom random) {
+    Set<Scenario> others =
+        EnumSet.of(
+            Scenario.RANDOM_FAULTS,
+            Scenario.DELAYED_WRITE,
+            Scenario.SUSPENDED_WRITER,
+            Scenario.MEMBERSHIP,
+            Scenario.FAULT_AT_DECISION,
+            Scenario.STRONG,
+            Scenario.JOBS);
+    return BasicScenarios.anyOf(others, seed, random).with(Option.RELAYS);
+  }
+
+  private static void requests(Script script, SplittableRandom random, long millis, Kind... kinds) {
+    for (long left = millis; left > 0; ) {
+      script.add(kinds[random.nextInt(kinds.length)], 0, Plan.ANY, 0);
+      long pause = random.nextLong(1, 700);
+      script.after(pause);
+      left -= pause;
+    }
+  }
+}
