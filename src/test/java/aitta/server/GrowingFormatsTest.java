@@ -33,7 +33,7 @@ class GrowingFormatsTest {
               "core.feed.KnownPlaces#decode", "01050100000000000000070901000000000000000b0c0800"),
           Map.entry("core.strong.BucketSize#decode", "0301"),
           Map.entry("core.strong.EntryEffects#decode", "0105010161010102"),
-          Map.entry("core.strong.StoredValue#decode", "070903612f62000000"),
+          Map.entry("core.strong.StoredValue#decode", "070903612f62000080000000000000010000"),
           Map.entry("core.version.SiblingsFormat#decode", "0300000000"),
           Map.entry("server.hint.Hint#decode", "01050300000000"),
           Map.entry("server.log.LogFormat#decodeMessage", "030701020304000506"),

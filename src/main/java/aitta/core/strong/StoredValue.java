@@ -40,10 +40,10 @@ public record StoredValue(
         .putVarint(millis)
         .putString(contentType.equals(Version.DEFAULT_TYPE) ? "" : contentType)
         .putString(contentEncoding)
-        .putBytes(bytes);
-    // The dot is in the record's extension area. A counter of 0 stands for the change id.
-    long counter = dot.counter() == change ? 0 : dot.counter();
-    out.putBytes(new Output(20).putLong(dot.writer()).putVarint(counter).toBytes());
+        .putBytes(bytes)
+        .putLong(dot.writer())
+        .putVarint(dot.counter() == change ? 0 : dot.counter()) // 0 stands for the change id
+        .endRecord();
   }
 
   static StoredValue readFrom(Input in) {
@@ -52,10 +52,9 @@ public record StoredValue(
     String type = in.getString();
     String encoding = in.getString();
     byte[] bytes = in.getBytes();
-    Input extension = new Input(in.getBytes());
-    boolean hasDot = extension.remaining() > 0;
-    long writer = hasDot ? extension.getLong() : Dot.DECIDED;
-    long counter = hasDot ? extension.getVarint() : 0;
+    long writer = in.getLong();
+    long counter = in.getVarint();
+    in.endRecord();
     if (change < 1 || counter < 0) {
       throw new MalformedException("a value with change id " + change + " and counter " + counter);
     }
