@@ -211,9 +211,14 @@ public final class PlainWrite {
 
   /**
    * Whether this is an overwrite in a {@code latest} bucket, which replaces other versions by its
-   * timestamp and so does not have to know their dots.
+   * timestamp and so does not have to know their dots. A delete relies on its timestamp only if a
+   * majority confirms it, so that a slow clock cannot make it miss an acknowledged value.
    */
   boolean isReplacingByTime() {
-    return request.replacesAll() && request.latest() && made.context().isEmpty();
+    boolean isUnconfirmedDelete = request.content() == null && w() <= route.owners().size() / 2;
+    return request.replacesAll()
+        && request.latest()
+        && !isUnconfirmedDelete
+        && made.context().isEmpty();
   }
 }

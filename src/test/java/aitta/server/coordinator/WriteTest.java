@@ -278,6 +278,19 @@ class WriteTest {
     cluster.owners.forEach(owner -> assertThat(cluster.readAt(owner.value())).isEmpty());
   }
 
+  @Test
+  void aLatestDeleteWithOneCopyStillReplacesAValueWithALaterTimestamp() {
+    cluster.node("b").wallOffsetMillis.set(3_600_000);
+    cluster.network.silence(A);
+    Outcome.WriteDone value = done(cluster.node("b").ask(latest("from the future")));
+    cluster.settle();
+    cluster.network.wake(A);
+    Request.Write delete =
+        write(null, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.ONE, false, true);
+    Outcome.WriteDone deleted = done(cluster.node("a").ask(delete));
+    assertThat(deleted.siblings().context().covers(value.dot())).isTrue();
+  }
+
   /** Leaves a newer version on c alone: b has lost its data, and a never got it. */
   private void leaveTheNewestToOneOwner() {
     cluster.node("c").wallOffsetMillis.set(3_600_000);
