@@ -13,6 +13,7 @@ import aitta.server.http.message.AccessGuard;
 import aitta.server.http.message.ApiCall;
 import aitta.server.http.message.BodyReader;
 import aitta.server.http.message.EdgeSettings;
+import aitta.server.http.message.EventStreams;
 import aitta.server.http.message.InFlightRequests;
 import aitta.server.http.message.LargeAnswers;
 import aitta.server.http.message.Problems;
@@ -52,6 +53,7 @@ final class RequestHandler implements RequestTurns.Heads {
 
   private final HttpResponse tooMany = Problems.answer(OVERLOADED);
   private final UnparsedRequest.Prepared turnedAway = UnparsedRequest.Prepared.of(OVERLOADED);
+  private final UnparsedRequest.Prepared retry = UnparsedRequest.Prepared.of(EventStreams.retry());
   private final Router router;
   private final AccessGuard guard;
   private final BodyReader bodies;
@@ -143,7 +145,8 @@ final class RequestHandler implements RequestTurns.Heads {
   @Override
   public ByteString refusal(String head, Duration waited) {
     telemetry.answered(RequestKind.OTHER, turnedAway.status(), waited.toNanos());
-    return new UnparsedRequest(head).answer(turnedAway);
+    UnparsedRequest request = new UnparsedRequest(head);
+    return request.answer(request.isEventStream() ? retry : turnedAway);
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {
@@ -166,13 +169,15 @@ final class RequestHandler implements RequestTurns.Heads {
   }
 
   private HttpResponse leave(ApiCall call, HttpResponse made, long begunNanos) {
-    HttpResponse answer = large.counted(call, made).addHeader(call.id().header());
+    HttpResponse counted = large.counted(call, made);
+    int status = counted.status().intValue(); // logs and metrics show the real outcome
+    HttpResponse answer = EventStreams.retryIfTemporary(call, counted).addHeader(call.id().header());
     HttpHeader trace = call.id().traceHeader();
     answer = trace == null ? answer : answer.addHeader(trace);
-    guard.answered(call, answer.status().intValue());
+    guard.answered(call, status);
     long nanos = System.nanoTime() - begunNanos;
-    telemetry.answered(call.kind(), answer.status().intValue(), nanos);
-    slow.answered(call, answer.status().intValue(), nanos);
+    telemetry.answered(call.kind(), status, nanos);
+    slow.answered(call, status, nanos);
     return closing ? answer.addHeader(CLOSE) : answer;
   }
 

@@ -249,6 +249,32 @@ class FeedTest {
   }
 
   @Test
+  void browserIsAskedToReconnectAfterATemporaryFailure() throws Exception {
+    edge.backend.feeds = request -> new FeedOutcome.Incomplete("no owner of range 17");
+    assertAsksBrowserToReconnect();
+    edge.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
+    assertAsksBrowserToReconnect();
+    serve(edge, CompletableFuture.failedFuture(new Feed.CutException("this node is stopping")));
+    assertAsksBrowserToReconnect();
+    edge.backend.notReady = "this node is starting";
+    assertAsksBrowserToReconnect();
+  }
+
+  private static void assertAsksBrowserToReconnect() throws Exception {
+    HttpResponse<String> response = get("", "Accept", "text/event-stream");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.headers().firstValue("content-type").get()).startsWith("text/event-stream");
+    assertThat(response.body()).isEqualTo("retry: 1000\n\n");
+  }
+
+  @Test
+  void browserGetsTheStatusOfAPermanentFailure() throws Exception {
+    edge.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
+    assertThat(get("?since=0", "Accept", "text/event-stream").statusCode()).isEqualTo(410);
+    assertThat(get("?since=1", "Accept", "text/event-stream").statusCode()).isEqualTo(400);
+  }
+
+  @Test
   void cursorFromBeforeTheBucketBecameStrongIsExpired() throws Exception {
     edge.backend.properties.put("b", BucketProperties.of(Map.of("consistency", "strong")));
     String cursor = edge.backend.feedCursors().encode("b", CURSOR);

@@ -7,6 +7,7 @@ import aitta.api.SiblingList;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListRequest;
 import aitta.server.http.message.AnswerBuilder;
+import aitta.server.http.message.EventStreams;
 import aitta.server.http.message.MediaRanges;
 import aitta.server.http.message.Refusal;
 import aitta.server.peer.RangeMessage.Changed;
@@ -30,7 +31,7 @@ enum FeedForm {
     }
   },
   /** Server-sent events, as browsers read them. HTML, section 9.2. */
-  EVENTS("text/event-stream", ":\n\n") {
+  EVENTS(EventStreams.TYPE, ":\n\n") {
     @Override
     ByteString change(FeedLine line) {
       return DATA.concat(AnswerBuilder.line(line)).concat(END);
@@ -61,7 +62,7 @@ enum FeedForm {
       throw new Refusal(
           ProblemType.NOT_ACCEPTABLE, "a feed can be sent as " + LINES.type + " or " + EVENTS.type);
     }
-    return events > lines ? EVENTS : LINES;
+    return EventStreams.isPreferred(accept) ? EVENTS : LINES;
   }
 
   ContentType contentType() {

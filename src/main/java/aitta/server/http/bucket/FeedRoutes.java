@@ -9,6 +9,7 @@ import aitta.server.http.backend.Backend;
 import aitta.server.http.message.AnswerBuilder;
 import aitta.server.http.message.ApiCall;
 import aitta.server.http.message.EdgeSettings;
+import aitta.server.http.message.EventStreams;
 import aitta.server.http.message.InFlightRequests;
 import aitta.server.http.message.Problems;
 import aitta.server.http.message.Refusal;
@@ -31,7 +32,7 @@ import org.apache.pekko.util.ByteStringBuilder;
 
 /**
  * {@code /v1/buckets/{bucket}/changes}: the changes of a bucket, as they happen. The next ones are
- * taken once the client has those before. A feed that cannot go on ends with a cut connection.
+ * taken once the client has those before. If a feed cannot continue, its connection is cut; a stream of server-sent events ends with a request to reconnect instead.
  *
  * @param clock wall clock, ms since 1970
  */
@@ -103,11 +104,16 @@ public record FeedRoutes(
         };
     call.atEnd(over); // also if the connection ends before the first line
     call.endWithClient();
-    return Source.unfoldResourceAsync(
+    Source<ByteString, NotUsed> text =
+ Source.unfoldResourceAsync(
             () -> CompletableFuture.completedFuture(new Taker(feed)),
             Taker::next,
             taker -> CompletableFuture.completedFuture(Done.getInstance()))
-        .map(news -> KeyStream.held(text(news, form, request, cursors), room))
+        .map(news -> KeyStream.held(text(news, form, request, cursors), room));
+    if (form == FeedForm.EVENTS) {
+      text = text.recover(Feed.CutException.class, () -> EventStreams.RETRY);
+    }
+    return text
         .keepAlive(SILENCE, form::silence)
         .via(cut.flow())
         .backpressureTimeout(settings.streamStall())

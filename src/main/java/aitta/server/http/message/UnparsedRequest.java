@@ -17,6 +17,8 @@ import org.apache.pekko.util.ByteString;
  */
 public record UnparsedRequest(String head) {
   private static final Pattern QUERY = Pattern.compile("[^ ]* [^ ?]*\\?([^ ]*)");
+  private static final Pattern METHOD_AND_PATH = Pattern.compile("([^ ]*) ([^ ?]*)");
+  private static final Pattern ACCEPT = header("Accept");
   private static final Pattern ID = header("X-Request-Id");
   private static final Pattern TRACEPARENT = header("traceparent");
 
@@ -30,6 +32,12 @@ public record UnparsedRequest(String head) {
     return ApiCall.patience(query.lookingAt() ? query.group(1) : null, defaultTimeout);
   }
 
+  /** Whether the request asks for a feed as server-sent events. */
+  public boolean isEventStream() {
+    Matcher line = METHOD_AND_PATH.matcher(head);
+    return line.lookingAt() && EventStreams.isRequested(line.group(1), line.group(2), value(ACCEPT));
+  }
+
   /**
    * What all answers with one refusal have in common. Made ahead, as it is first needed when there
    * is no time to load classes.
@@ -38,7 +46,10 @@ public record UnparsedRequest(String head) {
    */
   public record Prepared(int status, String head, ByteString body) {
     public static Prepared of(Refusal refusal) {
-      HttpResponse answer = Problems.answer(refusal);
+      return of(Problems.answer(refusal));
+    }
+
+    public static Prepared of(HttpResponse answer) {
       ByteString body = ((HttpEntity.Strict) answer.entity()).getData();
       StringBuilder head = new StringBuilder("HTTP/1.1 " + answer.status() + "\r\n");
       answer.getHeaders().forEach(header -> append(head, header.name(), header.value()));

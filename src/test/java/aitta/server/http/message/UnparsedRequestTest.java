@@ -37,6 +37,15 @@ class UnparsedRequestTest {
   }
 
   @Test
+  void recognizesARequestForAFeedAsEvents() {
+    String events = " HTTP/1.1\r\naccept: text/event-stream\r\n\r\n";
+    String feed = "GET /v1/buckets/b/changes?wait=1h";
+    assertThat(new UnparsedRequest(feed + events).isEventStream()).isTrue();
+    assertThat(new UnparsedRequest(feed + " HTTP/1.1\r\n\r\n").isEventStream()).isFalse();
+    assertThat(new UnparsedRequest("GET /v1/buckets/b/keys/changes" + events).isEventStream()).isFalse();
+  }
+
+  @Test
   void answerToHeadHasNoBody() {
     assertThat(new UnparsedRequest("HEAD /v1/a HTTP/1.1\r\n\r\n").answer(OVERLOADED).utf8String())
         .endsWith("\r\n\r\n");
