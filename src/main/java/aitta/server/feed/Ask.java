@@ -7,10 +7,12 @@ import aitta.server.peer.RangeMessage.FetchChanges;
 /** Question to the owner of a range. Equal to none but itself. */
 final class Ask {
   /**
-   * Most changes in an answer; fewer before the first one, of which there is one for each range.
+   * Maximum number of changes in a response. A cursor can only point between two responses, so this
+   * must not exceed the number of changes between two cursors.
    */
-  private static final int MAX_CHANGES = 256;
+  private static final int MAX_CHANGES = Reader.CURSOR_CHANGES;
 
+  /** The same while a feed opens, when it requests all of its ranges. */
   private static final int FEW_CHANGES = 16;
   private static final byte[] ANY = new byte[0];
 

@@ -22,6 +22,12 @@ final class Reader {
   /** Time between two cursors. */
   static final long CURSOR_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /**
+   * Maximum number of changes between two cursors. A backlog is sent much faster than a client may
+   * process it, so cursors by time alone would give a slow client no point to resume from.
+   */
+  static final int CURSOR_CHANGES = 100;
+
   /** Questions at once before the first answer, when little is asked for. */
   private static final int AT_ONCE_TO_OPEN = 32;
 
@@ -49,6 +55,7 @@ final class Reader {
   private Failure failure;
   private boolean hasMoved; // since the last cursor
   private boolean needsCursor = true; // before the next change
+  private int changesSinceCursor;
   private long cursorNanos;
   private long changedNanos; // when it was opened, or a change was told
 
@@ -195,10 +202,11 @@ final class Reader {
    * @param shared course of a range that it shares
    */
   void tell(Changed change, long nowNanos, IntFunction<Course> shared) {
-    if (needsCursor) {
+    if (needsCursor || changesSinceCursor >= CURSOR_CHANGES) {
       mark(nowNanos, shared);
     }
     lines.add(new Feed.Change(change));
+    changesSinceCursor++;
     bytes += change.entry().bytes();
     memory.hold(change.entry().bytes());
     changedNanos = nowNanos;
@@ -272,6 +280,7 @@ final class Reader {
     }
     lines.add(new Feed.Mark(new FeedCursor(request.strong(), request.part(), places)));
     cursorNanos = nowNanos;
+    changesSinceCursor = 0;
     needsCursor = false;
     hasMoved = false;
   }

@@ -164,6 +164,22 @@ class FollowedBucketTest {
     assertThat(client.told).as("nothing twice").isEqualTo(30);
   }
 
+  /** The clock stands still, and the client fails after 150 lines of each connection. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, RANGES})
+  void clientThatKeepsFailingWorksThroughABacklog(int rangesWithKeys) {
+    for (int i = 0; i < 600; i++) {
+      write(i % rangesWithKeys, "k" + i);
+    }
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ZERO);
+    for (int connection = 0; connection < 40; connection++) {
+      settle();
+      client.take(150);
+    }
+    assertThat(client.known).hasSize(600);
+  }
+
   /** A client that has read a part of a range at the first owner. */
   private Client behind() {
     for (int i = 0; i < 3000; i++) {
