@@ -209,7 +209,7 @@ final class NodeParts {
             owners, this::mayVote, range -> RangeSteward.compareNow(shared(null), range)),
         new ReplicaSetup.Published(
             local.statistics(), local.peerPositions(), rowCache, new ChangeSignals()),
-        new LogStarts(random.nextLong()));
+        new LogStarts(node.id, random.nextLong()));
   }
 
   /** Starts the replicas of ranges that this node owns, and of those with tables on its disk. */
@@ -274,7 +274,8 @@ final class NodeParts {
 
   private LogStarts starts() {
     long process = 31 * cluster.seed() + node.id.hashCode();
-    return new LogStarts(new SplittableRandom(process).nextLong() + cluster.timeline().now());
+    return new LogStarts(
+        node.id, new SplittableRandom(process).nextLong() + cluster.timeline().now());
   }
 
   RangeLogs logs() {

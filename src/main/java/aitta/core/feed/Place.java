@@ -1,5 +1,9 @@
 package aitta.core.feed;
 
+import aitta.core.codec.Hashes;
+import aitta.core.model.NodeId;
+import java.nio.charset.StandardCharsets;
+
 /**
  * Where a reader is in the changes of one range: it has been told all that are numbered below
  * {@code number}. Only owners make places, and know what one of another owner means here.
@@ -18,6 +22,9 @@ package aitta.core.feed;
 public record Place(long start, long number, long began, long provisional) {
   private static final int POSITION_BITS = 20;
 
+  /** Bits of a start id below the hash of the node's name. */
+  private static final int RANDOM_BITS = 40;
+
   /** Before everything there is: who goes on from here is told of each key once. */
   public static final Place BEGINNING = new Place(0, 0);
 
@@ -30,6 +37,23 @@ public record Place(long start, long number, long began, long provisional) {
 
   public Place(long start, long number, long began) {
     this(start, number, began, 0);
+  }
+
+  /**
+   * Returns a start id from which {@link #isFrom} recognizes the node. The ids that follow it have
+   * the same property.
+   */
+  public static long startOf(NodeId node, long random) {
+    return (hashOf(node) << RANDOM_BITS) + 1 + Math.floorMod(random, 1L << (RANDOM_BITS - 1));
+  }
+
+  /** Whether this node issued the position, judged by a 24-bit hash of its name. */
+  public boolean isFrom(NodeId node) {
+    return start != 0 && start >>> RANDOM_BITS == hashOf(node);
+  }
+
+  private static long hashOf(NodeId node) {
+    return Hashes.crc32c(node.value().getBytes(StandardCharsets.US_ASCII)) & 0xFFFFFFL;
   }
 
   /** Number at which the owner had nothing that is newer than what the reader was told. */

@@ -14,6 +14,7 @@ final class Ask {
 
   /** The same while a feed opens, when it requests all of its ranges. */
   private static final int FEW_CHANGES = 16;
+
   private static final byte[] ANY = new byte[0];
 
   /** Size of a change without its value, and of a large answer with values. */

@@ -8,53 +8,65 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Way through the changes of one range: how far it has got, and which owner it asks. Goes on at an
- * owner while that answers, since another one repeats some. For one thread.
+ * Progress through the changes of one range: the position, and the owner that is read. A course
+ * belongs to one reader, or is shared by readers that have caught up. Used by one thread.
  */
 final class Course {
-  /** Why it cannot go on. */
+  /** Why a course cannot continue. */
   enum Trouble {
-    NONE,
-    /** No owner answers now. */
+    /** No owner responds. */
     SILENCE,
-    /** Its owners have forgotten what the reader has missed. */
-    FORGOTTEN
+    /** The owners cannot continue from the position without missing a change. */
+    EXPIRED
   }
 
   private final int range;
   private final Reader reader;
-  private final Set<NodeId> tried =
-      new HashSet<>(); // owners that have refused since the last answer
-  private final Set<NodeId> strangers = new HashSet<>(); // have not given its provisional place
-  private final List<Course> followers = new ArrayList<>();
+  private final Set<NodeId> tried = new HashSet<>(); // owners that failed since the last response
   private Place at;
-  private NodeId owner; // the one that is asked, or was last; null at first
+  private NodeId owner; // that received the last request; null at first
+  private int sharers;
   private boolean isKnown;
-  private boolean isPlaced; // whether the owner has told where the reader goes on there
-  private boolean isForgotten;
-  private Ask asked; // null if no question is open
-  private boolean isPending; // whether to ask again after the answer
-  private long failingNanos; // since when no owner has answered; 0 if one has
-  private boolean isResting; // until it asks all of them again
-  private int misses; // times in a row that it was at the end, but not where the others are
+  private boolean isPlaced; // whether the position is one of that owner
+  private boolean isExpired;
+  private Ask asked; // null if no request is open
+  private boolean isPending; // whether to send another request after the response
+  private long failingNanos; // since when no owner has responded; 0 if one has
+  private boolean isResting; // until it tries all owners again
 
   /**
-   * @param reader the only one; null for the course of all readers that have caught up
-   * @param owner that gave the place; null if unknown
+   * @param reader null for a shared course
    */
-  Course(int range, Reader reader, Place at, NodeId owner) {
+  Course(int range, Reader reader, Place at) {
     this.range = range;
     this.reader = reader;
     this.at = at;
-    this.owner = owner;
+  }
+
+  /**
+   * Returns a course that continues where this one is, at the same owner.
+   *
+   * @param next its reader; null for a shared course
+   */
+  Course copyFor(Reader next) {
+    Course copy = new Course(range, next, at);
+    copy.owner = owner;
+    copy.isKnown = true;
+    copy.isPlaced = isPlaced;
+    return copy;
   }
 
   int range() {
     return range;
   }
 
+  /** Returns the only reader; null for a shared course. */
   Reader reader() {
     return reader;
+  }
+
+  boolean isShared() {
+    return reader == null;
   }
 
   Place at() {
@@ -65,74 +77,73 @@ final class Course {
     return owner;
   }
 
-  /** Whether an owner has answered, so that its place is one. */
+  /** Whether an owner has accepted the position. */
   boolean isKnown() {
     return isKnown;
   }
 
-  /** Courses of single readers that wait for this one to be at an owner's place that they know. */
-  List<Course> followers() {
-    return followers;
+  void addSharer() {
+    sharers++;
+  }
+
+  /** Returns whether that was the last reader of this shared course. */
+  boolean removeSharer() {
+    return --sharers == 0;
   }
 
   /**
-   * Chooses the owner to ask.
+   * Chooses the owner for the next request.
    *
-   * @param candidates owners in reach, the best first
-   * @param preferred to be asked before the present one, once it has reached the end there; null
-   *     for none
-   * @return null if all have refused
+   * @param candidates reachable owners, the best first
+   * @param isSticky whether to prefer the owner that issued the position. In an eventual bucket any
+   *     other owner repeats changes
+   * @return null if all have failed
    */
-  NodeId choose(List<NodeId> candidates, NodeId preferred) {
+  NodeId choose(List<NodeId> candidates, boolean isSticky) {
     List<NodeId> left = new ArrayList<>(candidates);
     left.removeAll(tried);
-    if (!strangers.containsAll(left)) {
-      left.removeAll(strangers);
-    }
-    if (left.contains(preferred) && !at.isProvisional()) {
-      return preferred;
-    }
-    return left.contains(owner) ? owner : left.stream().findFirst().orElse(null);
+    return left.stream()
+        .filter(node -> isSticky && at.isFrom(node))
+        .findFirst()
+        .orElse(left.isEmpty() ? null : left.get(0));
+  }
+
+  /** Leaves out an owner until the next response, or until all others have failed. */
+  void skip(NodeId node) {
+    tried.add(node);
   }
 
   /**
-   * Passes over an answer by which it would go back, once for each owner: another one may have
-   * given its place. Else a client that comes back to one node after the other might never get to
-   * the end.
-   *
-   * @return false if it has to take the answer
-   */
-  boolean passesOver(Place next) {
-    boolean passes = at.isProvisional() && turnsTo(next) && strangers.add(owner);
-    isKnown |= passes;
-    return passes;
-  }
-
-  /**
-   * Whether this owner has to be asked first where the reader goes on there. So a cursor can be
-   * told before what the owner tells.
+   * Whether this owner must translate the position before it is asked for changes, so that the
+   * reader gets a cursor of that owner first.
    */
   boolean isNewTo(NodeId node) {
     return at.start() != 0 && !(isPlaced && node.equals(owner));
   }
 
-  void asks(Ask question) {
-    asked = question;
-    isPlaced &= question.owner().equals(owner);
-    owner = question.owner();
+  void asks(Ask request) {
+    asked = request;
+    isPlaced &= request.owner().equals(owner);
+    owner = request.owner();
     isPending = false;
   }
 
-  /** Whether this is the open question; others are answered too late. */
-  boolean awaits(Ask question) {
-    return asked == question;
+  /** Whether this is the open request. Responses to other requests are too late. */
+  boolean awaits(Ask request) {
+    return asked == request;
   }
 
   boolean isAsked() {
     return asked != null;
   }
 
-  /** Has it ask again after the answer. */
+  /** Ignores the response to the open request. */
+  void abandon() {
+    asked = null;
+    isPending = false;
+  }
+
+  /** Schedules another request for when the response arrives. */
   void again() {
     isPending = true;
   }
@@ -141,58 +152,56 @@ final class Course {
     return isPending;
   }
 
-  /** Whether an answer goes on at another start of a log than the last one. */
+  /** Whether a response continues under another start of a log than the last one. */
   boolean turnsTo(Place next) {
     return at.start() != 0 && at.start() != next.start();
   }
 
-  /** Records that the owner does not go on where it was, but has to be asked where. */
+  /** Records that the owner has restarted, and must translate the position first. */
   void turned() {
     asked = null;
     isPlaced = false;
   }
 
-  /** Moves to where an owner has told everything. */
+  /** Moves to the position of a response. */
   void moved(Place next) {
     at = next;
     asked = null;
     isKnown = true;
     isPlaced = true;
-    isForgotten = false;
+    isExpired = false;
     failingNanos = 0;
     isResting = false;
     tried.clear();
-    strangers.clear();
   }
 
-  /** Counts how often in a row it has not met the course of all at the end of the range. */
-  int missed() {
-    return ++misses;
-  }
-
-  /** Records that the owner that was asked does not answer for the range. */
-  void refused(boolean forgotten) {
+  /**
+   * Records that the last request has failed.
+   *
+   * @param expired whether the owner has rejected the position
+   */
+  void refused(boolean expired) {
     asked = null;
-    isForgotten |= forgotten;
+    isExpired |= expired;
     tried.add(owner);
   }
 
-  /** Records that all owners have refused. They are asked again later. */
+  /** Records that all owners have failed. They are tried again later. */
   Trouble failed(long nowNanos) {
     tried.clear();
     isResting = true;
     failingNanos = failingNanos == 0 ? nowNanos : failingNanos;
-    return isForgotten ? Trouble.FORGOTTEN : Trouble.SILENCE;
+    return isExpired ? Trouble.EXPIRED : Trouble.SILENCE;
   }
 
-  /** Has it ask again after a pause; returns false if it does already. */
+  /** Ends the pause after a failure; returns false if there is none. */
   boolean wake() {
     boolean hasRested = isResting;
     isResting = false;
     return hasRested;
   }
 
-  /** Time for which no owner has answered. */
+  /** Returns the time for which no owner has responded. */
   long failingNanos(long nowNanos) {
     return failingNanos == 0 ? 0 : nowNanos - failingNanos;
   }

@@ -13,7 +13,9 @@ import java.util.function.Supplier;
 /**
  * What the feeds of a node have in common. Safe for use by many threads.
  *
- * @param owners owners of a range that can be reached, the best to read from first
+ * @param eventualOwners reachable owners of a range, the best one to read eventual buckets from
+ *     first
+ * @param strongOwners all reachable owners of a range, the preferred leader first
  * @param epochs epoch of a range's replica set
  * @param nodes all nodes that can be reached, this one included
  * @param strong whether a bucket is strong
@@ -24,7 +26,8 @@ import java.util.function.Supplier;
  */
 public record FeedSetup(
     SharedContext shared,
-    IntFunction<List<NodeId>> owners,
+    IntFunction<List<NodeId>> eventualOwners,
+    IntFunction<List<NodeId>> strongOwners,
     IntUnaryOperator epochs,
     Supplier<Set<NodeId>> nodes,
     Predicate<String> strong,

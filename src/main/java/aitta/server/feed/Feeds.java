@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -58,6 +59,9 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
 
   /** Time for an owner to answer; then another one is asked. */
   private static final int PATIENCE_MILLIS = 2_000;
+
+  /** The same while a feed opens, so that another owner can still respond within the timeout. */
+  private static final int OPENING_MILLIS = 1_000;
 
   /** Time for a node to say that it is there; then the owners in its place are asked. */
   private static final int SILENCE_MILLIS = 3_000;
@@ -132,7 +136,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     Name name = new Name(request.bucket(), request.strong(), request.values());
     Followed followed = buckets.get(name);
     if (followed == null) {
-      followed = new Followed(name, new FollowedBucket(setup.owners(), name.values()));
+      followed = new Followed(name, new FollowedBucket(owners(name), name.strong(), name.values()));
       buckets.put(name, followed);
       followedHaveChanged();
     }
@@ -145,6 +149,10 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     timers.startSingleTimer(client, new Due(client), request.timeout());
     followed.bucket().open(client.reader, now());
     return follow(followed);
+  }
+
+  private IntFunction<List<NodeId>> owners(Name name) {
+    return name.strong() ? setup.strongOwners() : setup.eventualOwners();
   }
 
   private Behavior<Command> onTake(Take message) {
@@ -196,7 +204,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
       Reader.Failure failure = client.reader.failure();
       end(
           client,
-          failure.trouble() == Course.Trouble.FORGOTTEN
+          failure.trouble() == Course.Trouble.EXPIRED
               ? FeedOutcome.Expired.INSTANCE
               : new FeedOutcome.Incomplete("no owner of range " + failure.range() + " answers"));
       return;
@@ -262,12 +270,20 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
       if (message.reply() instanceof OwnerMessage.ReplicaSetIs newer) {
         setup.shared().owners().learn(newer.replicaSet());
       }
-      boolean isForgotten =
-          message.reply() instanceof PeerMessage.Refused refused
-              && refused.reason() == PeerMessage.Reason.FORGOTTEN;
-      bucket.refused(message.ask(), isForgotten, now());
+      bucket.refused(message.ask(), failureOf(message.reply()), now());
     }
     return follow(message.followed());
+  }
+
+  private static FollowedBucket.Failure failureOf(PeerMessage.Reply reply) {
+    if (reply == null) {
+      return FollowedBucket.Failure.TIMEOUT;
+    }
+    PeerMessage.Reason reason =
+        reply instanceof PeerMessage.Refused refused ? refused.reason() : null;
+    return reason == PeerMessage.Reason.FORGOTTEN
+        ? FollowedBucket.Failure.FORGOTTEN
+        : FollowedBucket.Failure.UNAVAILABLE;
   }
 
   /** Does what a bucket has decided. */
@@ -294,7 +310,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
         .request(
             ask.owner(),
             id -> ask.message(id, epoch, name.bucket(), name.strong(), latest, name.values()),
-            PATIENCE_MILLIS)
+            ask.course().isKnown() ? PATIENCE_MILLIS : OPENING_MILLIS)
         .thenAccept(reply -> self.tell(new Replied(followed, ask, reply)));
   }
 
@@ -362,10 +378,14 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
 
   private Behavior<Command> onLook() {
     watch();
-    Map<Integer, List<NodeId>> owners = new HashMap<>();
-    each(
-        bucket ->
-            bucket.look(range -> owners.computeIfAbsent(range, setup.owners()::apply), now()));
+    Map<Integer, List<NodeId>> strong = new HashMap<>();
+    Map<Integer, List<NodeId>> eventual = new HashMap<>();
+    for (Followed followed : List.copyOf(buckets.values())) {
+      Map<Integer, List<NodeId>> known = followed.name().strong() ? strong : eventual;
+      IntFunction<List<NodeId>> owners = owners(followed.name());
+      followed.bucket().look(range -> known.computeIfAbsent(range, owners::apply), now());
+      follow(followed);
+    }
     if (memory.hasRoomAgain()) {
       each(bucket -> bucket.goOn(now()));
     }

@@ -16,23 +16,34 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Changes of one bucket for all who follow it at this node: whom to ask for what, and who is told.
- * Knows no actor and no clock. For one thread.
+ * Decides, for all readers of one bucket at this node, which owners to request changes from and
+ * which readers receive them. It uses no actor and no clock, and runs on one thread.
  *
- * <p>A reader begins with courses of its own, one for each range. Where one of them is at the end
- * of the range, the reader shares the course of all who are there: what changes from then on is
- * read once, and told to those whose prefix fits. One whose client is too slow for that gets
- * courses of its own again, from there on.
+ * <p>A reader begins with its own {@link Course} for each range. When a course reaches the end of
+ * its range, the reader joins a shared course that reads the same owner, so that each later change
+ * is fetched once for all of them. A reader whose client is too slow gets its own courses back.
+ *
+ * <p>In an eventual bucket each owner has its own numbering, so a course stays with its owner and
+ * waits for that owner's signals. In a strong bucket only the leader responds, and it may change at
+ * any time. A course therefore tries the owners in their order, and a signal of any node counts.
  */
 final class FollowedBucket {
-  /** Times that a reader at the end asks again at once to meet the others there. */
-  private static final int MAX_MISSES = 8;
+  /** How a request for changes has failed. */
+  enum Failure {
+    /** The owner has not responded in time. */
+    TIMEOUT,
+    /** The owner cannot serve the range now. */
+    UNAVAILABLE,
+    /** The owner has forgotten deletes after the position. Another owner may still have them. */
+    FORGOTTEN
+  }
 
   private final IntFunction<List<NodeId>> owners;
+  private final boolean strong;
   private final boolean values;
   private final Set<Reader> readers = new HashSet<>();
   private final Prefixes prefixes = new Prefixes();
-  private final Map<Integer, Course> shared = new HashMap<>(); // by range
+  private final Map<Integer, List<Course>> shared = new HashMap<>(); // by range
   private final Set<Course> failing = new LinkedHashSet<>(); // no owner answers for them
   private List<Ask> asks = new ArrayList<>();
   private Set<Reader> woken = new LinkedHashSet<>();
@@ -41,8 +52,9 @@ final class FollowedBucket {
    * @param owners owners of a range that can be reached, the best first
    * @param values whether its readers want values
    */
-  FollowedBucket(IntFunction<List<NodeId>> owners, boolean values) {
+  FollowedBucket(IntFunction<List<NodeId>> owners, boolean strong, boolean values) {
     this.owners = owners;
+    this.strong = strong;
     this.values = values;
   }
 
@@ -55,14 +67,12 @@ final class FollowedBucket {
     for (int i = 0; i < reader.request().ranges().size(); i++) {
       int range = reader.request().ranges().get(i);
       Place place = reader.request().places().get(i);
-      Course all = shared.get(range);
-      if (!reader.waits() || !place.equals(Place.NOW)) {
-        reader.awaitsFirstAnswer();
-        reader.read(new Course(range, reader, place, null));
-      } else if (all == null) {
-        reader.awaitsFirstAnswer();
-        ask(share(new Course(range, null, place, null)), nowNanos);
-      } else if (!all.isKnown()) {
+      if (reader.waits() && place.equals(Place.NOW)) {
+        joinAny(reader, range, nowNanos);
+      } else {
+        reader.read(new Course(range, reader, place));
+      }
+      if (!reader.course(range).isKnown()) {
         reader.awaitsFirstAnswer();
       }
     }
@@ -70,9 +80,17 @@ final class FollowedBucket {
     woken.add(reader);
   }
 
+  private void joinAny(Reader reader, int range, long nowNanos) {
+    if (sharedIn(range).isEmpty()) {
+      ask(share(new Course(range, null, Place.NOW)), nowNanos);
+    }
+    reader.share(sharedIn(range).get(0));
+  }
+
   void close(Reader reader) {
     readers.remove(reader);
     prefixes.remove(reader);
+    reader.shared().forEach(this::leave);
     reader.close();
     failing.removeIf(course -> course.reader() == reader);
   }
@@ -94,21 +112,19 @@ final class FollowedBucket {
     if (course.reader() != null) {
       course.reader().isAnswered(ask);
     }
-    boolean isFirst = !course.isKnown();
-    if (course.passesOver(answer.at())) {
-      if (isFirst) {
-        hasFirstAnswer(course.reader()); // its feed opens, though another owner may be slow
-      }
+    if (turns(course, answer) && !answer.changes().isEmpty()) {
       course.turned();
       retry(course, nowNanos);
-    } else if (course.turnsTo(answer.at()) && !answer.changes().isEmpty()) {
-      course.turned();
-      retry(course, nowNanos);
-    } else if (course.reader() == null) {
+    } else if (course.isShared()) {
       answeredToAll(course, answer, nowNanos);
     } else if (readers.contains(course.reader())) {
       answeredToOne(course, answer, nowNanos);
     }
+  }
+
+  /** Whether a response comes from another numbering, which may have older states of some keys. */
+  private boolean turns(Course course, Changes answer) {
+    return !strong && course.turnsTo(answer.at());
   }
 
   private void answeredToOne(Course course, Changes answer, long nowNanos) {
@@ -116,16 +132,14 @@ final class FollowedBucket {
     if (!course.isKnown()) {
       reader.hasFirstAnswer();
     }
-    if (course.turnsTo(answer.at())) {
+    if (turns(course, answer)) {
       reader.turned();
     }
-    answer.changes().forEach(change -> reader.tell(change, nowNanos, shared::get));
+    answer.changes().forEach(change -> reader.tell(change, nowNanos));
     // A first read is over at the end of the range.
     Place at = answer.at();
     course.moved(answer.more() ? at : new Place(at.start(), at.number()));
-    if (reader.joins(course, shared.get(course.range()))) {
-      reader.share(course, shared.get(course.range()).at());
-    } else if (answer.more()) {
+    if (answer.more()) {
       reader.moved();
       reader.again(course);
     } else {
@@ -137,23 +151,50 @@ final class FollowedBucket {
 
   private void atEnd(Course mine, long nowNanos) {
     Reader reader = mine.reader();
-    Course all = shared.get(mine.range());
+    Course all =
+        sharedIn(mine.range()).stream()
+            .filter(course -> course.at().start() == mine.at().start())
+            .findFirst()
+            .orElse(null);
     if (!reader.waits()) {
       reader.finished();
     } else if (all == null) {
-      all = share(new Course(mine.range(), null, mine.at(), mine.owner()));
-      all.moved(mine.at());
-      reader.share(mine, all.at());
-      again(all, nowNanos); // nobody has told of changes while there was no such course
+      all = share(mine.copyFor(null));
+      reader.share(all);
+      ask(all, nowNanos); // signals were ignored while there was no such course
+    } else if (all.at().number() <= mine.at().number()) {
+      reader.share(all);
     } else {
-      all.followers().add(mine); // both are asked again, of the same owner
-      again(all, nowNanos);
+      reader.moved();
+      reader.again(mine); // a later response to the shared course has overtaken this one
     }
   }
 
+  private List<Course> sharedIn(int range) {
+    return shared.getOrDefault(range, List.of());
+  }
+
+  private List<Course> allShared() {
+    return shared.values().stream().flatMap(List::stream).toList();
+  }
+
   private Course share(Course all) {
-    shared.put(all.range(), all);
+    shared.computeIfAbsent(all.range(), range -> new ArrayList<>()).add(all);
     return all;
+  }
+
+  private void leave(Course all) {
+    if (all.removeSharer()) {
+      drop(all);
+    }
+  }
+
+  private void drop(Course course) {
+    course.abandon();
+    failing.remove(course);
+    if (course.isShared()) {
+      shared.get(course.range()).remove(course);
+    }
   }
 
   private void answeredToAll(Course course, Changes answer, long nowNanos) {
@@ -164,8 +205,8 @@ final class FollowedBucket {
       prefixes.each(
           change.key().name(),
           reader -> {
-            if (reader.shares(range) && !reader.knows(range, answer.at())) {
-              reader.tell(change, nowNanos, shared::get);
+            if (reader.shares(course) && !reader.knows(range, answer.at())) {
+              reader.tell(change, nowNanos);
               woken.add(reader);
               if (reader.isFull()) {
                 full.add(reader);
@@ -173,21 +214,16 @@ final class FollowedBucket {
             }
           });
     }
-    boolean isPending = course.isPending() || answer.more();
-    if (course.turnsTo(answer.at())) {
-      readers.stream().filter(reader -> reader.shares(range)).forEach(Reader::turned);
+
+    if (turns(course, answer)) {
+      readers.stream().filter(reader -> reader.shares(course)).forEach(Reader::turned);
     }
     course.moved(answer.at());
     if (isFirst) {
-      readers.stream().filter(reader -> reader.shares(range)).forEach(this::hasFirstAnswer);
+      readers.stream().filter(reader -> reader.shares(course)).forEach(this::hasFirstAnswer);
     }
     full.forEach(this::fallBehind);
-    List<Course> followers = List.copyOf(course.followers());
-    course.followers().clear();
-    for (Course mine : followers) {
-      follow(mine, course, nowNanos);
-    }
-    if (isPending) {
+    if ((course.isPending() || answer.more()) && sharedIn(range).contains(course)) {
       ask(course, nowNanos);
     }
   }
@@ -197,48 +233,31 @@ final class FollowedBucket {
     woken.add(reader);
   }
 
-  private void follow(Course mine, Course all, long nowNanos) {
-    Reader reader = mine.reader();
-    if (!readers.contains(reader)) {
-      return;
-    }
-    if (reader.joins(mine, all)) {
-      reader.share(mine, all.at());
-      woken.add(reader);
-    } else if (mine.missed() > MAX_MISSES) {
-      mine.failed(nowNanos);
-      failing.add(mine);
-    } else {
-      reader.again(mine);
-      askFor(reader, nowNanos);
-    }
-  }
-
-  /** Lets a reader go on by itself from where it is. */
+  /** Gives a reader its own courses, from where it is. */
   private void fallBehind(Reader reader) {
-    for (int range : reader.request().ranges()) {
-      Course all = shared.get(range);
-      if (reader.shares(range) && all.isKnown()) {
-        Course mine = new Course(range, reader, all.at(), all.owner());
-        mine.moved(all.at());
-        reader.read(mine);
+    for (Course all : reader.shared()) {
+      if (all.isKnown()) {
+        reader.read(all.copyFor(reader));
+        leave(all);
       }
     }
   }
 
-  /**
-   * Records that an owner has not answered, or has refused.
-   *
-   * @param isForgotten whether it has forgotten what the reader has missed
-   */
-  void refused(Ask ask, boolean isForgotten, long nowNanos) {
+  void refused(Ask ask, Failure failure, long nowNanos) {
     Course course = ask.course();
     if (!course.awaits(ask)) {
       return;
     }
-    course.refused(isForgotten);
-    if (course.reader() != null) {
-      course.reader().isAnswered(ask);
+    course.refused(failure == Failure.FORGOTTEN);
+    Reader reader = course.reader();
+    if (reader != null) {
+      reader.isAnswered(ask);
+    }
+    if (reader != null && failure == Failure.TIMEOUT) {
+      // The feed would not open in time if each of its ranges waited for the same node.
+      reader.own().values().stream()
+          .filter(other -> !other.isKnown())
+          .forEach(other -> other.skip(ask.owner()));
     }
     retry(course, nowNanos);
   }
@@ -254,24 +273,30 @@ final class FollowedBucket {
   }
 
   /**
-   * Records that something may have changed at an owner.
+   * Records that something may have changed at a node.
    *
    * @param ranges null for all
    */
-  void changed(NodeId owner, BitSet ranges, long nowNanos) {
-    for (Course all : shared.values()) {
-      if (owner.equals(all.owner()) && (ranges == null || ranges.get(all.range()))) {
+  void changed(NodeId node, BitSet ranges, long nowNanos) {
+    List<Course> courses =
+        ranges == null
+            ? allShared()
+            : ranges.stream().mapToObj(this::sharedIn).flatMap(List::stream).toList();
+    for (Course all : courses) {
+      if (strong || node.equals(all.owner())) {
         again(all, nowNanos);
       }
     }
   }
 
-  /** Records that a node tells nothing any more: others are asked in its place. */
-  void gone(NodeId owner, long nowNanos) {
-    for (Course all : List.copyOf(shared.values())) {
-      if (owner.equals(all.owner())) {
+  /** Records that a node has stopped sending signals. Its courses fail over to other owners. */
+  void gone(NodeId node, long nowNanos) {
+    for (Course all : allShared()) {
+      if (node.equals(all.owner())) {
         all.refused(false);
         ask(all, nowNanos);
+      } else if (strong) {
+        again(all, nowNanos); // the owner that responded last may have lost its majority
       }
     }
   }
@@ -283,7 +308,7 @@ final class FollowedBucket {
    * @param now owners that can be reached, of each range
    */
   void look(IntFunction<List<NodeId>> now, long nowNanos) {
-    for (Course all : List.copyOf(shared.values())) {
+    for (Course all : allShared()) {
       if (!failing.contains(all) && !now.apply(all.range()).contains(all.owner())) {
         all.refused(false);
         ask(all, nowNanos);
@@ -310,7 +335,7 @@ final class FollowedBucket {
   void endAfter(long limitNanos, long nowNanos) {
     for (Course course : List.copyOf(failing)) {
       if (course.failingNanos(nowNanos) >= limitNanos) {
-        end(course, Course.Trouble.SILENCE, nowNanos);
+        end(course, Course.Trouble.SILENCE);
       }
     }
   }
@@ -334,15 +359,15 @@ final class FollowedBucket {
   /** Range of which no owner has answered a reader yet; -1 for none. */
   int unanswered(Reader reader) {
     return reader.request().ranges().stream()
-        .filter(range -> !reader.own().getOrDefault(range, shared.get(range)).isKnown())
+        .filter(range -> !reader.course(range).isKnown())
         .findFirst()
         .orElse(-1);
   }
 
   /** Takes what there is for a reader; null if there is nothing now. */
   Feed.News take(Reader reader, long nowNanos) {
-    boolean isTroubled = failing.stream().anyMatch(course -> reader.shares(course.range()));
-    Feed.News news = reader.take(nowNanos, shared::get, isTroubled);
+    boolean isTroubled = failing.stream().anyMatch(reader::shares);
+    Feed.News news = reader.take(nowNanos, isTroubled);
     if (news != null) {
       askFor(reader, nowNanos);
     }
@@ -365,17 +390,16 @@ final class FollowedBucket {
 
   private void ask(Course course, long nowNanos) {
     Reader reader = course.reader();
-    Course all = reader == null ? null : shared.get(course.range());
-    NodeId owner = course.choose(owners.apply(course.range()), all == null ? null : all.owner());
+    NodeId owner = course.choose(owners.apply(course.range()), !strong);
     if (owner == null) {
       Course.Trouble trouble = course.failed(nowNanos);
       failing.add(course);
-      if (trouble == Course.Trouble.FORGOTTEN) {
-        end(course, trouble, nowNanos);
+      if (trouble == Course.Trouble.EXPIRED) {
+        end(course, trouble);
       }
       return;
     }
-    boolean isTrial = course.isNewTo(owner) || values && !course.isKnown();
+    boolean isTrial = !strong && course.isNewTo(owner) || values && !course.isKnown();
     Ask ask = new Ask(course, owner, isTrial);
     course.asks(ask);
     asks.add(ask);
@@ -384,20 +408,13 @@ final class FollowedBucket {
     }
   }
 
-  private void end(Course course, Course.Trouble trouble, long nowNanos) {
-    Collection<Reader> ended = course.reader() == null ? readers : List.of(course.reader());
-    for (Reader reader : ended) {
-      if (course.reader() == reader || reader.shares(course.range())) {
+  private void end(Course course, Course.Trouble trouble) {
+    for (Reader reader : course.isShared() ? readers : List.of(course.reader())) {
+      if (reader.course(course.range()) == course) {
         reader.fail(trouble, course.range());
         woken.add(reader);
       }
     }
-    failing.remove(course);
-    if (course.reader() == null) {
-      shared.remove(course.range());
-      course.followers().stream()
-          .filter(mine -> readers.contains(mine.reader()))
-          .forEach(mine -> atEnd(mine, nowNanos));
-    }
+    drop(course);
   }
 }

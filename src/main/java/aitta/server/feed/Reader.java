@@ -5,14 +5,12 @@ import aitta.core.feed.Place;
 import aitta.server.peer.RangeMessage.Changed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 
 /** Client that follows a bucket, and what it is still to be told. For one thread. */
 final class Reader {
@@ -43,8 +41,9 @@ final class Reader {
 
   private final FeedRequest request;
   private final HeldBytes memory;
-  private final BitSet ranges = new BitSet();
+
   private final Map<Integer, Course> own = new HashMap<>(); // of ranges that only it reads
+  private final Map<Integer, Course> shared = new HashMap<>(); // of the other ranges
   private final Map<Integer, Place> ahead = new HashMap<>(); // of the course that it shares
   private final Deque<Course> queue = new ArrayDeque<>(); // those to be asked for
   private List<Feed.Line> lines = new ArrayList<>();
@@ -62,7 +61,6 @@ final class Reader {
   Reader(FeedRequest request, HeldBytes memory) {
     this.request = request;
     this.memory = memory;
-    request.ranges().forEach(ranges::set);
   }
 
   FeedRequest request() {
@@ -78,39 +76,38 @@ final class Reader {
     return own;
   }
 
-  /** Whether it is told of a range by the course that all share. */
-  boolean shares(int range) {
-    return ranges.get(range) && !own.containsKey(range);
+  /** Returns the reader's own or shared course of one of its ranges. */
+  Course course(int range) {
+    return own.getOrDefault(range, shared.get(range));
+  }
+
+  /** Returns the courses that it shares with other readers. */
+  List<Course> shared() {
+    return List.copyOf(shared.values());
+  }
+
+  boolean shares(Course course) {
+    return shared.get(course.range()) == course;
   }
 
   // Its ranges
 
   /** Reads a range by itself from now on. */
   void read(Course course) {
+    shared.remove(course.range());
+    ahead.remove(course.range());
     own.put(course.range(), course);
     queue.add(course);
   }
 
-  /**
-   * Whether it was told all that was told to those who share the course of a range.
-   *
-   * @param shared null if there is none
-   */
-  boolean joins(Course mine, Course shared) {
-    return waits()
-        && shared != null
-        && shared.isKnown()
-        && !mine.at().isProvisional()
-        && shared.at().start() == mine.at().start()
-        && shared.at().number() <= mine.at().number();
-  }
-
-  /** Shares the course of a range from now on, at which it is, or further. */
-  void share(Course mine, Place shared) {
-    own.remove(mine.range());
-    if (mine.at().number() > shared.number()) {
-      ahead.put(mine.range(), mine.at());
+  /** Follows a shared course from now on. The reader's own course must not be behind it. */
+  void share(Course course) {
+    Course mine = own.remove(course.range());
+    if (mine != null && mine.at().number() > course.at().number()) {
+      ahead.put(course.range(), mine.at());
     }
+    shared.put(course.range(), course);
+    course.addSharer();
   }
 
   /** Whether it was told everything up to a place of the course that it shares. */
@@ -196,14 +193,10 @@ final class Reader {
 
   // What it is told
 
-  /**
-   * Tells a change.
-   *
-   * @param shared course of a range that it shares
-   */
-  void tell(Changed change, long nowNanos, IntFunction<Course> shared) {
+  /** Adds a change to the lines for the client. */
+  void tell(Changed change, long nowNanos) {
     if (needsCursor || changesSinceCursor >= CURSOR_CHANGES) {
-      mark(nowNanos, shared);
+      mark(nowNanos);
     }
     lines.add(new Feed.Change(change));
     changesSinceCursor++;
@@ -241,17 +234,16 @@ final class Reader {
   }
 
   /**
-   * Takes what there is for the client.
+   * Takes the lines for the client.
    *
-   * @param shared course of a range that it shares
-   * @param isTroubled whether one of these cannot go on now, so that nobody knows if this is all
-   * @return null if there is nothing now
+   * @param isTroubled whether a shared course is failing, so that there may be more changes
+   * @return null if there are none
    */
-  Feed.News take(long nowNanos, IntFunction<Course> shared, boolean isTroubled) {
+  Feed.News take(long nowNanos, boolean isTroubled) {
     boolean isLast = isOver(nowNanos, isTroubled);
     boolean isDue = hasMoved && nowNanos - cursorNanos >= CURSOR_NANOS;
     if (isLast || isDue || cursorNanos == 0) {
-      mark(nowNanos, shared);
+      mark(nowNanos);
     }
     if (lines.isEmpty()) {
       return null;
@@ -269,11 +261,10 @@ final class Reader {
     return Math.max(LEAST_NANOS, Math.min(MOST_NANOS, Math.min(untilCursor, untilEnd)));
   }
 
-  private void mark(long nowNanos, IntFunction<Course> shared) {
+  private void mark(long nowNanos) {
     List<Place> places = new ArrayList<>(request.ranges().size());
     for (int range : request.ranges()) {
-      Course mine = own.get(range);
-      places.add((mine == null ? shared.apply(range) : mine).at());
+      places.add(course(range).at());
     }
     if (places.contains(Place.NOW)) {
       return; // for who goes on from there it would be a later time

@@ -15,7 +15,8 @@
  *       A signal that is lost counts as one about everything.
  *   <li>A cursor is behind what was told before it, and before all else.
  *   <li>A reader shares the course of the others in a range only once it was told all that they
- *       were, by the numbers of one owner.
+ *       were, by the numbers of one owner. A reader never changes owners in order to share a
+ *       course.
  *   <li>Silent clients cost nothing but the empty lines that they are sent: each node has one open
  *       question to each other one, however many there are.
  *   <li>What waits for one client is bounded. A slow one reads by itself, and holds up nobody.

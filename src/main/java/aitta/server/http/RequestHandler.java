@@ -171,7 +171,8 @@ final class RequestHandler implements RequestTurns.Heads {
   private HttpResponse leave(ApiCall call, HttpResponse made, long begunNanos) {
     HttpResponse counted = large.counted(call, made);
     int status = counted.status().intValue(); // logs and metrics show the real outcome
-    HttpResponse answer = EventStreams.retryIfTemporary(call, counted).addHeader(call.id().header());
+    HttpResponse answer =
+        EventStreams.retryIfTemporary(call, counted).addHeader(call.id().header());
     HttpHeader trace = call.id().traceHeader();
     answer = trace == null ? answer : answer.addHeader(trace);
     guard.answered(call, status);

@@ -76,9 +76,27 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   /** Tells {@code then} the log's time, once the table has all entries that are decided now. */
   public record Apply(LongConsumer then) implements Command {}
 
-  /** A question for changes of objects, once this node has been confirmed as the leader. */
-  record Follow(RangeMessage.FetchChanges question, Consumer<PeerMessage.Reply> reply)
-      implements Command {}
+  /**
+   * A feed's request for changes.
+   *
+   * @param isConfirmed whether a majority has confirmed this node as the leader since it arrived
+   */
+  record Follow(
+      RangeMessage.FetchChanges fetch,
+      long deadlineNanos,
+      Consumer<PeerMessage.Reply> reply,
+      boolean isConfirmed)
+      implements Command {
+    Follow confirmed() {
+      return new Follow(fetch, deadlineNanos, reply, true);
+    }
+
+    /** Makes the feed try another owner. */
+    void refuse() {
+      String detail = "this node cannot serve range " + fetch.range() + " as its leader now";
+      reply.accept(new PeerMessage.Refused(fetch.id(), PeerMessage.Reason.NOT_CAUGHT_UP, detail));
+    }
+  }
 
   /** Orders of the node. */
   public enum Order implements Command {
@@ -233,6 +251,8 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       log.take(message);
     } else if (message instanceof LogRequest request && isDamaged()) {
       request.answer(new Outcome.QuorumNotMet(1, 0, DAMAGED.formatted(table.range())));
+    } else if (message instanceof Follow follow) {
+      follow.refuse();
     } else if (message == Due.REFUSE) {
       refuse();
     } else if (message instanceof LogRequest || message instanceof Hear) {

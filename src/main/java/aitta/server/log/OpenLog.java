@@ -159,7 +159,7 @@ final class OpenLog {
       applied.await(decided.decided(), clock.millis(), apply.then());
       writes.apply();
     } else if (message instanceof LogReplica.Follow follow) {
-      follow.reply().accept(FollowedObjects.answer(follow.question(), decided));
+      serveFeed(follow);
     } else if (message instanceof LogReplica.Given given) {
       copied.take(given.from(), given.reply());
     } else if (message == LogReplica.Due.COPY) {
@@ -174,6 +174,23 @@ final class OpenLog {
       follow(judging.refuseLate(decided));
     } else if (message == LogReplica.Due.REST) {
       served.close();
+    }
+  }
+
+  /**
+   * Serves a feed once a majority has confirmed this node as the leader. Any other owner refuses
+   * immediately rather than wait for a leader, because the feed tries all owners anyway.
+   */
+  private void serveFeed(LogReplica.Follow follow) {
+    if (log.leader().filter(shared.self()::equals).isEmpty()) {
+      follow.refuse();
+    } else if (follow.isConfirmed()) {
+      follow.reply().accept(FollowedObjects.answer(follow.fetch(), decided));
+    } else {
+      ActorRef<LogReplica.Command> self = context.getSelf();
+      judging.add(
+          RangeLogs.confirmation(
+              follow.deadlineNanos(), () -> self.tell(follow.confirmed()), follow::refuse));
     }
   }
 

@@ -11,7 +11,6 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.PeerMessage;
-import aitta.server.peer.PeerMessage.Reason;
 import aitta.server.peer.RangeMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,11 +128,12 @@ public record RangeLogs(
     for (int range : ranges) {
       CompletableFuture<Long> answer = new CompletableFuture<>();
       answers.add(answer);
-      whereLed(
+      tell(
           range,
-          deadlineNanos,
-          () -> tell(range, new LogReplica.Apply(answer::complete)),
-          other -> answer.complete(null));
+          confirmation(
+              deadlineNanos,
+              () -> tell(range, new LogReplica.Apply(answer::complete)),
+              () -> answer.complete(null)));
     }
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(
@@ -145,41 +145,20 @@ public record RangeLogs(
   }
 
   /**
-   * Has this node confirmed as the leader of a range.
+   * Returns a request that finds out whether this node leads a range.
    *
-   * @param then run if it leads, and knows all that was decided before
-   * @param otherwise given the reply of one that does not, or cannot answer now
+   * @param then run if it leads, and knows all entries that were committed before
+   * @param otherwise run if it does not lead, or cannot respond now
    */
-  private void whereLed(
-      int range, long deadlineNanos, Runnable then, Consumer<PeerMessage.Reply> otherwise) {
+  static LogRequest confirmation(long deadlineNanos, Runnable then, Runnable otherwise) {
     Consumer<PeerMessage.Reply> answered =
         reply -> {
           boolean leads =
               reply instanceof PeerMessage.Forwarded read
                   && !(read.outcome() instanceof Outcome.Busy);
-          if (leads) {
-            then.run();
-          } else {
-            otherwise.accept(reply);
-          }
+          (leads ? then : otherwise).run();
         };
-    tell(range, new LogRequest(0, null, ANY_READ, deadlineNanos, answered));
-  }
-
-  private void follow(
-      RangeMessage.FetchChanges fetch, long deadlineNanos, Consumer<PeerMessage.Reply> reply) {
-    whereLed(
-        fetch.range(),
-        deadlineNanos,
-        () -> tell(fetch.range(), new LogReplica.Follow(fetch, reply)),
-        other ->
-            reply.accept(
-                other instanceof PeerMessage.LeaderIs leader
-                    ? new PeerMessage.LeaderIs(fetch.id(), leader.leader())
-                    : new PeerMessage.Refused(
-                        fetch.id(),
-                        Reason.NOT_CAUGHT_UP,
-                        "a script runs in range " + fetch.range())));
+    return new LogRequest(0, null, ANY_READ, deadlineNanos, answered);
   }
 
   /**
@@ -206,7 +185,7 @@ public record RangeLogs(
     } else if (question instanceof PeerMessage.DoubtLeader doubt) {
       tell(doubt.range(), new LogReplica.Doubt(doubt.leader()));
     } else if (question instanceof RangeMessage.FetchChanges fetch && fetch.strong()) {
-      follow(fetch, deadlineNanos, reply);
+      tell(fetch.range(), new LogReplica.Follow(fetch, deadlineNanos, reply, false));
     } else {
       return false;
     }

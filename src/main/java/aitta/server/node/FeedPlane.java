@@ -70,7 +70,8 @@ final class FeedPlane {
     FeedSetup setup =
         new FeedSetup(
             shared,
-            this::owners,
+            this::eventualOwners,
+            this::reachableOwners,
             range -> routes.of(range).epoch(),
             routes::reachable,
             bucket -> buckets.propertiesOf(bucket).strong(),
@@ -90,17 +91,20 @@ final class FeedPlane {
     lacks = now;
   }
 
-  /**
-   * Owners to read a range from: those that lack least first, then this node. One that has lacked
-   * something for long is none of them while there are others, as its readers would hear late of
-   * that.
-   */
-  private List<NodeId> owners(int range) {
+  private List<NodeId> reachableOwners(int range) {
     Route route = routes.of(range);
+    return route.owners().stream().filter(route.reachable()::contains).toList();
+  }
+
+  /**
+   * Returns the owners to read eventual buckets from: those that lack the fewest versions first,
+   * then this node. An owner that has lacked versions for a long time is left out if there are
+   * others, because its readers would receive those changes late.
+   */
+  private List<NodeId> eventualOwners(int range) {
     Map<NodeId, Long> lacking = lacks;
     List<NodeId> all =
-        route.owners().stream()
-            .filter(route.reachable()::contains)
+        reachableOwners(range).stream()
             .sorted(
                 Comparator.comparing((NodeId owner) -> lacking.getOrDefault(owner, 0L))
                     .thenComparing(owner -> !owner.equals(shared.self())))

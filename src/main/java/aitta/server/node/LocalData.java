@@ -5,7 +5,6 @@ import static aitta.server.node.Supervision.restarting;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
-import aitta.core.version.Dot;
 import aitta.server.antientropy.RangeSteward;
 import aitta.server.config.Settings;
 import aitta.server.feed.ChangeSignals;
@@ -104,7 +103,7 @@ final class LocalData {
         new ReplicaSetup.Ownership(
             shared.owners(), mayVote, range -> RangeSteward.compareNow(shared, range)),
         new ReplicaSetup.Published(router.statistics(), router.peerPositions(), rowCache, signals),
-        new LogStarts(Dot.drawWriter(shared.random())));
+        new LogStarts(shared.self(), shared.random().nextLong()));
   }
 
   private ReplicaState.Limits limits() {

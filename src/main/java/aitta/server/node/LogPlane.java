@@ -10,7 +10,6 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.Notice;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RequestJudge;
-import aitta.core.version.Dot;
 import aitta.server.feed.ChangeSignals;
 import aitta.server.log.Judge;
 import aitta.server.log.LogReplica;
@@ -99,7 +98,7 @@ final class LogPlane {
             new LogRoom(
                 MAX_LOG_BYTES, MAX_LOG_BYTES / 4 / shared.owners().ranges(), storage.disk()),
             node.settings().tombstone().grace(),
-            new LogStarts(Dot.drawWriter(shared.random())),
+            new LogStarts(shared.self(), shared.random().nextLong()),
             statistics,
             signals);
     ConcurrentHashMap<Integer, Inbox<LogReplica.Command>> running = new ConcurrentHashMap<>();

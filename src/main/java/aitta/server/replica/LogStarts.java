@@ -1,5 +1,7 @@
 package aitta.server.replica;
 
+import aitta.core.feed.Place;
+import aitta.core.model.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,10 +17,10 @@ public final class LogStarts {
   private final AtomicLong writers = new AtomicLong();
 
   /**
-   * @param first fresh and random
+   * @param random drawn anew for each process
    */
-  public LogStarts(long first) {
-    this.first = first;
+  public LogStarts(NodeId self, long random) {
+    this.first = Place.startOf(self, random);
   }
 
   /** Returns a name that no earlier start of the range has had, at any node. */

@@ -35,9 +35,10 @@ final class FakeOwners {
   private final Map<NodeId, Owner> owners = new HashMap<>();
   private final Map<String, Long> newest = new HashMap<>();
   private long version;
+  private boolean hasMatches = true;
 
   FakeOwners(int range, List<NodeId> nodes) {
-    nodes.forEach(node -> owners.put(node, new Owner(1 + nodes.indexOf(node) + 10L * range)));
+    nodes.forEach(node -> owners.put(node, new Owner(Place.startOf(node, range))));
   }
 
   /** Writes a key to some owners. Returns the write, for the others. */
@@ -95,6 +96,11 @@ final class FakeOwners {
     return new Changes(id, changes, new Place(owner.start, next), false);
   }
 
+  /** Makes owners repeat everything to a reader from another owner, as before an exchange. */
+  void withoutMatches() {
+    hasMatches = false;
+  }
+
   /** Finds where a reader goes on: here up to there is nothing that it has not been told. */
   private int from(Owner owner, Place after, int next) {
     if (after.start() == 0 || after.start() == owner.start) {
@@ -104,7 +110,7 @@ final class FakeOwners {
         owners.values().stream().filter(one -> one.start == after.start()).findFirst().get();
     Set<Write> told = new HashSet<>(other.taken.subList(0, (int) after.complete()));
     int from = 0;
-    while (from < next && told.contains(owner.taken.get(from))) {
+    while (hasMatches && from < next && told.contains(owner.taken.get(from))) {
       from++;
     }
     return from;

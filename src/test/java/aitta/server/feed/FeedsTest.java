@@ -54,6 +54,7 @@ class FeedsTest {
           Feeds.create(
               new FeedSetup(
                   new SharedContext(clock, new Random(), peers, null),
+                  range -> isStrong ? List.of() : List.of(SELF),
                   range -> List.of(SELF),
                   range -> 1,
                   () -> Set.of(SELF),
@@ -94,7 +95,7 @@ class FeedsTest {
         new Feeds.Open(
             new FeedRequest(
                 "b",
-                false,
+                isStrong,
                 new byte[0],
                 FeedPart.WHOLE,
                 List.of(0),
@@ -163,6 +164,14 @@ class FeedsTest {
     assertThat(keys(all)).containsExactly("k1");
     write("k2");
     assertThat(keys(all(cursor(all)))).containsExactly("k2");
+  }
+
+  /** Hints and pending exchanges rule a node out for eventual buckets only. */
+  @Test
+  void strongBucketIsReadFromAnOwnerThatLacksEventualVersions() throws Exception {
+    isStrong = true;
+    write("k");
+    assertThat(keys(all(Place.BEGINNING))).containsExactly("k");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.feed.FeedPart;
 import aitta.core.feed.Place;
 import aitta.core.model.NodeId;
+import aitta.server.feed.FollowedBucket.Failure;
 import aitta.server.peer.RangeMessage.Changed;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +32,8 @@ class FollowedBucketTest {
   private final List<FakeOwners> ranges = new ArrayList<>();
   private final HeldBytes memory = new HeldBytes(300_000);
   private List<NodeId> owners = NODES;
-  private final FollowedBucket bucket = new FollowedBucket(range -> owners, false);
+  private FollowedBucket bucket = new FollowedBucket(range -> owners, false, false);
+  private NodeId leader; // null for an eventual bucket
   private final List<Ask> asked = new ArrayList<>();
   private long now = SECOND;
 
@@ -55,19 +58,7 @@ class FollowedBucketTest {
     }
 
     void open(Duration wait) {
-      reader =
-          new Reader(
-              new FeedRequest(
-                  "b",
-                  false,
-                  prefix.getBytes(StandardCharsets.US_ASCII),
-                  FeedPart.WHOLE,
-                  List.of(0, 1, 2),
-                  places,
-                  false,
-                  wait,
-                  Duration.ofSeconds(2)),
-              memory);
+      reader = new Reader(request(prefix, List.of(0, 1, 2), places, wait), memory);
       isOver = false;
       bucket.open(reader, now);
     }
@@ -119,13 +110,24 @@ class FollowedBucketTest {
     }
   }
 
+  private static FeedRequest request(
+      String prefix, List<Integer> ranges, List<Place> places, Duration wait) {
+    byte[] bytes = prefix.getBytes(StandardCharsets.US_ASCII);
+    return new FeedRequest(
+        "b", false, bytes, FeedPart.WHOLE, ranges, places, false, wait, Duration.ofSeconds(2));
+  }
+
   private void collect() {
     asked.addAll(bucket.asks());
     bucket.woken();
   }
 
   private void answer(Ask ask) {
-    bucket.answered(ask, ranges.get(ask.range()).answer(ask), now);
+    if (leader == null || leader.equals(ask.owner())) {
+      bucket.answered(ask, ranges.get(ask.range()).answer(ask), now);
+    } else {
+      bucket.refused(ask, Failure.UNAVAILABLE, now);
+    }
   }
 
   /** Answers until nothing more is asked. */
@@ -133,6 +135,10 @@ class FollowedBucketTest {
     for (collect(); !asked.isEmpty(); collect()) {
       answer(asked.remove(0));
     }
+  }
+
+  private static Failure forgottenIn(int range, Ask ask) {
+    return ask.range() == range ? Failure.FORGOTTEN : Failure.UNAVAILABLE;
   }
 
   private void write(int range, String key) {
@@ -240,14 +246,107 @@ class FollowedBucketTest {
   }
 
   @Test
-  void feedOpensWhileTheOwnerOfItsPlaceIsSilent() {
-    Client client = behind();
-    owners = List.of(NODES.get(1), NODES.get(0));
+  void feedOpensAfterOneTimeoutIfTheOwnerOfItsCursorIsSilent() {
+    NodeId silent = NODES.get(0);
+    List<Integer> many = IntStream.range(0, 100).boxed().toList();
+    List<Place> places = Collections.nCopies(many.size(), new Place(Place.startOf(silent, 0), 0));
+    Reader reader = new Reader(request("", many, places, Duration.ZERO), memory);
+    bucket.open(reader, now);
+    List<Ask> first = bucket.asks();
+    assertThat(first).hasSizeLessThan(many.size()).extracting(Ask::owner).containsOnly(silent);
+    first.forEach(ask -> bucket.refused(ask, Failure.TIMEOUT, now));
+    for (collect(); !reader.isOpen(); collect()) {
+      Ask ask = asked.remove(0);
+      assertThat(ask.owner()).isNotEqualTo(silent);
+      bucket.answered(ask, ranges.get(0).answer(ask), now);
+    }
+  }
+
+  /** Each turn of the loop stands for another node, which prefers another owner. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void cursorContinuesAtItsOwnerThroughAnyNode(int waitSeconds) {
+    ranges.forEach(FakeOwners::withoutMatches);
+    for (int i = 0; i < 30; i++) {
+      write(i % RANGES, "k" + i);
+    }
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ZERO);
     settle();
-    client.reopen(Duration.ZERO);
+    client.take();
+    for (int node = 1; node <= NODES.size(); node++) {
+      owners = new ArrayList<>(NODES);
+      Collections.rotate(owners, -node);
+      bucket = new FollowedBucket(range -> owners, false, false);
+      Client local = new Client("", Place.NOW);
+      local.open(Duration.ofHours(1));
+      settle();
+      client.open(Duration.ofSeconds(waitSeconds));
+      settle();
+      write(0, "new" + node);
+      changed(0);
+      settle();
+      now += 5 * SECOND;
+      client.take();
+      assertThat(client.isOver).isTrue();
+    }
+    readOn(client);
+    assertThat(client.known).containsOnlyKeys("new1", "new2", "new3");
+    assertThat(client.told).isEqualTo(3);
+  }
+
+  @Test
+  void sharedCourseEndsWithItsLastReader() {
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ofHours(1));
+    settle();
+    bucket.close(client.reader);
+    changed(0);
+    assertThat(bucket.asks()).isEmpty();
+  }
+
+  private Client waitingInStrongBucket() {
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ofHours(1));
+    settle();
+    client.take();
+    return client;
+  }
+
+  private void makeStrong() {
+    bucket = new FollowedBucket(range -> owners, true, false);
+    leader = NODES.get(0);
+  }
+
+  /** The former leader sends no signals while it recovers from a lost disk. */
+  @Test
+  void signalOfANewLeaderFetchesAChangeWithOneRequestToIt() {
+    makeStrong();
+    Client client = waitingInStrongBucket();
+    leader = NODES.get(1);
+    write(0, "k");
+    bucket.changed(leader, BitSet.valueOf(new long[] {1}), now);
+    bucket.asks().forEach(this::answer); // the former leader refuses
     bucket.asks().forEach(this::answer);
-    assertThat(client.reader.isOpen()).isTrue();
-    assertThat(bucket.asks()).extracting(Ask::owner).containsExactly(NODES.get(0));
+    client.take();
+    assertThat(client.known).containsOnlyKeys("k");
+  }
+
+  @Test
+  void readerOfAStrongBucketCatchesUpWhileTheFormerLeaderRefuses() {
+    makeStrong();
+    waitingInStrongBucket();
+    leader = NODES.get(1);
+    for (int i = 0; i < 300; i++) {
+      write(i % RANGES, "k" + i);
+    }
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ofHours(1));
+    for (int round = 0; round < 20; round++) {
+      bucket.asks().forEach(this::answer);
+      client.take();
+    }
+    assertThat(client.known).hasSize(300);
   }
 
   @Test
@@ -324,7 +423,7 @@ class FollowedBucketTest {
     Client client = new Client("", Place.BEGINNING);
     client.open(Duration.ZERO);
     collect();
-    List.copyOf(asked).forEach(ask -> bucket.refused(ask, ask.range() == 0, now));
+    List.copyOf(asked).forEach(ask -> bucket.refused(ask, forgottenIn(0, ask), now));
     asked.clear();
     collect();
     assertThat(asked).extracting(Ask::owner).containsOnly(NODES.get(1));
@@ -382,9 +481,9 @@ class FollowedBucketTest {
       collect();
       List<Ask> now3 = List.copyOf(asked);
       asked.clear();
-      now3.forEach(ask -> bucket.refused(ask, ask.range() == 1, now));
+      now3.forEach(ask -> bucket.refused(ask, forgottenIn(1, ask), now));
     }
-    assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.FORGOTTEN);
+    assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.EXPIRED);
     assertThat(client.reader.failure().range()).isEqualTo(1);
   }
 
@@ -399,7 +498,7 @@ class FollowedBucketTest {
       bucket.gone(NODES.get(0), now);
       bucket.retry(now);
       for (collect(); !asked.isEmpty(); collect()) {
-        bucket.refused(asked.remove(0), false, now);
+        bucket.refused(asked.remove(0), Failure.UNAVAILABLE, now);
       }
       now += SECOND;
       bucket.endAfter(30 * SECOND, now);
@@ -481,7 +580,7 @@ class FollowedBucketTest {
         if (!asked.isEmpty()) {
           Ask ask = asked.remove(random.nextInt(asked.size()));
           if (random.nextInt(10) == 0) {
-            bucket.refused(ask, false, now);
+            bucket.refused(ask, Failure.UNAVAILABLE, now);
           } else {
             answer(ask);
           }

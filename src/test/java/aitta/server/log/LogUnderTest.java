@@ -10,7 +10,6 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RequestJudge;
-import aitta.core.version.Dot;
 import aitta.server.clock.NodeClock;
 import aitta.server.feed.ChangeSignals;
 import aitta.server.peer.PeerMessage;
@@ -56,6 +55,7 @@ final class LogUnderTest {
   final Queue<PeerMessage> sent = new ConcurrentLinkedQueue<>();
   private final TestSystem system;
   private final TableId table;
+
   private final NodeClock clock =
       new NodeClock(
           () -> System.currentTimeMillis() + aheadMillis.get(),
@@ -128,7 +128,7 @@ final class LogUnderTest {
             states,
             room,
             Duration.ofDays(1),
-            new LogStarts(Dot.drawWriter(new Random())),
+            new LogStarts(SELF, new Random().nextLong()),
             statistics,
             new ChangeSignals());
     actor = system.spawn(LogReplica.create(table, setup));

@@ -97,7 +97,7 @@ final class ReplicaUnderTest {
                 any -> true,
                 compared::add),
             new ReplicaSetup.Published(statistics, peerPositions, cache, new ChangeSignals()),
-            new LogStarts(new SecureRandom().nextLong()));
+            new LogStarts(SELF, new SecureRandom().nextLong()));
     List<TableId> tables = new ArrayList<>(List.of(TABLE));
     while (system.store().tables().contains(tables.get(tables.size() - 1).next())) {
       tables.add(tables.get(tables.size() - 1).next());

@@ -32,7 +32,8 @@ import org.apache.pekko.util.ByteStringBuilder;
 
 /**
  * {@code /v1/buckets/{bucket}/changes}: the changes of a bucket, as they happen. The next ones are
- * taken once the client has those before. If a feed cannot continue, its connection is cut; a stream of server-sent events ends with a request to reconnect instead.
+ * taken once the client has those before. If a feed cannot continue, its connection is cut; a
+ * stream of server-sent events ends with a request to reconnect instead.
  *
  * @param clock wall clock, ms since 1970
  */
@@ -105,16 +106,15 @@ public record FeedRoutes(
     call.atEnd(over); // also if the connection ends before the first line
     call.endWithClient();
     Source<ByteString, NotUsed> text =
- Source.unfoldResourceAsync(
-            () -> CompletableFuture.completedFuture(new Taker(feed)),
-            Taker::next,
-            taker -> CompletableFuture.completedFuture(Done.getInstance()))
-        .map(news -> KeyStream.held(text(news, form, request, cursors), room));
+        Source.unfoldResourceAsync(
+                () -> CompletableFuture.completedFuture(new Taker(feed)),
+                Taker::next,
+                taker -> CompletableFuture.completedFuture(Done.getInstance()))
+            .map(news -> KeyStream.held(text(news, form, request, cursors), room));
     if (form == FeedForm.EVENTS) {
       text = text.recover(Feed.CutException.class, () -> EventStreams.RETRY);
     }
-    return text
-        .keepAlive(SILENCE, form::silence)
+    return text.keepAlive(SILENCE, form::silence)
         .via(cut.flow())
         .backpressureTimeout(settings.streamStall())
         .watchTermination(

@@ -35,7 +35,8 @@ public record UnparsedRequest(String head) {
   /** Whether the request asks for a feed as server-sent events. */
   public boolean isEventStream() {
     Matcher line = METHOD_AND_PATH.matcher(head);
-    return line.lookingAt() && EventStreams.isRequested(line.group(1), line.group(2), value(ACCEPT));
+    return line.lookingAt()
+        && EventStreams.isRequested(line.group(1), line.group(2), value(ACCEPT));
   }
 
   /**

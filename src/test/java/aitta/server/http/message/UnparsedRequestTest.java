@@ -42,7 +42,8 @@ class UnparsedRequestTest {
     String feed = "GET /v1/buckets/b/changes?wait=1h";
     assertThat(new UnparsedRequest(feed + events).isEventStream()).isTrue();
     assertThat(new UnparsedRequest(feed + " HTTP/1.1\r\n\r\n").isEventStream()).isFalse();
-    assertThat(new UnparsedRequest("GET /v1/buckets/b/keys/changes" + events).isEventStream()).isFalse();
+    assertThat(new UnparsedRequest("GET /v1/buckets/b/keys/changes" + events).isEventStream())
+        .isFalse();
   }
 
   @Test
