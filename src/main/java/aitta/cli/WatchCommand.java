@@ -101,9 +101,10 @@ final class WatchCommand extends ClientVerb {
         forget(ending);
       }
     } catch (CursorExpiredException e) {
-      String what = place == null ? "what was told last" : "the place in " + place;
-      say("aitta: " + what + " is from too long ago: deletes since then are forgotten");
-      say("Begin anew with --all, without that file: keys that are not told then are gone");
+      String what = place == null ? "the last cursor" : "the cursor in " + place;
+      say("aitta: " + what + " has expired: it is too old, or the data was rolled back since");
+      say(
+          "Start over with --all and without that file, and drop the keys that are not printed then");
       return ExitCodes.FAILED;
     } finally {
       console().out().flush();

@@ -1,9 +1,11 @@
 package aitta.core.feed;
 
+import aitta.core.codec.Hashes;
 import aitta.core.codec.Input;
 import aitta.core.codec.KeyedChecksum;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,14 +16,15 @@ import java.util.Map;
 import javax.crypto.Mac;
 
 /**
- * Encodes cursors as opaque texts of {@code A-Za-z0-9-_}, and checks and decodes them. Their keyed
- * checksum fits one bucket of one cluster. Safe for use by many threads.
+ * Encodes cursors as opaque texts of {@code A-Za-z0-9-_}, and checks and decodes them. A cursor
+ * ends with a keyed checksum, which identifies the cluster, and a plain one, which detects damage
+ * and a wrong bucket. Safe for use by many threads.
  *
  * <p>Some 12 bytes a range. An id of a log start is written once, however many ranges have it. What
  * provisional places need follows at the end, and only if there are any.
  */
 public final class FeedCursors {
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   private final KeyedChecksum secret;
 
@@ -55,30 +58,37 @@ public final class FeedCursors {
     }
     byte[] content = out.toBytes();
     out.putRaw(checksum(bucket, content));
+    out.putRaw(plainChecksum(bucket, out.toBytes()));
     return text(out.toBytes());
   }
 
   /**
    * Checks and decodes a cursor.
    *
-   * @throws InvalidCursorException unless {@link #encode} made the text for this bucket, with the
-   *     same secret
+   * @throws InvalidCursorException unless {@link #encode} made the text for this bucket
+   * @throws OtherClusterException if it did so with another secret
    */
-  public FeedCursor decode(String bucket, String text) throws InvalidCursorException {
+  public FeedCursor decode(String bucket, String text)
+      throws InvalidCursorException, OtherClusterException {
     byte[] bytes;
     try {
       bytes = Base64.getUrlDecoder().decode(text);
     } catch (IllegalArgumentException e) {
       bytes = new byte[0];
     }
-    int length = bytes.length - KeyedChecksum.BYTES;
+    int length = bytes.length - Integer.BYTES - KeyedChecksum.BYTES;
     if (length < 1 || !text(bytes).equals(text)) {
       throw new InvalidCursorException("is damaged");
     }
     byte[] content = Arrays.copyOf(bytes, length);
-    byte[] sent = Arrays.copyOfRange(bytes, length, bytes.length);
-    if (!KeyedChecksum.areEqual(checksum(bucket, content), sent)) {
-      throw new InvalidCursorException("is damaged, or of another bucket or cluster");
+    byte[] signed = Arrays.copyOf(bytes, length + KeyedChecksum.BYTES);
+    byte[] keyed = Arrays.copyOfRange(signed, length, signed.length);
+    byte[] plain = Arrays.copyOfRange(bytes, signed.length, bytes.length);
+    if (!Arrays.equals(plainChecksum(bucket, signed), plain)) {
+      throw new InvalidCursorException("is damaged, or of another bucket");
+    }
+    if (!KeyedChecksum.areEqual(checksum(bucket, content), keyed)) {
+      throw new OtherClusterException();
     }
     try {
       return read(new Input(content).expectFormat(FORMAT, "a cursor"));
@@ -120,11 +130,24 @@ public final class FeedCursors {
     return KeyedChecksum.end(mac, content);
   }
 
+  private static byte[] plainChecksum(String bucket, byte[] signed) {
+    int crc =
+        Hashes.crc32c(new Output(128 + signed.length).putString(bucket).putRaw(signed).toBytes());
+    return ByteBuffer.allocate(Integer.BYTES).putInt(crc).array();
+  }
+
   private static String text(byte[] bytes) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /** Thrown for a text that is no cursor of this bucket in this cluster. */
+  /** Thrown for an intact cursor that another cluster has issued. */
+  public static final class OtherClusterException extends Exception {
+    OtherClusterException() {
+      super("the cursor is from another cluster", null, false, false);
+    }
+  }
+
+  /** Thrown for a text that is no cursor of this bucket. */
   public static final class InvalidCursorException extends Exception {
 
     InvalidCursorException(String message) {

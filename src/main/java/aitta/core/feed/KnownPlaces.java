@@ -34,7 +34,7 @@ public record KnownPlaces(
   /** What a table knows before its log has started. */
   public static final KnownPlaces NONE = new KnownPlaces(List.of(), List.of(), Map.of(), 0);
 
-  static final int MAX_STARTS = 32;
+  static final int MAX_STARTS = 128;
   static final int MAX_MATCHES = 64;
 
   /** Buckets with a floor of their own: those with the latest deletes. */
@@ -176,6 +176,22 @@ public record KnownPlaces(
       }
     }
     return -1;
+  }
+
+  /**
+   * Whether this log has issued a position and still has every change before it. If the log has
+   * issued it but no longer has it, the log was rolled back, and no change will report what the
+   * rollback has undone.
+   *
+   * @param next number of the next change
+   */
+  public boolean contains(Place given, long next) {
+    return toldUntil(given.start(), given.number(), next) == given.number();
+  }
+
+  /** Whether the log has been started more than once. */
+  public boolean hasRestarted() {
+    return starts.size() > 1;
   }
 
   /** Highest number here below which there is nothing that the reader has not been told. */

@@ -13,6 +13,9 @@ import java.nio.charset.StandardCharsets;
  * 90 is lost with the disk of A, K is where it was, at all owners. So only the place at which the
  * reader was last at the end, {@link #complete}, counts under another start.
  *
+ * <p>In a strong bucket a reader always continues from {@link #complete}, and {@code number} is the
+ * end of the history at the time of the response. It only serves to detect a rollback.
+ *
  * @param start id of the log start under which the owner has told the number; 0 for no owner
  * @param number of the next change there, see {@link #numberOf}
  * @param began of a first read, from {@link #BEGINNING} on: the next number when that began; 0 once

@@ -22,6 +22,7 @@
  *       reader goes on from where it was last at the end.
  *   <li>A reader that may have missed a delete is refused once that is forgotten. In a first read
  *       only deletes count that came after its beginning: it was told of nothing before.
+ *   <li>A position that its own log no longer contains was rolled back, and is refused.
  * </ul>
  *
  * <p>{@code ReaderSearchTest} goes through all short stories of two owners, and many long ones.

@@ -31,6 +31,7 @@ import java.util.List;
  *   <li>w, id of a client (8): the last answer to one that waits, see {@link LastAnswers}
  *   <li>x: number of deleted objects in rows d
  *   <li>y: what is known of readers' places
+ *   <li>z: number after the last change, see {@link NewestChanges#next}
  * </ul>
  *
  * <p>What earlier versions of Aitta could not read gets another letter.
@@ -48,6 +49,7 @@ final class Layout {
   static final byte[] CHANGES = {0, 'S', 'k'};
   static final byte[] DELETES = {0, 'S', 'x'};
   static final byte[] PLACES = {0, 'S', 'y'};
+  static final byte[] NEXT_CHANGE = {0, 'S', 'z'};
   static final byte[] DELETED_LAST = {0, 'S', 'e'};
   private static final byte[] DELETED = {0, 'S', 'd'};
   static final byte[] WAITERS = {0, 'S', 'w'};

@@ -120,14 +120,30 @@ public final class NewestChanges {
   }
 
   /**
-   * Notes the first changes of a leader. If an operator has accepted a loss, earlier leaders may
-   * have told readers of entries that are gone, and others get their numbers.
+   * Records that an entry has the first changes of a leader. After a rollback or an accepted loss,
+   * readers may know other changes with the same numbers, so each leader has its own start id.
    *
    * @param leader fresh random id of its term
    */
   public static void begin(Transaction entry, long leader) {
-    KnownPlaces places = places(entry).started(leader, entry.beforeFirst());
+    KnownPlaces places = places(entry).started(leader, next(entry, entry.beforeFirst()));
     entry.putAnyway(Layout.PLACES, places.encode());
+  }
+
+  /** Records the end of an entry's changes. To be called last, after {@link #begin}. */
+  public static void end(Transaction entry) {
+    entry.putAnyway(Layout.NEXT_CHANGE, new Output(10).putVarint(entry.lastChange() + 1).toBytes());
+  }
+
+  /**
+   * Returns the number after the last change. Unlike the log index, it does not grow with the empty
+   * entries of elections, which would hide that a rollback has removed changes.
+   *
+   * @param otherwise returned if no entry has recorded its end
+   */
+  public static long next(Rows rows, long otherwise) {
+    byte[] row = rows.get(Layout.NEXT_CHANGE);
+    return row == null ? otherwise : new Input(row).getVarint();
   }
 
   /** Returns the row that makes all readers from before a change begin again. */

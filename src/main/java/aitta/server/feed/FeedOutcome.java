@@ -5,7 +5,7 @@ public sealed interface FeedOutcome {
   /** All ranges can be read from where the client was. */
   record Opened(Feed feed) implements FeedOutcome {}
 
-  /** The client has missed deletes that are forgotten, and has to begin anew. */
+  /** The cursor is older than the deletes that are remembered, or its history was rolled back. */
   enum Expired implements FeedOutcome {
     INSTANCE
   }

@@ -279,11 +279,14 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     if (reply == null) {
       return FollowedBucket.Failure.TIMEOUT;
     }
-    PeerMessage.Reason reason =
-        reply instanceof PeerMessage.Refused refused ? refused.reason() : null;
-    return reason == PeerMessage.Reason.FORGOTTEN
-        ? FollowedBucket.Failure.FORGOTTEN
-        : FollowedBucket.Failure.UNAVAILABLE;
+    if (!(reply instanceof PeerMessage.Refused refused)) {
+      return FollowedBucket.Failure.UNAVAILABLE;
+    }
+    return switch (refused.reason()) {
+      case FORGOTTEN -> FollowedBucket.Failure.FORGOTTEN;
+      case ROLLED_BACK -> FollowedBucket.Failure.ROLLED_BACK;
+      default -> FollowedBucket.Failure.UNAVAILABLE;
+    };
   }
 
   /** Does what a bucket has decided. */

@@ -35,7 +35,9 @@ final class FollowedBucket {
     /** The owner cannot serve the range now. */
     UNAVAILABLE,
     /** The owner has forgotten deletes after the position. Another owner may still have them. */
-    FORGOTTEN
+    FORGOTTEN,
+    /** The position is from a history that was rolled back. */
+    ROLLED_BACK
   }
 
   private final IntFunction<List<NodeId>> owners;
@@ -252,6 +254,10 @@ final class FollowedBucket {
     Reader reader = course.reader();
     if (reader != null) {
       reader.isAnswered(ask);
+    }
+    if (failure == Failure.ROLLED_BACK) {
+      end(course, Course.Trouble.EXPIRED);
+      return;
     }
     if (reader != null && failure == Failure.TIMEOUT) {
       // The feed would not open in time if each of its ranges waited for the same node.

@@ -1,5 +1,6 @@
 package aitta.server.log;
 
+import aitta.core.feed.KnownPlaces;
 import aitta.core.feed.Place;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
@@ -26,8 +27,14 @@ final class FollowedObjects {
    * @param rows as the decided entries left them
    */
   static PeerMessage.Reply answer(RangeMessage.FetchChanges fetch, DecidedRows rows) {
-    long next = Place.behind(rows.decided());
-    Place from = NewestChanges.places(rows).goOn(fetch.bucket(), fetch.after(), next);
+    long next = NewestChanges.next(rows, Place.behind(rows.decided()));
+    KnownPlaces places = NewestChanges.places(rows);
+    Place given = fetch.after();
+    if (given.start() != 0 && !places.contains(given, next)) {
+      return new PeerMessage.Refused(
+          fetch.id(), Reason.ROLLED_BACK, "range " + fetch.range() + " is older than the cursor");
+    }
+    Place from = places.goOn(fetch.bucket(), given.movedTo(given.complete()), next);
     if (from == null) {
       return new PeerMessage.Refused(
           fetch.id(),
@@ -42,7 +49,10 @@ final class FollowedObjects {
       if (looked++ == MAX_LOOKED
           || changes.size() >= fetch.max()
           || bytes >= RangeMessage.MAX_CHANGES_BYTES) {
-        return new RangeMessage.Changes(fetch.id(), changes, from.movedTo(one.number()), true);
+        // The page omits keys that changed again before next, so a rollback to before next must
+        // expire the cursor too. The reader continues from complete().
+        Place at = from.movedTo(one.number()).pausedAt(next);
+        return new RangeMessage.Changes(fetch.id(), changes, at, true);
       }
       byte[] name = one.key().name();
       byte[] prefix = fetch.prefix();

@@ -297,6 +297,7 @@ final class Judging {
       termOfChanges = turn.term();
       NewestChanges.begin(entry, terms.getAsLong());
     }
+    NewestChanges.end(entry);
     pending.decide(turn, answers, objects.takeNotices());
     return new Decide(turn, entry.effects());
   }

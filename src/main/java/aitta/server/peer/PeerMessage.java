@@ -323,6 +323,8 @@ public sealed interface PeerMessage {
      */
     NOT_UNDERSTOOD,
     /** A reader of changes has missed deletes that are forgotten: it has to begin anew. */
-    FORGOTTEN
+    FORGOTTEN,
+    /** A feed's position is from a history that was rolled back. No other owner may continue it. */
+    ROLLED_BACK
   }
 }

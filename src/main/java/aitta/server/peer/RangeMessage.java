@@ -267,7 +267,8 @@ public final class RangeMessage {
    * Asks an owner for the changes of a bucket behind a place. Refused with {@link
    * PeerMessage.Reason#NOT_CAUGHT_UP} where another owner has to be asked, and with {@link
    * PeerMessage.Reason#FORGOTTEN} where the reader may have missed what this owner cannot tell any
-   * more; another owner may know its place better. Only the leader serves a strong bucket.
+   * more; another owner may know its place better. {@link PeerMessage.Reason#ROLLED_BACK} is final.
+   * Only the leader serves a strong bucket.
    *
    * @param epoch of the replica set, as in {@link PeerMessage.OfReplica}
    * @param strong whether it is a strong bucket

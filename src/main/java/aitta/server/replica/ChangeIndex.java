@@ -124,8 +124,8 @@ final class ChangeIndex {
   }
 
   /**
-   * Records that other owners may have collected tombstones that were never here. Readers from
-   * before cannot go on: they would miss these deletes.
+   * Expires all earlier positions at this replica, because keys may have disappeared without a
+   * tombstone here.
    */
   void missedDeletes() {
     places = places.forgotten(next);
@@ -146,6 +146,14 @@ final class ChangeIndex {
     boolean asks = !isCompared && isDue;
     comparedNanos = asks ? nowNanos : comparedNanos;
     return asks;
+  }
+
+  /**
+   * Whether this table was rolled back to before a position that this node has issued. A table in
+   * its first start replaces a lost one instead, and gets its data from the other owners.
+   */
+  boolean isRolledBack(Place own) {
+    return places.hasRestarted() && !places.contains(own, stored);
   }
 
   /** See {@link KnownPlaces#goOn}. */

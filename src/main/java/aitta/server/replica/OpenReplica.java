@@ -77,6 +77,8 @@ final class OpenReplica {
       changes.beganWithRange();
     } else if (isNew && origin.collections() > 0) {
       changes.missedDeletes();
+    } else if (!isNew && shared.directory().isCopied().getAsBoolean()) {
+      changes.missedDeletes(); // the copy may be older than what readers have received
     }
     RangeAnswers answers = new RangeAnswers(table, shared.store(), keyIndex, siblings::newest);
     this.collections =
@@ -229,6 +231,11 @@ final class OpenReplica {
 
   /** Answers a reader of changes, once the replica is known to lack none of them. */
   private PeerMessage.Reply changes(RangeMessage.FetchChanges fetch) {
+    // This check comes first: after any other refusal, the feed continues at another owner.
+    if (fetch.after().isFrom(shared.self()) && feed.index().isRolledBack(fetch.after())) {
+      return new PeerMessage.Refused(
+          fetch.id(), Reason.ROLLED_BACK, "range " + range + " is older than the cursor");
+    }
     PeerMessage.Reply refusal = epoch.refusal(fetch.id(), fetch.epoch());
     if (refusal != null) {
       return refusal;

@@ -49,7 +49,7 @@ class FeedCursorsTest {
         .isInstanceOf(InvalidCursorException.class)
         .hasMessageContaining("another bucket");
     assertThatThrownBy(() -> new FeedCursors(other).decode("b", text))
-        .isInstanceOf(InvalidCursorException.class);
+        .isInstanceOf(FeedCursors.OtherClusterException.class);
   }
 
   @Test

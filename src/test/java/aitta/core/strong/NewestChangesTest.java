@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,27 +73,43 @@ class NewestChangesTest {
     return NewestChanges.places(decided).highestFloor();
   }
 
-  /** An operator has accepted the loss of an entry that readers know. */
+  /** The empty entry of an election takes the index of the entry that was lost. */
   @Test
-  void aReaderAheadOfALossGoesOnWithTheChangesThatFollowIt() {
-    begin(7);
-    set(RYE);
-    TreeMap<byte[], byte[]> before = new TreeMap<>(decided.rows);
-    set(OATS);
-    Place place =
-        NewestChanges.places(decided).goOn("barn", Place.NOW, Place.behind(decided.entry));
+  void positionAfterALostEntryIsNotInTheHistory() {
+    lead(7);
+    Place kept = end();
+    TreeMap<byte[], byte[]> snapshot = new TreeMap<>(decided.rows);
+    commit(entry -> {});
+    Place lost = end();
     decided.rows.clear();
-    decided.rows.putAll(before);
-    decided.entry--;
-    begin(8);
-    Place from = NewestChanges.places(decided).goOn("barn", place, Place.behind(decided.entry));
-    assertThat(changes(from.number())).containsExactly("cart");
+    decided.rows.putAll(snapshot);
+    assertThat(contains(lost)).isFalse();
+    lead(8);
+    assertThat(contains(lost)).isFalse();
+    assertThat(contains(kept)).isTrue();
   }
 
-  private void begin(long leader) {
+  private long next() {
+    return NewestChanges.next(decided, Place.behind(decided.entry));
+  }
+
+  private Place end() {
+    return NewestChanges.places(decided).end(next());
+  }
+
+  private boolean contains(Place place) {
+    return NewestChanges.places(decided).contains(place, next());
+  }
+
+  private void lead(long leader) {
+    commit(entry -> NewestChanges.begin(entry, leader));
+  }
+
+  private void commit(Consumer<Transaction> beforeEnd) {
     Transaction entry = new Transaction(decided, ++decided.entry, decided.millis);
-    new ObjectStore(entry).setValue(Key.of("barn", "cart"), bytes("1"), ObjectStore.NEVER);
-    NewestChanges.begin(entry, leader);
+    new ObjectStore(entry).setValue(RYE, bytes("1"), ObjectStore.NEVER);
+    beforeEnd.accept(entry);
+    NewestChanges.end(entry);
     decided.apply(entry.effects());
   }
 

@@ -186,6 +186,8 @@ class FeedsTest {
   void feedThatCannotBeginIsRefused() throws Exception {
     refusal = PeerMessage.Reason.FORGOTTEN;
     assertThat(open(Place.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
+    refusal = PeerMessage.Reason.ROLLED_BACK;
+    assertThat(open(Place.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
     refusal = PeerMessage.Reason.NOT_CAUGHT_UP;
     assertThat(((FeedOutcome.Incomplete) open(Place.NOW, Duration.ofHours(1))).detail())
         .contains("range 0");

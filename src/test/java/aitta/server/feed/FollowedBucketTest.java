@@ -488,6 +488,15 @@ class FollowedBucketTest {
   }
 
   @Test
+  void noOtherOwnerContinuesAHistoryThatWasRolledBack() {
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ZERO);
+    bucket.refused(bucket.asks().get(0), Failure.ROLLED_BACK, now);
+    assertThat(bucket.asks()).isEmpty();
+    assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.EXPIRED);
+  }
+
+  @Test
   void rangeWithoutAnOwnerIsAskedAgainUntilItsReadersHaveToEnd() {
     Client client = new Client("", Place.NOW);
     client.open(Duration.ofHours(1));

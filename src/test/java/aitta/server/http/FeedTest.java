@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.Json;
+import aitta.core.feed.FeedCursors;
 import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.FeedPart;
 import aitta.core.feed.Place;
@@ -272,6 +273,14 @@ class FeedTest {
     edge.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
     assertThat(get("?since=0", "Accept", "text/event-stream").statusCode()).isEqualTo(410);
     assertThat(get("?since=1", "Accept", "text/event-stream").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void cursorFromBeforeARestoreIntoThisClusterIsExpired() throws Exception {
+    byte[] otherSecret = new byte[32];
+    new Random(1).nextBytes(otherSecret);
+    String cursor = new FeedCursors(otherSecret).encode("b", CURSOR);
+    assertThat(get("?since=" + cursor).statusCode()).isEqualTo(410);
   }
 
   @Test

@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.feed.Place;
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Reason;
 import aitta.server.peer.RangeMessage;
 import aitta.server.replica.TestSystem;
 import aitta.server.storage.TableId;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +31,7 @@ class FollowedLogTest {
   private static final NodeId OTHER = new NodeId("other");
 
   @TempDir Path dir;
+  @TempDir Path snapshot;
   private TestSystem system;
   private LogUnderTest log;
 
@@ -67,5 +72,57 @@ class FollowedLogTest {
     assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
     await().atMost(TIMEOUT).until(() -> log.states.hasReplayed(LogUnderTest.RANGE));
     assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
+  }
+
+  @Test
+  void cursorSurvivesARestartButNotARollback() throws IOException {
+    start();
+    write("rye");
+    write("oats");
+    Place before = changes(Place.BEGINNING, 9).at();
+    system.close();
+    copy(dir, snapshot);
+    open();
+    start();
+    write("oats");
+    write("barley");
+    assertThat(changes(before, 9).changes()).hasSize(2);
+    Place after = changes(before, 9).at();
+
+    system.close();
+    system = TestSystem.real(snapshot);
+    start();
+    for (int i = 0; i < 5; i++) {
+      write("wheat");
+      assertThat(reason(fetch(after, 9).join())).isEqualTo(Reason.ROLLED_BACK);
+    }
+    assertThat(changes(before, 9).changes()).hasSize(1);
+  }
+
+  @Test
+  void positionInABacklogRecordsTheEndOfTheHistoryThatItDependsOn() {
+    start();
+    List.of("rye", "oats", "barley").forEach(this::write);
+    RangeMessage.Changes first = changes(Place.BEGINNING, 1);
+    assertThat(first.at().number()).isEqualTo(changes(Place.NOW, 1).at().number());
+    assertThat(changes(first.at(), 9).changes())
+        .extracting(change -> change.key().encodedName())
+        .containsExactly("oats", "barley");
+  }
+
+  private void write(String key) {
+    log.write(Key.of("barn", key), "1", 0);
+  }
+
+  private RangeMessage.Changes changes(Place after, int max) {
+    return (RangeMessage.Changes) fetch(after, max).join();
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
   }
 }

@@ -204,7 +204,7 @@ final class LogUnderTest {
     List<String> rows = new ArrayList<>();
     try (RowScan scan = ObjectRows.scan(system.store(), table)) {
       while (scan.next()) {
-        if ("adekxy".indexOf(scan.row()[2]) < 0) { // else what is known of changes
+        if ("adekxyz".indexOf(scan.row()[2]) < 0) { // else what is known of changes
           rows.add(new String(scan.row(), StandardCharsets.ISO_8859_1));
         }
       }

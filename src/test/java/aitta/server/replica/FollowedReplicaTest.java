@@ -8,6 +8,7 @@ import aitta.core.feed.Place;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.ring.AcceptorState;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.server.peer.PeerMessage;
@@ -140,6 +141,49 @@ class FollowedReplicaTest extends ReplicaFixture {
     assertThat(names(changes(new Place(START, 39)))).containsExactly("rye", "oats");
     assertThat(names(changes(new Place(START, 40)))).containsExactly("oats");
     assertThat(names(changes(new Place(START - 1, 99)))).containsExactly("rye", "oats");
+  }
+
+  /** The positions that this node would have issued after the state that it was set back to. */
+  @Test
+  void positionFromAfterASnapshotIsRejectedOnceTheReplicaIsSetBackToIt() {
+    put(RYE, "1");
+    Place snapshot = changes(Place.BEGINNING).at();
+    Place later = new Place(snapshot.start(), snapshot.number() + Place.behind(9));
+    Place afterARestart = new Place(Place.startOf(ReplicaUnderTest.SELF, 1), snapshot.number());
+    restart();
+    requireRefused(ask(later, "", 9), Reason.ROLLED_BACK);
+    requireRefused(ask(afterARestart, "", 9), Reason.ROLLED_BACK);
+    compare(40);
+    for (int i = 0; i < 20; i++) {
+      put(OATS, "new history " + i);
+    }
+    requireRefused(ask(later, "", 9), Reason.ROLLED_BACK);
+    assertThat(names(changes(snapshot))).containsExactly("oats");
+  }
+
+  @Test
+  void lostDiskIsNoRollback() {
+    put(RYE, "1");
+    Place place = changes(Place.BEGINNING).at();
+    loseDisk();
+    requireRefused(ask(place, "", 9), Reason.NOT_CAUGHT_UP);
+  }
+
+  @Test
+  void copiedDirectoryContinuesNoEarlierPositionOfAnotherOwner() {
+    put(RYE, "1");
+    compare(40);
+    put(OATS, "1");
+    reopen();
+    ReplicaSet owners =
+        new ReplicaSet(RANGE, 1, List.of(ReplicaUnderTest.SELF, ReplicaUnderTest.PEER));
+    replica = ReplicaUnderTest.knowing(system, ReplicaUnderTest.COPIED_DIRECTORY, owners);
+    replica.judge(RangeReplica.Verdict.CONFIRMED);
+    replica.awaitCaughtUp();
+    put(RYE, "2");
+    compare(100);
+    requireRefused(ask(new Place(START, 50), "", 9), Reason.FORGOTTEN);
+    assertThat(names(changes(new Place(START, 100)))).isEmpty();
   }
 
   @Test

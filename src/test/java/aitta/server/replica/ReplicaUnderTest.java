@@ -35,6 +35,10 @@ final class ReplicaUnderTest {
   static final TableId TABLE = TableId.range(3, 1);
   static final NodeId SELF = new NodeId("self");
   static final NodeId PEER = new NodeId("peer");
+
+  /** Id of a directory that is known to be a copy. */
+  static final String COPIED_DIRECTORY = "copied";
+
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
@@ -84,7 +88,7 @@ final class ReplicaUnderTest {
     ReplicaSetup shared =
         new ReplicaSetup(
             new LocalDisk(rows, budget, diskFull::get, discarded::add),
-            new ReplicaSetup.Directory(directoryId, () -> false),
+            new ReplicaSetup.Directory(directoryId, () -> directoryId.equals(COPIED_DIRECTORY)),
             clock,
             new SecureRandom(),
             limits,

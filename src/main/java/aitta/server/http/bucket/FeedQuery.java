@@ -4,6 +4,7 @@ import aitta.api.ProblemType;
 import aitta.core.feed.FeedCursors;
 import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.FeedCursors.InvalidCursorException;
+import aitta.core.feed.FeedCursors.OtherClusterException;
 import aitta.core.feed.FeedPart;
 import aitta.core.feed.Place;
 import aitta.core.model.Key;
@@ -94,6 +95,9 @@ record FeedQuery(
     FeedCursor cursor;
     try {
       cursor = cursors.decode(bucket, text);
+    } catch (OtherClusterException e) {
+      throw expired(
+          "the cursor is from another cluster, such as the one that this was restored from");
     } catch (InvalidCursorException e) {
       throw Refusal.invalid(
           what + " " + e.getMessage() + "; give a cursor of this feed, 'now', or '0' for all");
@@ -111,6 +115,6 @@ record FeedQuery(
   static Refusal expired(String why) {
     return new Refusal(
         ProblemType.CURSOR_EXPIRED,
-        why + "; begin anew with since=0, and forget keys that are not told then");
+        why + "; start over with since=0, and drop the keys that this does not return");
   }
 }

@@ -84,7 +84,8 @@ public record FeedRoutes(
 
   private static Refusal refusal(FeedOutcome outcome) {
     if (outcome == FeedOutcome.Expired.INSTANCE) {
-      return FeedQuery.expired("the cursor is from before deletes that are forgotten");
+      return FeedQuery.expired(
+          "the cursor is too old, or the data was rolled back after it was issued");
     }
     if (outcome instanceof FeedOutcome.Incomplete incomplete) {
       return new Refusal(
