@@ -50,7 +50,7 @@ public record Place(long start, long number, long began, long provisional) {
     return (hashOf(node) << RANDOM_BITS) + 1 + Math.floorMod(random, 1L << (RANDOM_BITS - 1));
   }
 
-  /** Whether this node issued the position, judged by a 24-bit hash of its name. */
+  /** Whether this node issued the position, according to a 24-bit hash of its name. */
   public boolean isFrom(NodeId node) {
     return start != 0 && start >>> RANDOM_BITS == hashOf(node);
   }

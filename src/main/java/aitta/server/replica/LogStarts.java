@@ -17,7 +17,7 @@ public final class LogStarts {
   private final AtomicLong writers = new AtomicLong();
 
   /**
-   * @param random drawn anew for each process
+   * @param random different for each process
    */
   public LogStarts(NodeId self, long random) {
     this.first = Place.startOf(self, random);

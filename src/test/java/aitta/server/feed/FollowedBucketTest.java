@@ -170,7 +170,7 @@ class FollowedBucketTest {
     assertThat(client.told).as("nothing twice").isEqualTo(30);
   }
 
-  /** The clock stands still, and the client fails after 150 lines of each connection. */
+  /** The clock is paused, and the client fails after 150 lines of each connection. */
   @ParameterizedTest
   @ValueSource(ints = {1, RANGES})
   void clientThatKeepsFailingWorksThroughABacklog(int rangesWithKeys) {
