@@ -17,7 +17,7 @@ public enum ProblemType {
   STRONG_BUCKET_REQUIRED(409, "strong-bucket-required", "The operation needs a strong bucket"),
   BUCKET_NOT_EMPTY(409, "bucket-not-empty", "Only an empty bucket can change so"),
   TOO_MANY_SIBLINGS(409, "too-many-siblings", "The key has too many concurrent versions"),
-  CURSOR_EXPIRED(410, "cursor-expired", "The cursor is too old"),
+  CURSOR_EXPIRED(410, "cursor-expired", "The cursor has expired"),
   PRECONDITION_FAILED(412, "precondition-failed", "The precondition did not hold"),
   VALUE_TOO_LARGE(413, "value-too-large", "The body is larger than allowed"),
   URI_TOO_LONG(414, "uri-too-long", "The URI is longer than allowed"),
