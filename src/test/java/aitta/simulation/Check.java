@@ -73,6 +73,10 @@ enum Check {
   FEED_CAUGHT_UP(Guarantee.COMPLETE_FEEDS),
   /** At rest, a reader gets responses and reaches the end of its feed. */
   FEED_PROGRESS(Guarantee.COMPLETE_FEEDS),
+  /** While a leader serves a strong range, its connected readers catch up within seconds. */
+  FEED_KEEPS_UP(Guarantee.COMPLETE_FEEDS),
+  /** A strong range reports a rollback only if an operator has accepted a loss. */
+  FEED_CURSOR_KEPT(Guarantee.COMPLETE_FEEDS),
   /** Each key has exactly one entry in the index of changes. */
   FEED_INDEX(Guarantee.COMPLETE_FEEDS),
   /** A request gets at most one response. */

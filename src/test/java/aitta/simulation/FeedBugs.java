@@ -2,6 +2,7 @@ package aitta.simulation;
 
 import aitta.core.feed.Place;
 import aitta.core.model.NodeId;
+import aitta.server.peer.FeedMessage;
 import aitta.server.peer.PeerMessage;
 import aitta.server.peer.PeerMessage.Question;
 import aitta.server.peer.PeerMessage.Reason;
@@ -57,6 +58,21 @@ final class FeedBugs {
             after(
                 question,
                 at -> new Place(at.start(), at.number(), Long.MAX_VALUE, at.provisional())));
+  }
+
+  static BugHooks signalsOfFirstOwnerOnly() {
+    return BugHooks.answered(
+        (node, question, reply) ->
+            reply instanceof FeedMessage.Noticed noticed
+                    && noticed.changes().length > 0
+                    && !isFirstOwner(node, (int) noticed.changes()[0])
+                ? new FeedMessage.Noticed(
+                    noticed.id(), noticed.number(), noticed.lost(), new long[0])
+                : reply);
+  }
+
+  private static boolean isFirstOwner(SimulatedNode node, int range) {
+    return node.process().state().replicaSetOf(range).owners().get(0).equals(node.id);
   }
 
   private static Question after(Question question, UnaryOperator<Place> change) {

@@ -150,6 +150,9 @@ final class FeedReaders {
             owner.id,
             question,
             reply -> {
+              if (reader.isStrong) {
+                checkIsKept(reader, cursor, reply);
+              }
               if (reply instanceof RangeMessage.Changes changes) {
                 cluster.tell(
                     () -> reader + " at " + owner.id + ": " + cursor.place() + ", " + changes);
@@ -160,11 +163,24 @@ final class FeedReaders {
                 }
                 then.accept(next);
               } else if (reply instanceof PeerMessage.Refused refused
-                  && refused.reason() == Reason.FORGOTTEN) {
+                  && (refused.reason() == Reason.FORGOTTEN
+                      || refused.reason() == Reason.ROLLED_BACK)) {
                 cluster.tell(() -> reader + " at " + owner.id + ": has to begin anew");
                 then.accept(Cursor.BEGINNING);
               }
             });
+  }
+
+  private void checkIsKept(Reader reader, Cursor cursor, PeerMessage.Reply reply) {
+    boolean isRolledBack =
+        reply instanceof PeerMessage.Refused refused && refused.reason() == Reason.ROLLED_BACK;
+    cluster
+        .audit()
+        .require(
+            Check.FEED_CURSOR_KEPT,
+            !isRolledBack
+                || cluster.audit().exemptions().containsKey(Exemption.OPERATOR_ACCEPTS_LOG),
+            () -> "the leader does not know the position " + cursor.place() + " of a " + reader);
   }
 
   /**

@@ -4,6 +4,7 @@ import aitta.core.log.Message;
 import aitta.core.model.NodeId;
 import aitta.server.log.LogMessages;
 import aitta.server.node.LocalAnswers;
+import aitta.server.peer.FeedMessage;
 import aitta.server.peer.LocalHandlers;
 import aitta.server.peer.PeerMessage;
 import java.util.function.BooleanSupplier;
@@ -34,7 +35,9 @@ final class NodeAnswers implements LocalHandlers {
       PeerMessage.Question question,
       long deadlineNanos,
       Consumer<PeerMessage.Reply> reply) {
-    if (listings != null) {
+    if (question instanceof FeedMessage.Watch watch) {
+      node.process().watchers().answer(from, watch, reply);
+    } else if (listings != null) {
       listings.answer(from, question, deadlineNanos, reply);
     }
   }

@@ -20,6 +20,7 @@ import aitta.server.coordinator.PeerHealth;
 import aitta.server.coordinator.ReadMemory;
 import aitta.server.coordinator.WaitingClients;
 import aitta.server.feed.ChangeSignals;
+import aitta.server.feed.Watchers;
 import aitta.server.handoff.OwnershipAnswers;
 import aitta.server.handoff.Rebalancer;
 import aitta.server.handoff.ReplicaSupervisor;
@@ -90,6 +91,8 @@ final class NodeParts {
   private final ReplicaRouter local;
   private final LocalReplicas localReplicas;
   private final Peers peers;
+  private final ChangeSignals strongSignals = new ChangeSignals();
+  private FeedParts feeds; // null in runs without connected readers
   private RangeLogs logs;
   private ActorRef<HintStore.Command> hints;
   private ActorRef<Coordinators.Command> coordinators;
@@ -151,11 +154,24 @@ final class NodeParts {
       startMoving(context, shared);
     }
     listings = cluster.lists() ? new ListingParts(context, node, cluster, this, disk) : null;
+    if (cluster.has(Option.CONNECTED_READERS)) {
+      startFeeds(context);
+    }
     answers.accept(answering(), listings);
     return Behaviors.receive(Nothing.class)
         .onSignal(ChildFailed.class, failed -> failed(failed.cause()))
         .onSignal(Terminated.class, ended -> Behaviors.same())
         .build();
+  }
+
+  private void startFeeds(ActorContext<Nothing> context) {
+    Watchers watchers = new Watchers(strongSignals, node.clock::nanos);
+    part(context, FeedParts.ticking(watchers));
+    feeds = new FeedParts(part(context, FeedParts.feedsOf(node, shared(null))), watchers);
+  }
+
+  FeedParts feeds() {
+    return feeds;
   }
 
   private LocalAnswers.DataParts answering() {
@@ -258,7 +274,7 @@ final class NodeParts {
             SimulatedCluster.GRACE,
             starts(),
             new LogStatistics(),
-            new ChangeSignals());
+            strongSignals);
     ConcurrentHashMap<Integer, Inbox<LogReplica.Command>> running = new ConcurrentHashMap<>();
     ActorRef<LogSupervisor.Command> supervisor =
         part(context, LogSupervisor.create(running, range -> storage.replica(range, setup)));

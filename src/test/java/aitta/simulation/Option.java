@@ -35,7 +35,9 @@ enum Option {
   /** Raft logs have little memory, and restart when they meet a damaged table. */
   RAFT_STORAGE_FAULTS,
   /** Strong writes carry a time to live instead of an absolute expiry. */
-  STRONG_TTLS;
+  STRONG_TTLS,
+  /** Clients stay connected to the feed of the strong bucket, see {@link ConnectedReaders}. */
+  CONNECTED_READERS;
 
   /** Returns the options that the ten lowest bits of a seed select. */
   static Set<Option> selectedBy(long seed) {

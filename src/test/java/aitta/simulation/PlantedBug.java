@@ -84,6 +84,9 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A cursor stays valid although the tombstones after it were collected. */
   EXPIRED_CURSOR_ACCEPTED(
       FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:1000000114"),
+  /** A feed of a strong bucket ignores the signals of a new leader. */
+  SIGNALS_OF_FIRST_OWNER_ONLY(
+      FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
   LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7000000030"),
   /** A follower acknowledges an entry although it lacks the previous one. */
@@ -237,7 +240,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A follower applies entries before they are committed. */
   APPLY_BEFORE_COMMIT(StrongBugs::applyBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000000331"),
   /** A write is sent to another leader after its response was lost. */
-  WRITE_RETRIED(StrongBugs::writeRetried, Check.EXECUTED_ONCE, "strong:1"),
+  WRITE_RETRIED(StrongBugs::writeRetried, Check.EXECUTED_ONCE, "strong:1986"),
   /** A leader does not recognize a write that arrives again. */
   DUPLICATE_NOT_DETECTED(StrongBugs::duplicateNotDetected, Check.EXECUTED_ONCE, "strong:7147"),
   /** A refusal is sent before the writes that caused it are committed. */

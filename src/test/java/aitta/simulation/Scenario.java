@@ -77,6 +77,8 @@ enum Scenario {
   STRONG(StrongScenarios::plain),
   /** Owners of a strong bucket also lose or roll back their disks. */
   STRONG_LOST_DISKS(StrongScenarios::lostDisks),
+  /** Readers follow a strong bucket while one owner after another crashes or loses its disk. */
+  STRONG_FEEDS(StrongScenarios::feeds),
   /** Workers block on a list to which other clients push jobs. */
   JOBS(StrongScenarios::jobs),
   /** Raft logs meet damaged tables, full disks and little memory. */

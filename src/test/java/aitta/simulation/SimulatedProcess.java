@@ -11,6 +11,8 @@ import aitta.server.coordinator.Caller;
 import aitta.server.coordinator.Caller.RequestTrace;
 import aitta.server.coordinator.Coordinators;
 import aitta.server.coordinator.WaitingClients;
+import aitta.server.feed.Feeds;
+import aitta.server.feed.Watchers;
 import aitta.server.node.LogHandoff;
 import aitta.server.peer.Envelope;
 import aitta.server.peer.PeerMessage;
@@ -90,7 +92,7 @@ final class SimulatedProcess {
   }
 
   /** As {@link Peers#request}, whose timeout runs on a real clock. */
-  private CompletionStage<PeerMessage.Reply> request(
+  CompletionStage<PeerMessage.Reply> request(
       NodeId to, LongFunction<PeerMessage.Question> question, int millis) {
     CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
     long id = peers.open((from, reply) -> answer.complete(reply));
@@ -218,6 +220,14 @@ final class SimulatedProcess {
   /** Lets a client wait no longer. */
   void release(long client, boolean isGone) {
     parts.waiting().tell(new WaitingClients.Release(client, isGone));
+  }
+
+  ActorRef<Feeds.Command> feeds() {
+    return parts.feeds().feeds();
+  }
+
+  Watchers watchers() {
+    return parts.feeds().watchers();
   }
 
   ListingParts listings() {

@@ -72,6 +72,9 @@ final class Simulation {
     this.strong = new StrongClients(cluster, plan.keys().get(0));
     this.jobs = new JobClients(cluster, plan.keys().get(0));
     this.readers = new FeedReaders(cluster, plan);
+    if (plan.has(Option.CONNECTED_READERS)) {
+      new ConnectedReaders(cluster, plan).runUntil((500 + plan.endMillis()) * MILLI);
+    }
     this.backup = plan.has(Option.BACKUP) ? new SimulatedBackup(cluster, plan) : null;
     cluster.setBackup(backup);
     this.trigger = new DecisionTrigger(cluster, faults, this::begin);

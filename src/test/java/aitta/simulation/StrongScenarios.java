@@ -96,6 +96,25 @@ final class StrongScenarios {
     return strong.with(all);
   }
 
+  /** One node is down at a time, often for long enough that readers must catch up without it. */
+  static Plan feeds(long seed, SplittableRandom random) {
+    List<Key> keys = Plan.keys(random);
+    Script script = new Script(random, keys);
+    for (int faults = 1 + random.nextInt(3); faults > 0; faults--) {
+      requests(script, random, Plan.ANY, 200);
+      long down = random.nextBoolean() ? 20 + random.nextLong(3_000) : 20_000;
+      Kind fault = random.nextBoolean() ? Kind.CRASH : Kind.LOSE_DISK;
+      script.add(fault, 0, random.nextBoolean() ? 0 : random.nextInt(3), down);
+      requests(script, random, Plan.ANY, 1_500);
+      script.after(down + 10_000);
+    }
+    requests(script, random, Plan.ANY, 200);
+    int nodes = 3 + random.nextInt(2);
+    return new Plan(seed, nodes, nodes, 3, keys, script.actions())
+        .with(Option.STRONG_BUCKET)
+        .with(Option.CONNECTED_READERS);
+  }
+
   static Plan timesToLive(long seed, SplittableRandom random) {
     return mixed(seed, random).with(Option.STRONG_TTLS);
   }

@@ -1,18 +1,22 @@
 package aitta.server.feed;
 
 import aitta.core.model.NodeId;
+import aitta.server.peer.PeerMessage;
 import aitta.server.peer.SharedContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * What the feeds of a node have in common. Safe for use by many threads.
  *
+ * @param requests sends a request to a node
  * @param eventualOwners reachable owners of a range, the best one to read eventual buckets from
  *     first
  * @param strongOwners all reachable owners of a range, the preferred leader first
@@ -26,6 +30,7 @@ import java.util.function.Supplier;
  */
 public record FeedSetup(
     SharedContext shared,
+    Requests requests,
     IntFunction<List<NodeId>> eventualOwners,
     IntFunction<List<NodeId>> strongOwners,
     IntUnaryOperator epochs,
@@ -35,4 +40,10 @@ public record FeedSetup(
     int max,
     long maxBytes,
     Duration stall,
-    FeedStatistics statistics) {}
+    FeedStatistics statistics) {
+  /** See {@link Peers#request}. The simulation runs the timeouts on its own clock. */
+  public interface Requests {
+    CompletionStage<PeerMessage.Reply> request(
+        NodeId to, LongFunction<PeerMessage.Question> question, int millis);
+  }
+}

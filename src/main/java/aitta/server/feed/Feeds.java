@@ -308,8 +308,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     int epoch = setup.epochs().applyAsInt(ask.range());
     boolean latest = setup.latest().test(name.bucket());
     setup
-        .shared()
-        .peers()
+        .requests()
         .request(
             ask.owner(),
             id -> ask.message(id, epoch, name.bucket(), name.strong(), latest, name.values()),
@@ -341,8 +340,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     WatchedNode there = watched.ask(node);
     long question = there.question();
     setup
-        .shared()
-        .peers()
+        .requests()
         .request(node, there::message, SILENCE_MILLIS)
         .thenAccept(reply -> self.tell(new Noticed(node, question, reply)));
   }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +42,7 @@ final class FollowedBucket {
   private final IntFunction<List<NodeId>> owners;
   private final boolean strong;
   private final boolean values;
-  private final Set<Reader> readers = new HashSet<>();
+  private final Set<Reader> readers = new LinkedHashSet<>();
   private final Prefixes prefixes = new Prefixes();
   private final Map<Integer, List<Course>> shared = new HashMap<>(); // by range
   private final Set<Course> failing = new LinkedHashSet<>(); // no owner answers for them
@@ -202,7 +201,7 @@ final class FollowedBucket {
   private void answeredToAll(Course course, Changes answer, long nowNanos) {
     int range = course.range();
     boolean isFirst = !course.isKnown();
-    Set<Reader> full = new HashSet<>();
+    Set<Reader> full = new LinkedHashSet<>();
     for (Changed change : answer.changes()) {
       prefixes.each(
           change.key().name(),

@@ -2,7 +2,7 @@ package aitta.server.feed;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,7 +19,7 @@ final class Prefixes {
     byte[] prefix = reader.request().prefix();
     byLength
         .computeIfAbsent(prefix.length, length -> new HashMap<>())
-        .computeIfAbsent(ByteBuffer.wrap(prefix), same -> new HashSet<>())
+        .computeIfAbsent(ByteBuffer.wrap(prefix), same -> new LinkedHashSet<>())
         .add(reader);
   }
 

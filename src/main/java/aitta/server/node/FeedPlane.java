@@ -70,6 +70,7 @@ final class FeedPlane {
     FeedSetup setup =
         new FeedSetup(
             shared,
+            shared.peers()::request,
             this::eventualOwners,
             this::reachableOwners,
             range -> routes.of(range).epoch(),

@@ -54,6 +54,7 @@ class FeedsTest {
           Feeds.create(
               new FeedSetup(
                   new SharedContext(clock, new Random(), peers, null),
+                  peers::request,
                   range -> isStrong ? List.of() : List.of(SELF),
                   range -> List.of(SELF),
                   range -> 1,

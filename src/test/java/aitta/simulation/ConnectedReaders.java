@@ -1,0 +1,237 @@
+package aitta.simulation;
+
+import aitta.core.feed.FeedPart;
+import aitta.core.feed.Place;
+import aitta.core.model.Key;
+import aitta.server.feed.Feed;
+import aitta.server.feed.FeedOutcome;
+import aitta.server.feed.FeedRequest;
+import aitta.server.feed.Feeds;
+import aitta.server.peer.RangeMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Clients that stay connected to the feed of a strong bucket, through the production {@link Feeds}
+ * actor of each node. They must catch up while a node is still down, not only at rest.
+ */
+final class ConnectedReaders {
+  private static final long SECOND = 1_000_000_000;
+
+  /** Time within which a reader must receive what the leader serves. */
+  private static final long CATCH_UP_NANOS = 8 * SECOND;
+
+  /** The version of each key, and the position from which that knowledge continues. */
+  private record Cursor(Place place, Map<Key, String> known) {
+    static final Cursor BEGINNING = new Cursor(Place.BEGINNING, Map.of());
+  }
+
+  private final SimulatedCluster cluster;
+  private final String bucket;
+  private final int range;
+  private final SplittableRandom random;
+  private final List<Client> clients = new ArrayList<>();
+  private Map<Key, String> served = Map.of(); // by the leader
+  private long servedSinceNanos; // without a change or an interruption
+  private long lastServedNanos;
+  private boolean isOver;
+
+  ConnectedReaders(SimulatedCluster cluster, Plan plan) {
+    this.cluster = cluster;
+    Key strong = StrongScenarios.history(plan.keys().get(0));
+    this.bucket = strong.bucket();
+    this.range = StrongScenarios.rangeOf(strong);
+    this.random = new SplittableRandom(plan.seed() + 1);
+    for (SimulatedNode node : cluster.nodes()) {
+      clients.add(new Client(node, false));
+      clients.add(new Client(node, true));
+    }
+  }
+
+  /**
+   * Lets the clients read until this time. They disconnect then, so the cluster can come to rest.
+   */
+  void runUntil(long endNanos) {
+    cluster
+        .timeline()
+        .after(
+            SECOND,
+            () -> {
+              if (now() < endNanos) {
+                clients.forEach(Client::tick);
+                readFromLeader();
+                runUntil(endNanos);
+              } else {
+                isOver = true;
+                clients.forEach(Client::disconnect);
+              }
+            });
+  }
+
+  private long now() {
+    return cluster.timeline().now();
+  }
+
+  private void readFromLeader() {
+    RangeMessage.FetchChanges all =
+        new RangeMessage.FetchChanges(
+            1, range, 0, true, bucket, new byte[0], Place.BEGINNING, 1_000, false, false);
+    for (SimulatedNode owner : cluster.ownersOf(range)) {
+      if (owner.isUp()) {
+        owner
+            .process()
+            .answer(
+                owner.id,
+                all,
+                reply -> {
+                  if (reply instanceof RangeMessage.Changes changes) {
+                    check(changes);
+                  }
+                });
+      }
+    }
+  }
+
+  private void check(RangeMessage.Changes ofLeader) {
+    Map<Key, String> current = new TreeMap<>();
+    ofLeader.changes().forEach(change -> apply(change, current));
+    if (!current.equals(served) || now() - lastServedNanos > 2 * SECOND) {
+      served = current;
+      servedSinceNanos = now();
+    }
+    lastServedNanos = now();
+    for (Client client : clients) {
+      long since = Math.max(servedSinceNanos, client.startedNanos);
+      if (client.node.isUp() && !isOver && now() - since > CATCH_UP_NANOS) {
+        cluster
+            .audit()
+            .require(
+                Check.FEED_KEEPS_UP,
+                client.known.equals(served),
+                () ->
+                    "a reader at %s knows %s, but the leader has %s"
+                        .formatted(client.node.id, client.known, served));
+      }
+    }
+  }
+
+  private static void apply(RangeMessage.Changed change, Map<Key, String> known) {
+    if (change.isDeleted()) {
+      known.remove(change.key());
+    } else {
+      known.put(
+          change.key(),
+          change.entry().versions().stream().map(version -> version.dot()).toList().toString());
+    }
+  }
+
+  /** A client of one node. It reconnects with its last cursor when its feed has ended. */
+  private final class Client {
+    private final SimulatedNode node;
+    private final boolean goesBack;
+    private final List<Cursor> cursors = new ArrayList<>(List.of(Cursor.BEGINNING));
+    private Map<Key, String> known = new TreeMap<>();
+    private SimulatedProcess process; // that it is connected or connecting to; null for none
+    private Feed feed; // null until it is open
+    private long startedNanos; // since when it could have been reading
+
+    /**
+     * @param goesBack whether it sometimes returns with an older cursor, or starts over
+     */
+    Client(SimulatedNode node, boolean goesBack) {
+      this.node = node;
+      this.goesBack = goesBack;
+    }
+
+    void tick() {
+      if (!node.isUp() || !node.process().hasStarted()) {
+        startedNanos = now();
+        return;
+      }
+      startedNanos = Math.max(startedNanos, node.process().startedNanos());
+      if (goesBack && feed != null && random.nextInt(12) == 0) {
+        disconnect();
+        cursors.subList(1 + random.nextInt(cursors.size()), cursors.size()).clear();
+        startedNanos = now();
+        connect();
+      } else if (process != node.process()) {
+        connect();
+      }
+    }
+
+    void disconnect() {
+      if (feed != null) {
+        feed.close();
+      }
+      feed = null;
+      process = null;
+    }
+
+    private void connect() {
+      Cursor last = cursors.get(cursors.size() - 1);
+      known = new TreeMap<>(last.known());
+      feed = null;
+      SimulatedProcess asked = node.process();
+      process = asked;
+      FeedRequest request =
+          new FeedRequest(
+              bucket,
+              true,
+              new byte[0],
+              FeedPart.WHOLE,
+              List.of(range),
+              List.of(last.place()),
+              false,
+              Duration.ofHours(1),
+              Duration.ofSeconds(2));
+      CompletableFuture<FeedOutcome> opened = new CompletableFuture<>();
+      opened.thenAccept(
+          outcome -> {
+            if (process == asked) {
+              opened(outcome);
+            } else if (outcome instanceof FeedOutcome.Opened late) {
+              late.feed().close();
+            }
+          });
+      asked.feeds().tell(new Feeds.Open(request, opened));
+    }
+
+    private void opened(FeedOutcome outcome) {
+      if (outcome instanceof FeedOutcome.Opened open) {
+        feed = open.feed();
+        read(feed);
+        return;
+      }
+      process = null;
+      if (outcome == FeedOutcome.Expired.INSTANCE) { // deletes are collected within seconds here
+        cursors.subList(1, cursors.size()).clear();
+      }
+    }
+
+    private void read(Feed from) {
+      from.next()
+          .whenComplete(
+              (news, failure) -> {
+                if (feed != from) {
+                  return;
+                } else if (failure != null) {
+                  disconnect();
+                  return;
+                }
+                for (Feed.Line line : news.lines()) {
+                  if (line instanceof Feed.Mark mark) {
+                    cursors.add(new Cursor(mark.cursor().places().get(0), new TreeMap<>(known)));
+                  } else {
+                    apply(((Feed.Change) line).changed(), known);
+                  }
+                }
+                read(from);
+              });
+    }
+  }
+}
