@@ -5,6 +5,7 @@ import static aitta.server.node.Supervision.restarting;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
+import aitta.core.version.Dot;
 import aitta.server.antientropy.RangeSteward;
 import aitta.server.config.Settings;
 import aitta.server.feed.ChangeSignals;
@@ -103,7 +104,7 @@ final class LocalData {
         new ReplicaSetup.Ownership(
             shared.owners(), mayVote, range -> RangeSteward.compareNow(shared, range)),
         new ReplicaSetup.Published(router.statistics(), router.peerPositions(), rowCache, signals),
-        new LogStarts(shared.self(), shared.random().nextLong()));
+        new LogStarts(shared.self(), Dot.drawWriter(shared.random())));
   }
 
   private ReplicaState.Limits limits() {

@@ -10,6 +10,7 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.Notice;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RequestJudge;
+import aitta.core.version.Dot;
 import aitta.server.feed.ChangeSignals;
 import aitta.server.log.Judge;
 import aitta.server.log.LogReplica;
@@ -98,7 +99,7 @@ final class LogPlane {
             new LogRoom(
                 MAX_LOG_BYTES, MAX_LOG_BYTES / 4 / shared.owners().ranges(), storage.disk()),
             node.settings().tombstone().grace(),
-            new LogStarts(shared.self(), shared.random().nextLong()),
+            new LogStarts(shared.self(), Dot.drawWriter(shared.random())),
             statistics,
             signals);
     ConcurrentHashMap<Integer, Inbox<LogReplica.Command>> running = new ConcurrentHashMap<>();

@@ -13,14 +13,16 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class LogStarts {
   private final long first;
+  private final long firstWriter; // keeps all random bits, unlike a start id
   private final Map<Integer, Long> last = new ConcurrentHashMap<>(); // by range
   private final AtomicLong writers = new AtomicLong();
 
   /**
-   * @param random different for each process
+   * @param random a writer id that is drawn for each process
    */
   public LogStarts(NodeId self, long random) {
     this.first = Place.startOf(self, random);
+    this.firstWriter = random;
   }
 
   /** Returns a name that no earlier start of the range has had, at any node. */
@@ -30,6 +32,6 @@ public final class LogStarts {
 
   /** Returns a writer id for a leader's term, which no other term of any range or node has had. */
   public long nextWriter() {
-    return first + (writers.incrementAndGet() << Integer.SIZE);
+    return firstWriter + (writers.incrementAndGet() << Integer.SIZE);
   }
 }

@@ -10,6 +10,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RequestJudge;
+import aitta.core.version.Dot;
 import aitta.server.clock.NodeClock;
 import aitta.server.feed.ChangeSignals;
 import aitta.server.peer.PeerMessage;
@@ -128,7 +129,7 @@ final class LogUnderTest {
             states,
             room,
             Duration.ofDays(1),
-            new LogStarts(SELF, new Random().nextLong()),
+            new LogStarts(SELF, Dot.drawWriter(new Random())),
             statistics,
             new ChangeSignals());
     actor = system.spawn(LogReplica.create(table, setup));
