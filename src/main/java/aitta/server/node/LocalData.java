@@ -104,7 +104,7 @@ final class LocalData {
         new ReplicaSetup.Ownership(
             shared.owners(), mayVote, range -> RangeSteward.compareNow(shared, range)),
         new ReplicaSetup.Published(router.statistics(), router.peerPositions(), rowCache, signals),
-        new LogStarts(Dot.drawWriter(shared.random())));
+        new LogStarts(shared.self(), Dot.drawWriter(shared.random())));
   }
 
   private ReplicaState.Limits limits() {

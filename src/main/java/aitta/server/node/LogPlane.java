@@ -99,7 +99,7 @@ final class LogPlane {
             new LogRoom(
                 MAX_LOG_BYTES, MAX_LOG_BYTES / 4 / shared.owners().ranges(), storage.disk()),
             node.settings().tombstone().grace(),
-            new LogStarts(Dot.drawWriter(shared.random())),
+            new LogStarts(shared.self(), Dot.drawWriter(shared.random())),
             statistics,
             signals);
     ConcurrentHashMap<Integer, Inbox<LogReplica.Command>> running = new ConcurrentHashMap<>();

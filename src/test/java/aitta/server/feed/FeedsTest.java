@@ -54,6 +54,8 @@ class FeedsTest {
           Feeds.create(
               new FeedSetup(
                   new SharedContext(clock, new Random(), peers, null),
+                  peers::request,
+                  range -> isStrong ? List.of() : List.of(SELF),
                   range -> List.of(SELF),
                   range -> 1,
                   () -> Set.of(SELF),
@@ -94,7 +96,7 @@ class FeedsTest {
         new Feeds.Open(
             new FeedRequest(
                 "b",
-                false,
+                isStrong,
                 new byte[0],
                 FeedPart.WHOLE,
                 List.of(0),
@@ -165,6 +167,14 @@ class FeedsTest {
     assertThat(keys(all(cursor(all)))).containsExactly("k2");
   }
 
+  /** Hints and pending exchanges rule a node out for eventual buckets only. */
+  @Test
+  void strongBucketIsReadFromAnOwnerThatLacksEventualVersions() throws Exception {
+    isStrong = true;
+    write("k");
+    assertThat(keys(all(Place.BEGINNING))).containsExactly("k");
+  }
+
   @Test
   void feedEndsAfterItsTimeWithoutAChange() throws Exception {
     Feed feed = feed(open(Place.NOW, Duration.ofMillis(100)));
@@ -176,6 +186,8 @@ class FeedsTest {
   @Test
   void feedThatCannotBeginIsRefused() throws Exception {
     refusal = PeerMessage.Reason.FORGOTTEN;
+    assertThat(open(Place.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
+    refusal = PeerMessage.Reason.ROLLED_BACK;
     assertThat(open(Place.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
     refusal = PeerMessage.Reason.NOT_CAUGHT_UP;
     assertThat(((FeedOutcome.Incomplete) open(Place.NOW, Duration.ofHours(1))).detail())

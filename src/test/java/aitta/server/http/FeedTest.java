@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.Json;
+import aitta.core.feed.FeedCursors;
 import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.FeedPart;
 import aitta.core.feed.Place;
@@ -246,6 +247,40 @@ class FeedTest {
     assertThat(get("").statusCode()).isEqualTo(503);
     edge.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
     assertThat(get("").statusCode()).isEqualTo(429);
+  }
+
+  @Test
+  void browserIsAskedToReconnectAfterATemporaryFailure() throws Exception {
+    edge.backend.feeds = request -> new FeedOutcome.Incomplete("no owner of range 17");
+    assertAsksBrowserToReconnect();
+    edge.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
+    assertAsksBrowserToReconnect();
+    serve(edge, CompletableFuture.failedFuture(new Feed.CutException("this node is stopping")));
+    assertAsksBrowserToReconnect();
+    edge.backend.notReady = "this node is starting";
+    assertAsksBrowserToReconnect();
+  }
+
+  private static void assertAsksBrowserToReconnect() throws Exception {
+    HttpResponse<String> response = get("", "Accept", "text/event-stream");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.headers().firstValue("content-type").get()).startsWith("text/event-stream");
+    assertThat(response.body()).isEqualTo("retry: 1000\n\n");
+  }
+
+  @Test
+  void browserGetsTheStatusOfAPermanentFailure() throws Exception {
+    edge.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
+    assertThat(get("?since=0", "Accept", "text/event-stream").statusCode()).isEqualTo(410);
+    assertThat(get("?since=1", "Accept", "text/event-stream").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void cursorFromBeforeARestoreIntoThisClusterIsExpired() throws Exception {
+    byte[] otherSecret = new byte[32];
+    new Random(1).nextBytes(otherSecret);
+    String cursor = new FeedCursors(otherSecret).encode("b", CURSOR);
+    assertThat(get("?since=" + cursor).statusCode()).isEqualTo(410);
   }
 
   @Test

@@ -56,6 +56,7 @@ final class LogUnderTest {
   final Queue<PeerMessage> sent = new ConcurrentLinkedQueue<>();
   private final TestSystem system;
   private final TableId table;
+
   private final NodeClock clock =
       new NodeClock(
           () -> System.currentTimeMillis() + aheadMillis.get(),
@@ -128,7 +129,7 @@ final class LogUnderTest {
             states,
             room,
             Duration.ofDays(1),
-            new LogStarts(Dot.drawWriter(new Random())),
+            new LogStarts(SELF, Dot.drawWriter(new Random())),
             statistics,
             new ChangeSignals());
     actor = system.spawn(LogReplica.create(table, setup));
@@ -204,7 +205,7 @@ final class LogUnderTest {
     List<String> rows = new ArrayList<>();
     try (RowScan scan = ObjectRows.scan(system.store(), table)) {
       while (scan.next()) {
-        if ("adekxy".indexOf(scan.row()[2]) < 0) { // else what is known of changes
+        if ("adekxyz".indexOf(scan.row()[2]) < 0) { // else what is known of changes
           rows.add(new String(scan.row(), StandardCharsets.ISO_8859_1));
         }
       }

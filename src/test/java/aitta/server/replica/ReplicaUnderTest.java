@@ -35,6 +35,10 @@ final class ReplicaUnderTest {
   static final TableId TABLE = TableId.range(3, 1);
   static final NodeId SELF = new NodeId("self");
   static final NodeId PEER = new NodeId("peer");
+
+  /** Id of a directory that is known to be a copy. */
+  static final String COPIED_DIRECTORY = "copied";
+
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
@@ -84,7 +88,7 @@ final class ReplicaUnderTest {
     ReplicaSetup shared =
         new ReplicaSetup(
             new LocalDisk(rows, budget, diskFull::get, discarded::add),
-            new ReplicaSetup.Directory(directoryId, () -> false),
+            new ReplicaSetup.Directory(directoryId, () -> directoryId.equals(COPIED_DIRECTORY)),
             clock,
             new SecureRandom(),
             limits,
@@ -97,7 +101,7 @@ final class ReplicaUnderTest {
                 any -> true,
                 compared::add),
             new ReplicaSetup.Published(statistics, peerPositions, cache, new ChangeSignals()),
-            new LogStarts(new SecureRandom().nextLong()));
+            new LogStarts(SELF, new SecureRandom().nextLong()));
     List<TableId> tables = new ArrayList<>(List.of(TABLE));
     while (system.store().tables().contains(tables.get(tables.size() - 1).next())) {
       tables.add(tables.get(tables.size() - 1).next());
