@@ -286,7 +286,8 @@ class WriteTest {
     cluster.settle();
     cluster.network.wake(A);
     Request.Write delete =
-        write(null, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.ONE, false, true);
+        FakeReplicas.write(
+            null, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.ONE, false, true);
     Outcome.WriteDone deleted = done(cluster.node("a").ask(delete));
     assertThat(deleted.siblings().context().covers(value.dot())).isTrue();
   }
