@@ -2,7 +2,6 @@ package aitta.core.strong;
 
 import aitta.core.model.Key;
 import aitta.core.quorum.PartOrder;
-import aitta.core.version.Numbers;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -10,7 +10,6 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
-import aitta.core.version.Numbers;
 import aitta.core.version.Siblings;
 import java.math.BigDecimal;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.version.Numbers;
+import aitta.core.strong.Numbers;
 import aitta.core.version.Version;
 import aitta.server.coordinator.Caller;
 import aitta.server.http.backend.Backend;

@@ -8,7 +8,7 @@ import aitta.core.model.PartKind;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartPage;
-import aitta.core.version.Numbers;
+import aitta.core.strong.Numbers;
 import aitta.core.version.Version;
 import aitta.server.http.message.AnswerBuilder;
 import aitta.server.http.message.Cursor;

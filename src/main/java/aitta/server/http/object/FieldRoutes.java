@@ -6,7 +6,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
-import aitta.core.version.Numbers;
+import aitta.core.strong.Numbers;
 import aitta.server.coordinator.Caller;
 import aitta.server.http.backend.Backend;
 import aitta.server.http.message.ApiCall;

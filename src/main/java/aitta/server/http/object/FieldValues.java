@@ -3,7 +3,7 @@ package aitta.server.http.object;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Request;
-import aitta.core.version.Numbers;
+import aitta.core.strong.Numbers;
 import aitta.server.http.message.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;

@@ -5,7 +5,7 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.version.Numbers;
+import aitta.core.strong.Numbers;
 import aitta.server.http.backend.Backend;
 import aitta.server.http.message.AnswerBuilder;
 import aitta.server.http.message.ApiCall;

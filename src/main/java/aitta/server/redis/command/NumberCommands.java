@@ -3,8 +3,8 @@ package aitta.server.redis.command;
 import aitta.core.model.Key;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Kind;
+import aitta.core.strong.Numbers;
 import aitta.core.strong.StoredObject;
-import aitta.core.version.Numbers;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 

@@ -1,4 +1,4 @@
-package aitta.core.version;
+package aitta.core.strong;
 
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
