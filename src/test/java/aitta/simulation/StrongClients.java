@@ -165,7 +165,8 @@ final class StrongClients {
           case TOUCH -> Precondition.SomethingLive.INSTANCE;
           default -> null;
         };
-    Supersedes all = kind == Kind.ADD ? Supersedes.OwnTotal.INSTANCE : Supersedes.AllKnown.INSTANCE;
+    Supersedes all =
+        kind == Kind.ADD ? Supersedes.Increment.INSTANCE : Supersedes.AllKnown.INSTANCE;
     ConsistencyLevel quorum = ConsistencyLevel.QUORUM;
     PartRange whole = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 100);
     return switch (kind) {

@@ -206,7 +206,7 @@ public sealed interface Request {
 
     /** Whether it adds to a number: done twice, it would count twice. */
     public boolean adds() {
-      return supersedes == Supersedes.OwnTotal.INSTANCE;
+      return supersedes == Supersedes.Increment.INSTANCE;
     }
 
     /** The context that the client has sent; empty if it has sent none. */
@@ -329,7 +329,7 @@ public sealed interface Request {
      * The present number, in a strong bucket: the content is added to it. The expiry of the content
      * applies if the number does not exist yet.
      */
-    enum OwnTotal implements Supersedes {
+    enum Increment implements Supersedes {
       INSTANCE
     }
   }

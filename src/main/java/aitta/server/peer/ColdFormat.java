@@ -121,7 +121,7 @@ public final class ColdFormat {
           "nothing", Request.Supersedes.Nothing.class,
           "exactly", Request.Supersedes.Exactly.class,
           "restored", Request.Supersedes.Restored.class,
-          "own-total", Request.Supersedes.OwnTotal.class);
+          "increment", Request.Supersedes.Increment.class);
 
   private static final Map<String, Class<?>> PRECONDITIONS =
       Map.of(

@@ -45,7 +45,7 @@ class RequestTest {
                 read(KEY.inMap("field")),
                 write(KEY.inMap("field"), VALUE, ALL, null),
                 new Request.ReadParts(KEY, fields, TIMEOUT),
-                write(KEY, VALUE, Supersedes.OwnTotal.INSTANCE, null),
+                write(KEY, VALUE, Supersedes.Increment.INSTANCE, null),
                 write(KEY, Content.present(1), ALL, null),
                 write(KEY, VALUE, ALL, Precondition.NothingLive.INSTANCE),
                 write(KEY, null, ALL, Precondition.SomethingLive.INSTANCE),

@@ -237,7 +237,7 @@ class RequestJudgeTest {
     long end = decided.millis + 100;
     put(KEY.inMap("a"), "1");
     Content number = content("2", end);
-    run(request(KEY.inMap("a"), number, Supersedes.OwnTotal.INSTANCE, null));
+    run(request(KEY.inMap("a"), number, Supersedes.Increment.INSTANCE, null));
     assertThat(text(read(KEY.inMap("a")))).isEqualTo("3");
     assertThat(read(KEY.inMap("a")).siblings().versions().get(0).expiresAtMillis()).isEqualTo(end);
   }
@@ -284,7 +284,7 @@ class RequestJudgeTest {
     put(KEY, "old");
     Key cart = Key.of("b", "cart");
     Request.Write add =
-        request(cart.inMap("apples"), content("2", 0), Supersedes.OwnTotal.INSTANCE, null);
+        request(cart.inMap("apples"), content("2", 0), Supersedes.Increment.INSTANCE, null);
     Outcome.AllDone done =
         (Outcome.AllDone)
             runAll(reading(KEY), request(KEY, null, ALL, null), reading(KEY), add, reading(cart));
@@ -361,7 +361,7 @@ class RequestJudgeTest {
   }
 
   private Outcome add(Key key, String number, String id) {
-    return run(request(key, content(number, 0), Supersedes.OwnTotal.INSTANCE, null).withId(id));
+    return run(request(key, content(number, 0), Supersedes.Increment.INSTANCE, null).withId(id));
   }
 
   private Outcome write(Key key, String value, Supersedes supersedes, Precondition precondition) {

@@ -61,7 +61,7 @@ class StrongBucketTest {
     for (Request request :
         List.of(
             write(KEY, VALUE, ALL, Precondition.NothingLive.INSTANCE),
-            write(KEY, VALUE, Supersedes.OwnTotal.INSTANCE, null),
+            write(KEY, VALUE, Supersedes.Increment.INSTANCE, null),
             write(KEY, Content.present(1), ALL, null),
             write(KEY.inMap("field"), VALUE, ALL, null),
             read(KEY.inMap("field"), TIMEOUT),

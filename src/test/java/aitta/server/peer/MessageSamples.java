@@ -302,7 +302,7 @@ final class MessageSamples {
     writes.put("beside", write(nothing, null, ConsistencyLevel.ALL));
     writes.put(
         "addition",
-        write(Request.Supersedes.OwnTotal.INSTANCE, null, ConsistencyLevel.ALL).withId("id-1"));
+        write(Request.Supersedes.Increment.INSTANCE, null, ConsistencyLevel.ALL).withId("id-1"));
     writes.put(
         "after", write(new Request.Supersedes.Exactly(SET.seen()), null, ConsistencyLevel.ONE));
     writes.put("nothing-live", write(all, Precondition.NothingLive.INSTANCE, ConsistencyLevel.ONE));

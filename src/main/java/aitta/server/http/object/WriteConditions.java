@@ -16,7 +16,7 @@ import aitta.server.http.message.Refusal;
  */
 record WriteConditions(Supersedes supersedes, Precondition precondition) {
   /** Conditions of an increment, which takes neither a context nor a precondition. */
-  static final WriteConditions ADDITION = new WriteConditions(Supersedes.OwnTotal.INSTANCE, null);
+  static final WriteConditions ADDITION = new WriteConditions(Supersedes.Increment.INSTANCE, null);
 
   /** Conditions of a touch: the object must exist. */
   static final WriteConditions TOUCH =
