@@ -5,6 +5,7 @@ import aitta.core.feed.Match;
 import aitta.core.feed.Place;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
+import aitta.server.feed.LogStarts;
 import aitta.server.storage.RowChange;
 import java.util.ArrayList;
 import java.util.List;

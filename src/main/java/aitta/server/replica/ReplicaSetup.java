@@ -5,6 +5,7 @@ import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.clock.NodeClock;
 import aitta.server.feed.ChangeSignals;
+import aitta.server.feed.LogStarts;
 import aitta.server.storage.RowStore;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;

@@ -10,6 +10,7 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.clock.NodeClock;
 import aitta.server.feed.ChangeSignals;
+import aitta.server.feed.LogStarts;
 import aitta.server.peer.Inbox;
 import aitta.server.peer.PeerMessage;
 import aitta.server.storage.RowStore;

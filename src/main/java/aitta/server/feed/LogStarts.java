@@ -1,4 +1,4 @@
-package aitta.server.replica;
+package aitta.server.feed;
 
 import aitta.core.feed.Place;
 import aitta.core.model.NodeId;
