@@ -53,9 +53,10 @@
     <awaitility.version>4.3.0</awaitility.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <!-- What Pekko and RocksDB need from the JVM; the jar's manifest says the same. -->
-    <!-- Which tests run, by tag: in the profile `endurance` those that take minutes each, and no others. -->
-    <tests.run>!endurance</tests.run>
     <jvm.opens>--add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED</jvm.opens>
+    <!-- Two tags select the tier of a test. The profiles with the same names each turn one condition around. -->
+    <tests.external>!external</tests.external>
+    <tests.endurance>!endurance</tests.endurance>
     <!-- Unit tests are over before code that is compiled better would pay; long simulations are not. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
   </properties>
@@ -225,98 +226,6 @@
       <version>${hdrhistogram.version}</version>
       <optional>true</optional>
     </dependency>
-
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence-testkit_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <version>${assertj.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <version>${awaitility.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <version>${snakeyaml.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- Holds the layers of the source tree. -->
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <version>${archunit.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- Drives a browser that the machine has, to test the console; it downloads none. -->
-    <dependency>
-      <groupId>com.microsoft.playwright</groupId>
-      <artifactId>playwright</artifactId>
-      <version>${playwright.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- Clients of Redis, for the test that programs made for it run as they are. -->
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-      <version>${jedis.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-      <version>${lettuce.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.redisson</groupId>
-      <artifactId>redisson</artifactId>
-      <version>${redisson.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.session</groupId>
-      <artifactId>spring-session-data-redis</artifactId>
-      <version>${spring-session.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.integration</groupId>
-      <artifactId>spring-integration-redis</artifactId>
-      <version>${spring-integration.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- Benchmarks of parts (aitta.bench); the processor makes the code that drives them. -->
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <version>${jmh.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-generator-annprocess</artifactId>
-      <version>${jmh.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -397,6 +306,7 @@
             <!-- By default each `+` of strings makes classes when it first runs, which no archive of classes keeps. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
+          <proc>none</proc>
         </configuration>
       </plugin>
       <plugin>
@@ -428,7 +338,7 @@
           <forkCount>2</forkCount>
           <argLine>${jvm.opens} ${test.jvm} -Daitta.fork=${surefire.forkNumber}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <groups>${tests.run}</groups>
+          <groups>${tests.external} &amp; ${tests.endurance}</groups>
         </configuration>
       </plugin>
       <!--
@@ -440,11 +350,11 @@
         <version>3.5.6</version>
         <configuration>
           <forkCount>2</forkCount>
-          <!-- The same on every machine, as tests share clusters, and WebConsoleIT, which takes longest, begins. -->
+          <!-- Tests share clusters, so their order is the same on every machine. -->
           <runOrder>reversealphabetical</runOrder>
           <argLine>${jvm.opens} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Daitta.fork=${surefire.forkNumber}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <groups>${tests.run}</groups>
+          <groups>${tests.external} &amp; ${tests.endurance}</groups>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
             <aitta.jar>${project.build.directory}/${project.build.finalName}.jar</aitta.jar>
@@ -646,10 +556,173 @@
 
   <profiles>
     <profile>
-      <!-- Long disturbances, every kind of damage, many keys: for changes that deserve it, and for the night. -->
+      <!-- Maven resolves test dependencies and compiles tests even if it skips them, unless they are kept from it like this. -->
+      <id>product-only</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-persistence-testkit_${scala.binary}</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <version>${assertj.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <version>${awaitility.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.yaml</groupId>
+          <artifactId>snakeyaml</artifactId>
+          <version>${snakeyaml.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- Holds the layers of the source tree. -->
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit</artifactId>
+          <version>${archunit.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- These sources need the libraries of the profile `external`. -->
+              <testExcludes>
+                <exclude>**/*Benchmark.java</exclude>
+                <exclude>aitta/cluster/*Console*.java</exclude>
+                <exclude>aitta/cluster/BalancedProgramsIT.java</exclude>
+                <exclude>aitta/cluster/LockedCounter.java</exclude>
+                <exclude>aitta/cluster/RedisClients.java</exclude>
+                <exclude>aitta/cluster/RedisExamples.java</exclude>
+                <exclude>aitta/cluster/RedisListenersIT.java</exclude>
+                <exclude>aitta/cluster/RedisPrograms*.java</exclude>
+              </testExcludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Runs the tests that need other software or root: a browser, programs written for Redis, network namespaces. -->
+      <id>external</id>
+      <properties>
+        <tests.external>external</tests.external>
+      </properties>
+      <dependencies>
+        <!-- Drives a browser that the machine has, to test the console; it downloads none. -->
+        <dependency>
+          <groupId>com.microsoft.playwright</groupId>
+          <artifactId>playwright</artifactId>
+          <version>${playwright.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- Clients of Redis, for the test that programs made for it run as they are. -->
+        <dependency>
+          <groupId>redis.clients</groupId>
+          <artifactId>jedis</artifactId>
+          <version>${jedis.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.lettuce</groupId>
+          <artifactId>lettuce-core</artifactId>
+          <version>${lettuce.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.redisson</groupId>
+          <artifactId>redisson</artifactId>
+          <version>${redisson.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.session</groupId>
+          <artifactId>spring-session-data-redis</artifactId>
+          <version>${spring-session.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.integration</groupId>
+          <artifactId>spring-integration-redis</artifactId>
+          <version>${spring-integration.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- Benchmarks of parts (aitta.bench); the processor makes the code that drives them. -->
+        <dependency>
+          <groupId>org.openjdk.jmh</groupId>
+          <artifactId>jmh-core</artifactId>
+          <version>${jmh.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.openjdk.jmh</groupId>
+          <artifactId>jmh-generator-annprocess</artifactId>
+          <version>${jmh.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <testExcludes combine.self="override"/>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <proc combine.self="override"/>
+                  <annotationProcessors>org.openjdk.jmh.generators.BenchmarkProcessor</annotationProcessors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Runs the tests that take minutes each: long disturbances, every kind of damage, many keys. -->
       <id>endurance</id>
       <properties>
-        <tests.run>endurance</tests.run>
+        <tests.endurance>endurance</tests.endurance>
       </properties>
     </profile>
     <profile>
@@ -657,6 +730,10 @@
       <id>formatted</id>
       <activation>
         <jdk>17</jdk>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
       </activation>
       <build>
         <plugins>
@@ -665,7 +742,8 @@
             <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution>
-                <phase>process-sources</phase>
+                <!-- After the unit tests, so that `mvn test` does not wait for it. -->
+                <phase>prepare-package</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>

@@ -6,7 +6,7 @@ WORKDIR /build
 COPY pom.xml README.md LICENSE ./
 COPY conf conf
 COPY src src
-RUN mvn -B -q -DskipTests package
+RUN mvn -B -DskipTests package
 
 # The newest Java: it can keep what its compiler learns, so that a fresh node is warm sooner.
 FROM eclipse-temurin:25-jre

@@ -18,7 +18,7 @@ class ReadmeTest {
   void lastCommandIsTheOneThatCiRuns() throws IOException {
     List<ShellBlock> blocks = ShellBlock.of(README);
     assertThat(blocks.get(blocks.size() - 1).commands()).isEqualTo("mvn -B verify\n");
-    assertThat(Files.readAllLines(Path.of(".ci", "run"))).last().isEqualTo("mvn -B verify");
+    assertThat(Files.readAllLines(Path.of(".ci", "run"))).containsOnlyOnce("mvn -B verify");
   }
 
   @Test

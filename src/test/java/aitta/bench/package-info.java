@@ -3,7 +3,7 @@
  * match:
  *
  * <pre>{@code
- * mvn -q -B test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath
+ * mvn -q -B -Pexternal test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath
  * java -cp target/test-classes:target/classes:$(cat target/classpath) org.openjdk.jmh.Main Context
  * }</pre>
  *

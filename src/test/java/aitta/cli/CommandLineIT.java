@@ -3,6 +3,7 @@ package aitta.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.Installed;
 import aitta.client.MemoryCluster;
 import aitta.client.ScriptedNode;
 import aitta.client.ScriptedNode.Answer;
@@ -123,7 +124,9 @@ class CommandLineIT {
   }
 
   @Test
+  @Tag("external")
   void completionScriptRunsInAShell() throws Exception {
+    Installed.requireProgram("bash", "bash");
     assertThat(run(Map.of(), "completion")).isZero();
     Process shell =
         new ProcessBuilder("bash", "-n", folder.resolve("out").toString())

@@ -1,13 +1,13 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import aitta.Installed;
 import aitta.server.redis.RespClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * takes them to a node that lives.
  */
 @AcceptanceTest
+@Tag("external")
 class BalancedProgramsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Path SCRIPTS = Path.of("src/test/resources/aitta/cluster");
@@ -67,23 +68,6 @@ class BalancedProgramsIT {
     return program;
   }
 
-  private static boolean hasPython(String library) {
-    return Files.exists(Path.of("/usr/lib/python3/dist-packages", library));
-  }
-
-  private static boolean hasRuby(String library) {
-    try {
-      Children.run(List.of("ruby", "-r" + library, "-e", "0"));
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  private static boolean hasNode(String library) {
-    return Files.exists(Path.of("node_modules", library));
-  }
-
   /** Waits until each program has printed more lines that begin so. */
   private void awaitMore(int more, String start) {
     List<Integer> targets =
@@ -110,8 +94,9 @@ class BalancedProgramsIT {
   @Test
   @FaultyCluster(nodes = 3)
   void countersLocksAndLimitsHold(Faults faults) throws Exception {
-    assumeTrue(hasPython("django_redis"), "needs redis-py and django-redis, as .ci/run has them");
-    assumeTrue(hasNode("rate-limit-redis"), "needs rate-limit-redis, which .ci/run installs");
+    Installed.requireFile(
+        Path.of("/usr/lib/python3/dist-packages/django_redis"), "python3-django-redis");
+    Installed.requireNpmPackage("rate-limit-redis");
     balance(faults);
     LineProcess counters = start("/usr/bin/python3", "counters.py");
     LineProcess locked = start("/usr/bin/python3", "locked.py");
@@ -136,7 +121,10 @@ class BalancedProgramsIT {
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
   void cacheOfRailsCountsWhatItSays(Faults faults) throws Exception {
-    assumeTrue(hasRuby("active_support"), "needs ActiveSupport, which .ci/run installs");
+    Installed.requireProgram("ruby", "ruby");
+    assertThatCode(() -> Children.run(List.of("ruby", "-ractive_support", "-e", "0")))
+        .as("loading ActiveSupport; on Debian, run `apt-get install ruby-activesupport`")
+        .doesNotThrowAnyException();
     balance(faults);
     LineProcess cached = start("ruby", "cached.rb");
     disturb(faults, "added");
@@ -196,7 +184,7 @@ class BalancedProgramsIT {
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
   void chatGoesOnOnceTheNodeOfItsServersIsBack(Faults faults) throws Exception {
-    assumeTrue(hasNode("socket.io"), "needs Socket.IO, which .ci/run installs");
+    Installed.requireNpmPackage("socket.io");
     balance(faults);
     start("node", "chat.mjs");
     start("node", "chat.mjs");
@@ -222,7 +210,7 @@ class BalancedProgramsIT {
   @FaultyCluster(nodes = 3)
   void jobsAreDoneThoughTheNodeOfTheirWorkerEnds(JobProgram program, Faults faults)
       throws Exception {
-    assumeTrue(program.isInstalled(), () -> program + ", which .ci/run installs, is not there");
+    program.requireInstalled();
     balance(faults);
     LineProcess sender = start(program.sender());
     LineProcess worker = start(program.worker());

@@ -1,8 +1,8 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import aitta.Installed;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,27 +62,9 @@ final class ConsoleBrowser implements AutoCloseable {
             .launch(new BrowserType.LaunchOptions().setExecutablePath(CHROMIUM).setArgs(FLAGS));
   }
 
-  /** Whether the machine has a Chromium. */
-  static boolean isThere() {
-    return Files.isExecutable(CHROMIUM);
-  }
-
-  /** Skips the tests on a machine that has no Chromium. */
-  static void assumeThere() {
-    assumeTrue(
-        isThere(),
-        "there is no "
-            + CHROMIUM
-            + " (Debian: apt-get install chromium); -Daitta.chromium= names it");
-  }
-
-  /** Marks a test as skipped whose checks were made without axe-core. */
-  static void assumeAxeWasThere() {
-    assumeTrue(
-        Files.exists(AXE), "all is well but for the rules of axe-core, which .ci/run installs");
-  }
-
   static ConsoleBrowser start() {
+    Installed.requireFile(CHROMIUM, "chromium");
+    Installed.requireNpmPackage("axe-core");
     PlaywrightAssertions.setDefaultAssertionTimeout(WAIT_MILLIS);
     return new ConsoleBrowser();
   }
@@ -139,9 +120,7 @@ final class ConsoleBrowser implements AutoCloseable {
             misdeeds.add("asked " + url);
           }
         });
-    if (Files.exists(AXE)) {
-      context.addInitScript(AXE);
-    }
+    context.addInitScript(AXE);
     Page page = context.newPage();
     page.onConsoleMessage(
         message -> {

@@ -16,12 +16,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Buckets, keys and values in the console, in a real browser, on a cluster that nothing harms. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
+@Tag("external")
 class ConsoleDataIT {
   /** Markup that would run a script wherever it were taken for markup. */
   private static final String HOSTILE = "<img src=x onerror=alert(1)><script>alert(2)</script>";
@@ -40,7 +42,7 @@ class ConsoleDataIT {
 
   @BeforeAll
   static void startBrowser() {
-    ConsoleBrowser.assumeThere();
+
     browser = ConsoleBrowser.start();
   }
 
@@ -469,5 +471,28 @@ class ConsoleDataIT {
     button("Back to the defaults").click();
     assertThat(page.locator("#said")).containsText("The defaults are back.");
     assertThat(client.get("/v1/buckets/" + bucket).text()).contains("\"siblings\"");
+  }
+
+  @Test
+  void pagesShowWhatOthersWrite() {
+    String rye = Paths.key(bucket, "rye");
+    open("#/data/" + bucket);
+    assertThat(page.locator(".page-place")).containsText("No keys in this bucket.");
+
+    client.put(rye, "twelve sacks", "Content-Type", "text/plain").expect(204);
+    page.locator("a[data-item]").click();
+    Locator value = page.getByLabel("Text of the value");
+    assertThat(value).hasText("twelve sacks");
+    client.put(rye, "eleven sacks", "Content-Type", "text/plain").expect(204);
+    assertThat(value).hasText("eleven sacks");
+    client.delete(rye).expect(204);
+    assertThat(page.locator(".object")).containsText("This key does not exist");
+
+    page.navigate(base + "/#/data");
+    String another = Paths.fresh("watch");
+    page.getByLabel("Beginning with").fill(another);
+    assertThat(page.locator(".page-place").first()).containsText("No bucket begins with");
+    client.put(Paths.key(another, "first"), "x").expect(204);
+    assertThat(page.locator("a[data-item]").first()).hasText(another);
   }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -214,6 +215,7 @@ class ContractStrongIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"/buckets/locks", "/buckets/stock", "atomic=true"})
+  @Tag("external")
   void documentedExamplePrintsWhatThePageShows(String marker) throws Exception {
     ShellBlock block =
         ShellBlock.of(Path.of("src/site/markdown/http-api.md")).stream()

@@ -1,7 +1,6 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -112,7 +111,7 @@ class CorruptionIT {
         DataCopy.filesOf(node).stream()
             .filter(file -> node.dataDir().relativize(file).toString().matches(parts[1]))
             .toList();
-    assumeThat(files).as("files like " + parts[1]).isNotEmpty();
+    assertThat(files).as("files like " + parts[1]).isNotEmpty();
     files.forEach(file -> harm(file, Damage.valueOf(parts[0]), faults.random()));
 
     node.start();

@@ -1,6 +1,5 @@
 package aitta.cluster;
 
-import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -15,10 +14,6 @@ import aitta.client.WriteOptions;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.LocatorAssertions;
-import com.microsoft.playwright.options.AriaRole;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -30,8 +25,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes that ask for tokens leave one after the other, as operators let them: in the console, by
- * the command line, by the Java client. What was written stays.
+ * Nodes that require tokens leave through the command line and the Java client, and no data is
+ * lost.
  */
 @AcceptanceTest
 @TestMethodOrder(OrderAnnotation.class)
@@ -50,7 +45,7 @@ class DepartureIT {
     admin = token("ops", "admin");
     reader = token("guest", "reader");
     cluster =
-        TestCluster.of("departure", 4)
+        TestCluster.of("departure", 3)
             .heap("256m")
             .with("AITTA_REPLICAS", "2")
             .with("AITTA_TOKENS_FILE", folder.resolve("tokens").toString())
@@ -113,56 +108,6 @@ class DepartureIT {
 
   @Order(1)
   @Test
-  void theConsoleLetsAnAdminLetANodeLeaveAndNobodyElse() {
-    if (!ConsoleBrowser.isThere()) {
-      // The tests behind this one begin with three nodes.
-      assertThat(run(aitta(), "leave n4 --wait 2m --progress none")).isZero();
-    }
-    ConsoleBrowser.assumeThere();
-    String base = cluster.node(0).url();
-    try (ConsoleBrowser browser = ConsoleBrowser.start()) {
-      Page page = browser.open(base, ConsoleBrowser.Look.DESKTOP_LIGHT);
-      page.navigate(base + "/#/data/barn");
-      signIn(page, reader);
-      assertThat(page.locator("main")).containsText("k17", within());
-      page.navigate(base + "/");
-      leave(page);
-      Locator dialog = page.getByRole(AriaRole.DIALOG);
-      assertThat(dialog.getByRole(AriaRole.ALERT)).isVisible();
-      assertThat(dialog.locator("button.danger")).isDisabled();
-      page.keyboard().press("Escape");
-      page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Sign out")).click();
-
-      signIn(page, admin);
-      leave(page);
-      assertThat(dialog)
-          .containsText(
-              "would move", new LocatorAssertions.ContainsTextOptions().setTimeout(30_000));
-      dialog.locator("button.danger").click();
-      assertThat(dialog).hasCount(0);
-      expectGone("n4");
-      assertThat(page.locator("main")).containsText("All 3 nodes are up", within());
-      browser.expectNoMisdeeds();
-    }
-  }
-
-  private static LocatorAssertions.ContainsTextOptions within() {
-    return new LocatorAssertions.ContainsTextOptions().setTimeout(30_000);
-  }
-
-  private static void signIn(Page page, String token) {
-    page.getByLabel("Token").fill(token);
-    page.keyboard().press("Enter");
-  }
-
-  private static void leave(Page page) {
-    page.getByRole(
-            AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Let n4 leave").setExact(true))
-        .click();
-  }
-
-  @Order(2)
-  @Test
   void theCommandLineShowsWhatWouldMoveThenWaitsUntilTheNodeIsGone() {
     CommandLineRun aitta = aitta();
     assertThat(run(aitta, "leave n3 --dry-run -o raw")).as(aitta.err()).isZero();
@@ -174,7 +119,7 @@ class DepartureIT {
     expectGone("n3");
   }
 
-  @Order(3)
+  @Order(2)
   @Test
   void theClientIsToldWhatWouldMoveAndWhatMayNotBe() {
     try (AittaClient client = client()) {
@@ -189,7 +134,7 @@ class DepartureIT {
     }
   }
 
-  @Order(4)
+  @Order(3)
   @Test
   void aDeadOneIsRemovedForGoodWhereThatIsForced() {
     TestNode dead = cluster.node(1);

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -53,9 +54,6 @@ class ExamplesIT {
   void allExamplesContinueWhileANodeIsKilled(Faults faults) throws Exception {
     TestCluster cluster = faults.cluster();
     TestNode killed = cluster.node(faults.random().nextInt(3));
-    List<TestNode> others = cluster.nodes().stream().filter(node -> node != killed).toList();
-    List<ShellBlock> blocks = ShellBlock.of(Path.of("src/site/markdown/examples.md"));
-    createBuckets(blocks.get(0), killed); // This step needs all nodes.
     try (AittaClient client = client(cluster.nodes(), true)) {
       client.buckets().createStrong(bucket);
       client.buckets().createStrong("limits");
@@ -64,9 +62,6 @@ class ExamplesIT {
         awaitRounds(working, 10);
         killed.kill();
         awaitRounds(working, 10);
-        for (ShellBlock block : blocks.subList(1, blocks.size())) {
-          check(block, others, cluster.home());
-        }
         killed.startAndAwaitReady();
         awaitRounds(working, 10);
         over.set(true);
@@ -75,6 +70,24 @@ class ExamplesIT {
       expectExactCounts(client);
     }
     expectFullCart(cluster);
+  }
+
+  @Test
+  @Tag("external")
+  @FaultyCluster(nodes = 3)
+  void shellExamplesPrintWhatThePageShowsWhileANodeIsDown(Faults faults) throws Exception {
+    TestCluster cluster = faults.cluster();
+    TestNode killed = cluster.node(faults.random().nextInt(3));
+    List<TestNode> others = cluster.nodes().stream().filter(node -> node != killed).toList();
+    List<ShellBlock> blocks = ShellBlock.of(Path.of("src/site/markdown/examples.md"));
+    createBuckets(blocks.get(0), killed); // This step needs all nodes.
+
+    killed.kill();
+    others.forEach(node -> TestCluster.awaitUnreachable(node, List.of(killed)));
+
+    for (ShellBlock block : blocks.subList(1, blocks.size())) {
+      check(block, others, cluster.home());
+    }
   }
 
   private void createBuckets(ShellBlock block, TestNode node) {
@@ -97,6 +110,7 @@ class ExamplesIT {
   }
 
   @Test
+  @Tag("external")
   @FaultyCluster(nodes = 4, separate = true)
   void cartAcceptsArticlesOnBothSidesOfAPartition(Faults faults) {
     TestCluster cluster = faults.cluster();

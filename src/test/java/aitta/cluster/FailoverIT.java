@@ -42,6 +42,7 @@ class FailoverIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void othersTakeOverWithinTwoSecondsOfAKill(Faults faults) {
     expectTakenOver(faults, Duration.ofSeconds(2), TestNode::kill);
@@ -49,6 +50,7 @@ class FailoverIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void othersTakeOverWithinFiveSecondsOfAFreeze(Faults faults) {
     expectTakenOver(faults, Duration.ofSeconds(5), TestNode::pause);
@@ -56,6 +58,7 @@ class FailoverIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void othersTakeOverWithinFiveSecondsOfACut(Faults faults) {
     expectTakenOver(
@@ -72,6 +75,7 @@ class FailoverIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void workersAtOtherNodesHaveJobsWithinTwoSecondsOfAKill(Faults faults) {
     assertThat(workWhileTheLeaderIsKilled(faults))

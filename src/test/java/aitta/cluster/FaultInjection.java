@@ -1,5 +1,7 @@
 package aitta.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -7,7 +9,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
-import org.opentest4j.TestAbortedException;
 
 /** Finds or starts the cluster of a {@link FaultyCluster}, and mends or ends it after the test. */
 final class FaultInjection implements ParameterResolver, AfterEachCallback {
@@ -25,6 +26,9 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     FaultyCluster wanted = context.getRequiredTestMethod().getAnnotation(FaultyCluster.class);
+    if (wanted.separate()) {
+      assertThat(context.getTags()).as("tags of a test that needs root").contains("external");
+    }
     Faults faults = ClusterPool.wake(wanted, () -> start(wanted));
     faults.begin(Seeds.random(context.getDisplayName()));
     context.getStore(NAMESPACE).put(Faults.class, faults);
@@ -46,7 +50,7 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
     StallableDisk disk = null;
     if (wanted.separate()) {
       cluster.in(TestNetwork.open(wanted.nodes()));
-      disk = disk();
+      disk = StallableDisk.make();
     }
     Faults faults = new Faults(cluster, disk);
     try {
@@ -63,15 +67,6 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
       ShowLogs.print("the start of a cluster for faults");
       faults.close();
       throw e;
-    }
-  }
-
-  /** Null where the system permits none. */
-  private static StallableDisk disk() {
-    try {
-      return StallableDisk.make();
-    } catch (TestAbortedException e) {
-      return null;
     }
   }
 

@@ -1,7 +1,6 @@
 package aitta.cluster;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import aitta.cluster.FaultSchedule.Fault;
 import aitta.cluster.FaultSchedule.Killed;
@@ -10,6 +9,7 @@ import aitta.cluster.FaultSchedule.Paused;
 import aitta.cluster.FaultSchedule.Split;
 import aitta.cluster.FaultSchedule.Step;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Random;
 
 /**
@@ -49,10 +49,9 @@ final class Faults {
     return cluster.node(index);
   }
 
-  /** The disk of the last node; skips the test where the system permits none. */
+  /** Returns the disk of the last node of a cluster with {@link FaultyCluster#separate()}. */
   StallableDisk disk() {
-    assumeTrue(disk != null, "needs a disk image that can be mounted and frozen");
-    return disk;
+    return Objects.requireNonNull(disk, "the cluster needs separate = true");
   }
 
   /** Chance that the seed repeats. Used by one thread; others take a seed of their own from it. */

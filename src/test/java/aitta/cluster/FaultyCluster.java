@@ -20,8 +20,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
   int nodes();
 
   /**
-   * Whether each node has a network namespace of its own, so that links can be cut and made slow,
-   * and the last one a disk of its own; where that is not permitted, the test is skipped.
+   * Whether each node has its own network namespace, so that links can be cut and slowed down, and
+   * the last node has its own disk. This needs root, so the test must have the tag {@code
+   * external}.
    */
   boolean separate() default false;
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node whose disk is full takes no copy of anything new, and goes on with all else. */
@@ -18,6 +19,7 @@ class FullDiskIT {
   private final String strong = Paths.fresh("full-disk-strong");
 
   @Test
+  @Tag("external")
   @FaultyCluster(nodes = 4, separate = true)
   void nodeWithAFullDiskServesTheOthersAndGetsWhatItMissedOnceThereIsSpace(Faults faults) {
     StallableDisk disk = faults.disk();

@@ -1,37 +1,42 @@
 package aitta.cluster;
 
+import aitta.Installed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /** Programs that keep their jobs in Redis. Each job prints a line when it runs. */
 enum JobProgram {
-  SIDEKIQ("/usr/bin/sidekiq", 5, "ruby jobs.rb", "sidekiq -c 5 -r jobs.rb"),
+  SIDEKIQ(5, "ruby jobs.rb", "sidekiq -c 5 -r jobs.rb"),
   CELERY(
-      "/usr/lib/python3/dist-packages/celery",
       1,
       "/usr/bin/python3 jobs.py",
       "/usr/bin/python3 -m celery --workdir . -A jobs worker -P threads -c 5 -l ERROR"),
-  BULLMQ("node_modules/bullmq", 0, "node jobs.mjs", "node jobs.mjs");
+  BULLMQ(0, "node jobs.mjs", "node jobs.mjs");
 
   static final int JOBS = 1000;
 
   private static final Path SCRIPTS = Path.of("src/test/resources/aitta/cluster").toAbsolutePath();
 
-  private final Path installed;
   private final int fetching;
   private final String sender;
   private final String worker;
 
-  JobProgram(String installed, int fetching, String sender, String worker) {
-    this.installed = Path.of(installed);
+  JobProgram(int fetching, String sender, String worker) {
+
     this.fetching = fetching;
     this.sender = sender;
     this.worker = worker;
   }
 
-  boolean isInstalled() {
-    return Files.exists(installed);
+  void requireInstalled() {
+    switch (this) {
+      case SIDEKIQ -> Installed.requireProgram("sidekiq", "ruby-sidekiq");
+      case CELERY ->
+          Installed.requireFile(
+              Path.of("/usr/lib/python3/dist-packages/celery"), "celery python3-redis");
+      case BULLMQ -> Installed.requireNpmPackage("bullmq");
+    }
   }
 
   /** Most jobs that are lost with the connections of a worker: those that were just taken. */

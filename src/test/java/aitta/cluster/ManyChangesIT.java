@@ -25,6 +25,7 @@ class ManyChangesIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   void changesThatMeetEndInTheRingOfTheMembersThatAreLeft() {
     Random random = Seeds.random("many changes");
     try (TestCluster cluster = TestCluster.of("many-changes", 4).in(TestNetwork.open(7))) {

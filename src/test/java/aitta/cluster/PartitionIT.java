@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * again the nodes are one cluster without a restart and without a human. Dynamo, section 4.6.
  */
 @AcceptanceTest
+@Tag("external")
 class PartitionIT {
   private static final int KEYS = 30;
 

@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import aitta.Installed;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,12 +25,6 @@ final class PastedBlock {
 
     Shell(String... command) {
       this.command = List.of(command);
-    }
-
-    boolean isInstalled() {
-      return Pattern.compile(File.pathSeparator)
-          .splitAsStream(System.getenv("PATH"))
-          .anyMatch(folder -> Files.isExecutable(Path.of(folder, command.get(0))));
     }
   }
 
@@ -68,6 +62,10 @@ final class PastedBlock {
       Map<String, String> environment,
       String commands)
       throws IOException {
+    Installed.requireProgram(shell.command.get(0), shell.command.get(0));
+    if (commands.contains("curl ")) {
+      Installed.requireProgram("curl", "curl");
+    }
     Path input =
         Files.writeString(Files.createTempFile(folder, "block", ".in"), "set -e\n" + commands);
     Path output = Files.createTempFile(folder, "block", ".out");

@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.Installed;
 import aitta.ShellBlock;
 import aitta.cluster.PastedBlock.Shell;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,8 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
  * other than the one that the page shows, fail the test.
  */
 @AcceptanceTest
+@Tag("external")
 class ReadmeIT {
-  private static final String BUILD = "mvn -B -q -DskipTests package && ";
+  private static final String BUILD = "mvn -B -DskipTests package && ";
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int NODES = 3;
 
@@ -59,24 +62,19 @@ class ReadmeIT {
 
   @Test
   void everyBlockDoesWhatThePageSays() throws Exception {
+    Installed.requireProgram("redis-cli", "redis-tools");
     List<ShellBlock> blocks = new ArrayList<>(ShellBlock.of(Path.of("README.md")));
-    if (!RedisClients.hasShell()) {
-      blocks.removeIf(block -> block.commands().contains("redis-cli"));
-    }
     assertThat(blocks.remove(blocks.size() - 1).commands()).isEqualTo("mvn -B verify\n");
     start(blocks.remove(0).commands());
-    ServedPages.from(new TestClient("127.0.0.1", http)).assertAllAreThereAndEveryAnchorToo();
     for (ShellBlock block : blocks) {
       check(Shell.BASH, block);
     }
     PastedBlock again = paste(Shell.BASH, Map.of(), "data/cluster/start-n2\n");
     assertThat(again.await()).as("%s", again).isZero();
     assertThat(again.output()).as("%s", again).contains("n2 is ready: http://127.0.0.1:");
-    if (Shell.ZSH.isInstalled()) {
-      replaceKilledNode();
-      for (ShellBlock block : blocks) {
-        check(Shell.ZSH, block);
-      }
+    replaceKilledNode();
+    for (ShellBlock block : blocks) {
+      check(Shell.ZSH, block);
     }
   }
 

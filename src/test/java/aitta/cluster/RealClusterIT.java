@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a fourth one who can reach all their ports.
  */
 @AcceptanceTest
+@Tag("external")
 class RealClusterIT {
   private static final int NODES = 3;
   private static final int STRANGER = NODES;

@@ -43,6 +43,7 @@ class RealDataIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = 3)
   void everyRecordIsReadBackByteForByteThroughAnotherNode(Faults faults) throws IOException {
     begin(faults, 16);
@@ -69,6 +70,7 @@ class RealDataIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = 3)
   void killedNodeCostsOneRetryOfWhatItHadInHandAndCatchesUpByItself(Faults faults)
       throws IOException {
@@ -98,7 +100,8 @@ class RealDataIT {
   @FaultyCluster(nodes = 3)
   void allNodesKilledAtOnceLoseNothingThatWasAcknowledgedAndOneAloneServes(Faults faults)
       throws IOException {
-    begin(faults, 32);
+    cluster = faults.cluster();
+    some = RealRecord.generated(1500);
     String there = Paths.key("crash", "there");
     cluster.client(0).put(there + "?w=all", "there").expect(204);
     JsonNode ring = ring(cluster.node(0));

@@ -2,6 +2,7 @@ package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.Installed;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,9 +21,8 @@ record RealRecord(String bucket, String key, String contentType, byte[] value) {
 
   /** All of them: over 100,000, with apostrophes, accents and flags in keys and values. */
   static List<RealRecord> all() throws IOException {
-    assertThat(List.of(WORDS, CODES))
-        .as("real data, which Debian has: apt-get install wamerican iso-codes")
-        .allSatisfy(path -> assertThat(path).exists());
+    Installed.requireFile(WORDS, "wamerican");
+    Installed.requireFile(CODES, "iso-codes");
     List<RealRecord> records = new ArrayList<>(120_000);
     for (String word : Files.readAllLines(WORDS, StandardCharsets.UTF_8)) {
       byte[] value = word.getBytes(StandardCharsets.UTF_8);
@@ -32,6 +32,18 @@ record RealRecord(String bucket, String key, String contentType, byte[] value) {
     addCodes(records, "subdivisions", "3166-2", "code");
     addCodes(records, "languages", "639-3", "alpha_3");
     assertThat(records).as("records of real data").hasSizeGreaterThan(100_000);
+    return records;
+  }
+
+  /** Returns records with the same kinds of characters, for tests that cannot rely on the lists. */
+  static List<RealRecord> generated(int count) {
+    List<String> words = List.of("rye", "miller's", "Ångström", "Côte d'Ivoire", "🇫🇮");
+    List<RealRecord> records = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      String word = words.get(i % words.size()) + i;
+      byte[] value = word.repeat(1 + i % 8).getBytes(StandardCharsets.UTF_8);
+      records.add(new RealRecord("words-" + i % 4, word, "text/plain; charset=utf-8", value));
+    }
     return records;
   }
 

@@ -12,7 +12,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,11 +22,6 @@ import redis.clients.jedis.UnifiedJedis;
 /** Clients of Redis, as they come. */
 final class RedisClients {
   private RedisClients() {}
-
-  /** Whether this machine has {@code redis-cli}, which {@code .ci/run} installs. */
-  static boolean hasShell() {
-    return Files.exists(Path.of("/usr/bin/redis-cli"));
-  }
 
   /** Jedis, in either mode. */
   record OfJedis(UnifiedJedis redis) implements Client {
@@ -152,10 +146,6 @@ final class RedisClients {
       } catch (IOException e) {
         return false;
       }
-    }
-
-    static boolean isInstalled() {
-      return Files.exists(Path.of("node_modules", "connect-redis"));
     }
 
     @Override

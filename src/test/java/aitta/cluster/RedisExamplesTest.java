@@ -18,7 +18,7 @@ class RedisExamplesTest {
         squeezed(
             Files.readString(tests.resolve("RedisExamples.java"))
                 + Files.readString(tests.resolve("RedisPrograms.java"))
-                + Files.readString(RedisClients.Express.SCRIPT));
+                + Files.readString(Path.of("src/test/resources/aitta/cluster/sessions.mjs")));
     String page = Files.readString(Path.of("src", "site", "markdown", "redis.md"));
     assertThat(SHOWN.matcher(page).results())
         .hasSize(3)

@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.Installed;
 import aitta.server.redis.RespClient;
 import aitta.server.redis.Transcript;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -149,12 +151,20 @@ class RedisIT {
       }
     }
     assertThat(shown).isEqualTo(3);
-    if (RedisClients.hasShell()) {
-      String shell =
-          "redis-cli -c -p " + cluster.node(0).redisClusterPort() + " GET " + fresh + "-";
-      for (TestNode node : cluster.nodes()) {
-        assertThat(Children.run(List.of((shell + node.id()).split(" ")))).isEqualTo("x\n");
+  }
+
+  @Test
+  @Tag("external")
+  @ExtendWith(SharedCluster.class)
+  void redisCliInClusterModeReadsWhatWasWrittenThroughAnyNode(TestCluster cluster)
+      throws Exception {
+    Installed.requireProgram("redis-cli", "redis-tools");
+    String shell = "redis-cli -c -p " + cluster.node(0).redisClusterPort() + " GET " + fresh + "-";
+    for (TestNode node : cluster.nodes()) {
+      try (RespClient client = node.redisCluster()) {
+        client.ask("SET", fresh + "-" + node.id(), "x");
       }
+      assertThat(Children.run(List.of((shell + node.id()).split(" ")))).isEqualTo("x\n");
     }
   }
 

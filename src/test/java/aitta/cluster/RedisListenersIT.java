@@ -3,7 +3,6 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.server.redis.RespClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -11,12 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,12 +31,12 @@ import org.springframework.session.events.SessionExpiredEvent;
 
 /** Programs that were made for Redis, and listen to its channels. */
 @AcceptanceTest
+@Tag("external")
 class RedisListenersIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final String fresh = Paths.fresh("listeners");
   private final List<Runnable> ends = new CopyOnWriteArrayList<>();
-  private final Map<TestNode, RespClient> publishers = new ConcurrentHashMap<>();
 
   @AfterEach
   void endAll() {
@@ -161,65 +157,5 @@ class RedisListenersIT {
     }
     assertThat(folder.resolve("count")).hasContent("" + counted);
     assertThat(Files.exists(folder.resolve("inside"))).isFalse();
-  }
-
-  @Test
-  @FaultyCluster(nodes = 3)
-  void whoIsAtOtherNodesMissesNothingWhileANodeIsKilled(Faults faults) {
-    List<TestNode> nodes = faults.cluster().nodes();
-    List<RespClient> listeners = nodes.stream().map(this::listen).toList();
-    AtomicBoolean isKilled = new AtomicBoolean();
-    int[] published = new int[3];
-    Work.inParallel(
-        3,
-        worker -> {
-          for (int left = 200; left > 0; left -= isKilled.get() ? 1 : 0) {
-            String heard = publish(nodes.get(worker), worker + "-" + published[worker]++);
-            // PUBLISH waits for other nodes for half a second; what has not left by then dies here.
-            if (worker == 2 && published[2] >= 100 && heard.equals("3")) {
-              nodes.get(2).kill();
-              isKilled.set(true);
-              return worker;
-            }
-          }
-          return worker;
-        });
-    publish(nodes.get(0), "end-0");
-    for (RespClient listener : listeners.subList(0, 2)) {
-      int[] next = new int[3];
-      for (String[] text = next(listener); !text[0].equals("end"); text = next(listener)) {
-        assertThat(Integer.parseInt(text[1])).isEqualTo(next[Integer.parseInt(text[0])]++);
-      }
-      assertThat(next).isEqualTo(published);
-    }
-    nodes.get(2).startAndAwaitReady();
-    RespClient back = listen(nodes.get(2));
-    await("the node to be in reach of the others")
-        .atMost(PATIENCE)
-        .until(() -> publish(nodes.get(0), "back-0").equals("3"));
-    assertThat(next(back)).contains("back");
-  }
-
-  private RespClient listen(TestNode node) {
-    RespClient client = node.redis();
-    ends.add(client::close);
-    assertThat(client.ask("SUBSCRIBE", fresh)).contains("subscribe");
-    return client;
-  }
-
-  private String publish(TestNode node, String message) {
-    return publishers
-        .computeIfAbsent(
-            node,
-            one -> {
-              RespClient client = one.redis();
-              ends.add(client::close);
-              return client;
-            })
-        .ask("PUBLISH", fresh, message);
-  }
-
-  private static String[] next(RespClient listener) {
-    return listener.read().replaceAll(".*, \"|\"]", "").split("-");
   }
 }

@@ -2,8 +2,8 @@ package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import aitta.Installed;
 import aitta.cluster.RedisClients.Benchmark;
 import aitta.cluster.RedisClients.Express;
 import aitta.cluster.RedisClients.OfJedis;
@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -31,6 +32,7 @@ import redis.clients.jedis.UnifiedJedis;
 
 /** Programs that were made for Redis go on while a node is killed, and lose nothing. */
 @AcceptanceTest
+@Tag("external")
 class RedisProgramsIT {
   /** How often such a client sends a command at most whose answer is lost. */
   private static final int REPEATS = 5;
@@ -53,6 +55,8 @@ class RedisProgramsIT {
   @Test
   @FaultyCluster(nodes = 3)
   void programsGoOnWhileANodeIsKilled(Faults faults) throws Exception {
+    Installed.requireProgram("redis-cli", "redis-tools");
+    Installed.requireNpmPackage("connect-redis");
     TestNode killed = faults.node(faults.random().nextInt(3));
     List<TestNode> others = faults.cluster().nodes().stream().filter(n -> n != killed).toList();
     addPlain(others.get(0), others.get(1));
@@ -73,8 +77,6 @@ class RedisProgramsIT {
     for (RedisProgram program : programs) {
       program.check();
     }
-    assumeTrue(RedisClients.hasShell(), "all is well but for redis-cli, which .ci/run installs");
-    assumeTrue(Express.isInstalled(), "all is well but for Express, which .ci/run installs");
   }
 
   /** Those that know one node alone, which lives on. */
@@ -98,13 +100,9 @@ class RedisProgramsIT {
     programs.add(
         new RedisPrograms.Caching(
             started(new LettuceConnectionFactory(one.host(), one.redisPort())), fresh + "-cache"));
-    if (RedisClients.hasShell()) {
-      programs.add(new RedisVisits("shell", new OfShell(other), visits, 0));
-      programs.add(new Benchmark(one));
-    }
-    if (Express.isInstalled()) {
-      programs.add(new Express(other));
-    }
+    programs.add(new RedisVisits("shell", new OfShell(other), visits, 0));
+    programs.add(new Benchmark(one));
+    programs.add(new Express(other));
   }
 
   private LettuceConnectionFactory started(LettuceConnectionFactory spring) {

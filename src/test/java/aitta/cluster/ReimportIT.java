@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ class ReimportIT {
   private static final String BUCKET = Paths.fresh("comeback");
 
   @Test
+  @Tag("external")
   @FaultyCluster(nodes = 4, separate = true)
   void whatARemovedNodeHadTakenAloneComesBackWithItAndNothingThatWasDeleted(Faults faults)
       throws IOException {

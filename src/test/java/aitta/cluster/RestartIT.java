@@ -88,6 +88,7 @@ class RestartIT {
 
   @Test
   @Tag("endurance") // RestartClusterTest has it in one process
+  @Tag("external")
   @FaultyCluster(nodes = 4, separate = true)
   void oneOfTwoDeadNodesComesBackWhileTheOtherStaysDead(Faults faults) {
     TestCluster cluster = faults.cluster();

@@ -2,7 +2,6 @@ package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.Json;
@@ -14,9 +13,6 @@ import aitta.core.model.Key;
 import aitta.server.redis.RespClient;
 import aitta.server.security.TestAuthority;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.LocatorAssertions;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -62,7 +58,7 @@ class SecureClusterIT {
   static void start() {
     admin = token("ops", "admin");
     shop = token("shop", "writer:shop-", "reader:barn");
-    nodes = new SecureNodes(folder, folder.resolve("tokens"));
+    nodes = new SecureNodes(TestCluster.of("secure", 3), folder, folder.resolve("tokens"));
   }
 
   @AfterAll
@@ -329,42 +325,6 @@ class SecureClusterIT {
 
   @Test
   @Order(8)
-  void theConsoleIsEncryptedAndLetsInWhoHasAToken() {
-    ConsoleBrowser.assumeThere();
-    String base = nodes.url(0);
-    try (ConsoleBrowser browser = ConsoleBrowser.start()) {
-      Page stranger = browser.open(base, ConsoleBrowser.Look.DESKTOP_LIGHT);
-      // The authority is nobody that the browser knows: it does not show the page by itself.
-      assertThatThrownBy(() -> stranger.navigate(base + "/")).hasMessageContaining("ERR_CERT");
-
-      Page page = browser.ignoringCertificates().open(base, ConsoleBrowser.Look.PHONE_DARK);
-      page.navigate(base + "/#/data/barn");
-      page.getByLabel("Token").fill(admin + "x");
-      page.keyboard().press("Enter");
-      PlaywrightAssertions.assertThat(page.locator("main"))
-          .containsText("This token is not known to the node.", patiently());
-      page.getByLabel("Token").fill(shop);
-      page.keyboard().press("Enter");
-      PlaywrightAssertions.assertThat(page.locator("a[data-item]").first())
-          .containsText("rye", patiently());
-      page.navigate(base + "/#/data/barn/rye");
-      PlaywrightAssertions.assertThat(page.locator("main")).containsText(SECRET, patiently());
-      page.navigate(base + "/#/data/mill/rye");
-      PlaywrightAssertions.assertThat(page.locator("main"))
-          .containsText("lacks the role", patiently());
-      page.navigate(base + "/");
-      PlaywrightAssertions.assertThat(page.locator("main"))
-          .containsText("All 3 nodes are up", patiently());
-      browser.check(page, "encrypted");
-    }
-  }
-
-  private static LocatorAssertions.ContainsTextOptions patiently() {
-    return new LocatorAssertions.ContainsTextOptions().setTimeout(60_000);
-  }
-
-  @Test
-  @Order(9)
   void theAuditLogHasWhatAdminsDidAndWhoWasRefusedAndNoSecret() throws Exception {
     List<JsonNode> events = new ArrayList<>();
     for (TestNode node : nodes.cluster.nodes()) {
@@ -392,7 +352,7 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(10)
+  @Order(9)
   void theVerbClusterStartsNodesThatAreGuarded() throws Exception {
     int http = FreeTestPorts.free();
     int peers = FreeTestPorts.free();
@@ -429,14 +389,12 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(11)
+  @Order(10)
   void aHangUpDoesNotEndANodeButOpensTheAuditLogAnew() throws Exception {
     TestNode node = nodes.cluster.node(0);
     Path log = node.dataDir().resolve("audit.log");
     Files.move(log, folder.resolve("rotated"));
     node.hangUp();
-    // The Java runtime never handles what was ignored when it started, as under nohup.
-    assumeThat(node.ignoresHangUps()).isFalse();
     await("the log to be there again").until(() -> Files.exists(log));
     assertThat(nodes.ask(node, "POST /v1/cluster/repair", admin)).startsWith("HTTP/1.1 202");
     await("the repair to be in it")

@@ -24,7 +24,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Three nodes that ask for tokens and speak TLS, and how they are reached. */
+/** A cluster that requires tokens and TLS, and the ways to reach its nodes. */
 final class SecureNodes implements AutoCloseable {
   private static final int PATIENCE_MILLIS = 10_000;
 
@@ -35,7 +35,7 @@ final class SecureNodes implements AutoCloseable {
   final Path key;
   private final SSLContext trusting;
 
-  SecureNodes(Path folder, Path tokens) {
+  SecureNodes(TestCluster unstarted, Path folder, Path tokens) {
     this.tokens = tokens;
     authority = new TestAuthority(folder, "farm");
     TestAuthority.Issued first = authority.issue("first");
@@ -43,9 +43,9 @@ final class SecureNodes implements AutoCloseable {
     key = folder.resolve("node-key.pem");
     take(first);
     trusting = authority.client(null);
-    TestCluster three = TestCluster.of("secure", 3);
-    guards().forEach(three::with);
-    cluster = three.prepare();
+
+    guards().forEach(unstarted::with);
+    cluster = unstarted.prepare();
     try {
       cluster.nodes().forEach(TestNode::start);
       cluster.nodes().forEach(this::awaitReady);

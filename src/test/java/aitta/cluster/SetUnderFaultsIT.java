@@ -30,6 +30,7 @@ class SetUnderFaultsIT {
 
   @Test
   @Tag("endurance") // the simulation has thousands of such schedules
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void everyAcknowledgedElementIsThereAfterMinutesOfFaults(Faults faults) {
     Duration length = Duration.ofSeconds(Integer.getInteger("aitta.faults.seconds", 120));

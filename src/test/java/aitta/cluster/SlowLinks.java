@@ -1,8 +1,7 @@
 package aitta.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,8 +38,7 @@ final class SlowLinks implements AutoCloseable {
       return links;
     } catch (IOException e) {
       links.close();
-      assumeTrue(false, "cannot relay between network namespaces: " + e);
-      throw new IllegalStateException(e);
+      throw new UncheckedIOException("Cannot relay between network namespaces.", e);
     }
   }
 

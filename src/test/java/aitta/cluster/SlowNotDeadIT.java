@@ -46,7 +46,7 @@ class SlowNotDeadIT {
   private final AtomicLong longestNanos = new AtomicLong();
 
   @Test
-  @FaultyCluster(nodes = NODES, separate = true)
+  @FaultyCluster(nodes = NODES)
   void frozenNodeIsReplacedAndNobodyWaitsForIt(Faults faults) {
     TestNode frozen = faults.node(SLOW);
     underLoad(faults, faults.cluster().nodes().subList(0, SLOW), frozen::pause, frozen::resume);
@@ -55,6 +55,7 @@ class SlowNotDeadIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void linkOf200MillisecondsSlowsDownWhatNeedsItAndNothingElse(Faults faults) {
     List<SlowLinks> slow = new ArrayList<>();
@@ -72,6 +73,7 @@ class SlowNotDeadIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void everyFifthPacketLostLeavesEveryRequestItsAnswer(Faults faults) {
     TestNetwork network = faults.network();
@@ -80,6 +82,7 @@ class SlowNotDeadIT {
   }
 
   @Test
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void stalledDiskStallsNobodyElse(Faults faults) {
     StallableDisk disk = faults.disk();

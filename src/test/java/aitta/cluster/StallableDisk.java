@@ -1,7 +1,6 @@
 package aitta.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import aitta.Installed;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -25,8 +24,10 @@ final class StallableDisk implements AutoCloseable {
     this.mount = home.resolve("disk");
   }
 
-  /** Makes the disk, or skips the test where the system does not permit it. */
+  /** Creates and mounts the disk, which needs root. */
   static StallableDisk make() {
+    Installed.requireProgram("mkfs.ext4", "e2fsprogs");
+    Installed.requireProgram("fsfreeze", "util-linux");
     try {
       StallableDisk disk = new StallableDisk(Files.createTempDirectory("aitta-disk-"));
       Children.atEnd(disk::close);
@@ -43,7 +44,9 @@ final class StallableDisk implements AutoCloseable {
         disk.go();
       } catch (IOException | UncheckedIOException e) {
         disk.close();
-        assumeTrue(false, "needs a disk image that can be mounted and frozen: " + e.getMessage());
+        throw new IllegalStateException(
+            "Cannot mount and freeze a disk image. Run this test as root on Linux with loop devices.",
+            e);
       }
       return disk;
     } catch (IOException e) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class TestClusterTest {
   }
 
   @Test
+  @Tag("external")
   void cutLosesWhatNodesSendEachOtherAndLeavesTheTestItsWay() {
     try (TestCluster cluster =
         TestCluster.of("fixture-cut", 3).program(fake).in(TestNetwork.open(3)).start()) {

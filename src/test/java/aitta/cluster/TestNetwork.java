@@ -1,7 +1,6 @@
 package aitta.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import aitta.Installed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InterfaceAddress;
@@ -46,8 +45,9 @@ final class TestNetwork implements AutoCloseable {
     this.hosts = hosts;
   }
 
-  /** Makes the network, or skips the test where the system does not permit it. */
+  /** Creates the network, which needs root. */
   static TestNetwork open(int hosts) {
+    Installed.requireProgram("ip", "iproute2");
     TestNetwork network = new TestNetwork(hosts);
     Children.atEnd(network::close);
     try {
@@ -56,8 +56,8 @@ final class TestNetwork implements AutoCloseable {
       return network;
     } catch (IOException e) {
       network.close();
-      assumeTrue(false, "needs network namespaces (iproute2, root): " + e.getMessage());
-      throw new UncheckedIOException(e);
+      throw new UncheckedIOException(
+          "Cannot create network namespaces. Run this test as root on Linux.", e);
     }
   }
 
@@ -161,10 +161,9 @@ final class TestNetwork implements AutoCloseable {
   }
 
   /**
-   * Loses packets between hosts by chance, each way of each link, until told otherwise; or skips
-   * the test where the system has not got what that takes.
+   * Drops random packets on every link between hosts, in both directions.
    *
-   * @param fraction of the packets; 0 ends it
+   * @param fraction of the packets to drop; 0 ends the loss
    */
   void lose(double fraction) {
     for (int to = 0; to < hosts; to++) {
@@ -189,12 +188,13 @@ final class TestNetwork implements AutoCloseable {
     return hosts;
   }
 
-  /** A rule for the packets of one host; skips the test where there are no such rules. */
+  /** Runs iptables on one host. */
   void filter(int host, String... words) {
     filter(host, List.of(words), List.of());
   }
 
   private void filter(int host, List<String> words, List<String> more) {
+    Installed.requireProgram("iptables", "iptables");
     List<String> command = new ArrayList<>(runIn(host));
     command.addAll(List.of("iptables", "-w", "5"));
     command.addAll(words);
@@ -202,7 +202,8 @@ final class TestNetwork implements AutoCloseable {
     try {
       Children.run(command);
     } catch (IOException e) {
-      assumeTrue(false, "needs iptables in network namespaces: " + e.getMessage());
+      throw new UncheckedIOException(
+          "Cannot change packet filter rules. This test needs a kernel with netfilter.", e);
     }
   }
 

@@ -54,7 +54,7 @@ final class TestNode {
     this.httpPort = httpPort;
     this.home = home;
     this.log = log;
-    this.command = List.copyOf(command);
+    this.command = Stream.concat(receivingHangUps().stream(), command.stream()).toList();
     this.client = new TestClient(host, httpPort);
     env.put("AITTA_NODE_ID", id);
     env.put("AITTA_HOST", host);
@@ -228,14 +228,22 @@ final class TestNode {
     signal("HUP");
   }
 
-  boolean ignoresHangUps() throws IOException {
-    Path status = Path.of("/proc", String.valueOf(pid()), "status");
-    String ignored =
-        Files.readAllLines(status).stream()
-            .filter(line -> line.startsWith("SigIgn:"))
-            .findAny()
-            .orElse("0");
-    return ignored.matches(".*[13579bdf]"); // its number is 1
+  /**
+   * Returns what to put before a command so that it receives SIGHUP. Under {@code nohup}, child
+   * processes inherit that the signal is ignored, and a JVM then never handles it.
+   */
+  private static List<String> receivingHangUps() {
+    Path status = Path.of("/proc/self/status");
+    try {
+      boolean ignored =
+          Files.exists(status)
+              && Files.readAllLines(status).stream()
+                  .anyMatch(
+                      line -> line.matches("SigIgn:.*[13579bdf]")); // SIGHUP is the lowest bit.
+      return ignored ? List.of("env", "--default-signal=HUP") : List.of();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Throws its data away, as a replaced disk would. */

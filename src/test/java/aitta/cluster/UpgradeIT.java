@@ -1,8 +1,8 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import aitta.Installed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes of two versions side by side: one after the other is upgraded, and goes back. */
 @AcceptanceTest
 @Tag("endurance") // builds the older version
+@Tag("external")
 class UpgradeIT {
   /** First commit whose formats can grow. */
   private static final String OLDEST = "7c5ce5e421f1445e0d0fdc36c19ccd32bc0a66d3";
@@ -29,7 +30,11 @@ class UpgradeIT {
 
   @Test
   void nodesAreUpgradedAndGoBackOneByOneUnderLoad() throws Exception {
-    assumeThat(isInHistory()).as("the sources have no history, as in an archive").isTrue();
+    Installed.requireProgram("git", "git");
+    assertThat(isInHistory())
+        .withFailMessage(
+            "This test builds commit %s. Run it in a full clone of the repository.", OLDEST)
+        .isTrue();
     Path newer = Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
     Path older = build(folder.resolve("older"));
     Path program = Files.copy(older, folder.resolve("program"));

@@ -1,6 +1,5 @@
 package aitta.cluster;
 
-import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,8 +12,6 @@ import aitta.client.Value;
 import aitta.client.WatchOptions;
 import aitta.client.WriteOptions;
 import aitta.core.model.Key;
-import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -215,30 +212,5 @@ class WatchIT {
                     && Files.readString(seen).contains("\"later\""));
     assertThat(aitta.run("watch " + bucket + " --once --all --part 1/1 -o table")).isZero();
     assertThat(aitta.out()).contains("KEY", "rye", "oats", "later");
-  }
-
-  @Test
-  void consoleShowsWhatOthersWrite() {
-    ConsoleBrowser.assumeThere();
-    try (ConsoleBrowser browser = ConsoleBrowser.start()) {
-      Page page = browser.open(urls[0], ConsoleBrowser.Look.DESKTOP_LIGHT);
-      page.navigate(urls[0] + "/#/data/" + bucket);
-      assertThat(page.locator(".page-place")).containsText("No keys in this bucket.");
-      client.put(rye, Value.text("twelve sacks"));
-      page.locator("a[data-item]").click();
-      Locator value = page.getByLabel("Text of the value");
-      assertThat(value).hasText("twelve sacks");
-      client.put(rye, Value.text("eleven sacks"));
-      assertThat(value).hasText("eleven sacks");
-      client.delete(rye);
-      assertThat(page.locator(".object")).containsText("This key does not exist");
-      page.navigate(urls[0] + "/#/data");
-      Key first = Key.of(Paths.fresh("watch"), "first");
-      page.getByLabel("Beginning with").fill(first.bucket());
-      assertThat(page.locator(".page-place").first()).containsText("No bucket begins with");
-      client.put(first, Value.text("x"));
-      assertThat(page.locator("a[data-item]").first()).hasText(first.bucket());
-      browser.expectNoMisdeeds();
-    }
   }
 }

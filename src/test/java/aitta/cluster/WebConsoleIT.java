@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The console as operators meet it: on a cluster of which one node is killed, then another. */
 @AcceptanceTest
 @TestMethodOrder(OrderAnnotation.class)
+@Tag("external")
 class WebConsoleIT {
   private static final String BUCKET = "barn";
 
@@ -41,7 +42,7 @@ class WebConsoleIT {
 
   @BeforeAll
   static void start() throws IOException {
-    ConsoleBrowser.assumeThere();
+
     // As slow as it goes, so that what moves can be seen.
     cluster =
         TestCluster.of("console", 3)
@@ -130,7 +131,6 @@ class WebConsoleIT {
     assertThat(page.locator(".segment")).hasCount(16 * 3);
     assertThat(page.locator(".nodes tbody tr")).hasCount(3);
     new ConsoleTour(browser, page, name).walk();
-    ConsoleBrowser.assumeAxeWasThere();
   }
 
   @Order(2)

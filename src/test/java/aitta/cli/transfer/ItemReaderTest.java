@@ -3,6 +3,7 @@ package aitta.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.Installed;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,9 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,8 +103,10 @@ class ItemReaderTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX) // elsewhere names of files have no choice but to be UTF-8
+  @Tag("external") // It needs GNU tar, and file names that are not UTF-8.
   void archiveGivesEachFileItsOwnKeyAndAllOfItsContent() throws Exception {
+    Installed.requireProgram("bash", "bash");
+    Installed.requireProgram("tar", "tar");
     String script =
         "printf rye > file; ln file hard; ln -s file soft; mkfifo pipe; mkdir folder;"
             + " printf 1 > $'k\\xc3\\xa4se'; printf 2 > $'k\\xc3\\xb6se';"

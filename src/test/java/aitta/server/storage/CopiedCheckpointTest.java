@@ -2,7 +2,6 @@ package aitta.server.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,12 +83,13 @@ class CopiedCheckpointTest {
   }
 
   @Test
+  @Tag("external")
   void checkpointOnAnotherDiskIsCopied() throws IOException {
     Path memory = Path.of("/dev/shm");
-    assumeTrue(Files.isWritable(memory), "this machine has no second disk to write to");
-    assumeTrue(
-        !Files.getFileStore(memory).equals(Files.getFileStore(home)),
-        "temporary files are on the only other disk");
+    assertThat(memory).as("a second file system; run this test on Linux").isWritable();
+    assertThat(Files.getFileStore(home))
+        .as("the file system of java.io.tmpdir; move that out of %s", memory)
+        .isNotEqualTo(Files.getFileStore(memory));
     Path folder = Files.createTempDirectory(memory, "aitta");
     try {
       assertThat(CopiedCheckpoint.isNeeded(state, folder.resolve("copy"))).isTrue();

@@ -1,15 +1,17 @@
 package aitta.server.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import aitta.Installed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the store on a full disk: a small tmpfs in a mount namespace of the child process. */
+@Tag("external")
 class DiskFullIT {
   private static final String MOUNT_AND_RUN =
       "mount -t tmpfs -o size=48m none \"$0\" || exit 77; exec \"$@\"";
@@ -21,7 +23,10 @@ class DiskFullIT {
     List<String> lines = new ArrayList<>();
     List<String> inNamespace =
         List.of("unshare", "--user", "--map-root-user", "--mount", "sh", "-c", MOUNT_AND_RUN);
-    assumeTrue(canMount(inNamespace), "this machine lets nobody mount a disk for a test");
+    Installed.requireProgram("unshare", "util-linux");
+    assertThat(canMount(inNamespace))
+        .withFailMessage("Cannot mount a tmpfs. Allow user namespaces, or run this test as root.")
+        .isTrue();
     List<String> before = new ArrayList<>(inNamespace);
     before.add(disk.toString());
     try (KilledJvm writer = KilledJvm.start(before, FullDiskWriter.class, disk.toString())) {
@@ -44,10 +49,6 @@ class DiskFullIT {
   private boolean canMount(List<String> inNamespace) throws Exception {
     List<String> command = new ArrayList<>(inNamespace);
     command.addAll(List.of(disk.toString(), "true"));
-    try {
-      return new ProcessBuilder(command).start().waitFor() == 0;
-    } catch (java.io.IOException e) {
-      return false; // no unshare here
-    }
+    return new ProcessBuilder(command).start().waitFor() == 0;
   }
 }

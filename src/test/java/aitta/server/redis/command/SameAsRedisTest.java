@@ -1,8 +1,8 @@
 package aitta.server.redis.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import aitta.Installed;
 import aitta.server.http.backend.Protection;
 import aitta.server.redis.RespClient;
 import aitta.server.redis.RunningRedis;
@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random commands get the replies of a real Redis, where there is one. */
+@Tag("external")
 class SameAsRedisTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
@@ -149,7 +151,7 @@ class SameAsRedisTest {
   }
 
   private void compare(List<String> commands, int count) throws IOException {
-    assumeTrue(Files.isExecutable(SERVER), "there is no " + SERVER);
+    Installed.requireFile(SERVER, "redis-tools");
     int port;
     try (ServerSocket free = new ServerSocket(0)) {
       port = free.getLocalPort();
