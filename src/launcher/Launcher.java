@@ -39,6 +39,7 @@ class Launcher {
     Path link = Path.of(jar.toString().replaceAll("\\.jar$", ""));
     Files.deleteIfExists(link);
     Files.createSymbolicLink(link, jar.getFileName());
+    System.out.println("Building a class archive for faster starts. This takes up to half a minute.");
     ProcessBuilder archive =
         new ProcessBuilder(link.toString(), "class-archive")
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)

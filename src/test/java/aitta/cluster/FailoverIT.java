@@ -29,11 +29,8 @@ class FailoverIT {
   private static final Map<Port, Integer> OBJECTS =
       Map.of(Port.REDIS, 4, Port.REDIS_CLUSTER, 160, Port.HTTP, 32);
 
-  /** Where time is not what is tested: else a busy machine alone makes answers unclear. */
-  private static final String PATIENT = "aitta.request.timeout = 30s";
-
   @Test
-  @FaultyCluster(nodes = NODES, config = PATIENT)
+  @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
   void othersTakeOverAfterAKill(Faults faults) {
     AdditionWorkload work = workload(faults);
     takeOver(faults, work, Duration.ofSeconds(2), TestNode::kill);
@@ -68,7 +65,7 @@ class FailoverIT {
   }
 
   @Test
-  @FaultyCluster(nodes = NODES, config = PATIENT)
+  @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
   void workersAtOtherNodesHaveJobsAgainAndNoneIsLost(Faults faults) {
     workWhileTheLeaderIsKilled(faults);
   }

@@ -8,19 +8,54 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * A node that alone took writes for all others, as a stand-in where it is no owner, is killed again
- * and again while it delivers them. Exchanges between owners are an hour away: what arrives was
- * brought by hints.
- */
+/** A fallback node is killed while it holds hints, and still delivers them. */
 @AcceptanceTest
 class HintHolderIT {
   private static final int KEYS = 48;
   private static final int KILLS = 3;
 
+  @Test
+  @FaultyCluster(nodes = 4, config = FaultyCluster.LONG_TIMEOUT)
+  void hintsThatCountedTowardsAQuorumSurviveAKillAndAreDelivered(Faults faults) {
+    String bucket = Paths.fresh("hinted");
+    TestNode coordinator = faults.node(0);
+    TestNode absent = faults.node(2);
+    TestNode holder = faults.node(3);
+    List<String> paths =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "k" + i)
+            .filter(key -> !Holdings.owners(coordinator, bucket, key).contains(holder.id()))
+            .limit(10)
+            .map(key -> Paths.key(bucket, key))
+            .toList();
+    absent.pause();
+    for (TestNode observer : List.of(coordinator, faults.node(1), holder)) {
+      TestCluster.awaitUnreachable(observer, List.of(absent));
+    }
+    // Two owners are left, so the third acknowledgement is for the hint.
+    paths.forEach(path -> coordinator.client().put(path + "?w=all", "hinted").expect(204));
+
+    holder.kill();
+    holder.startAndAwaitReady();
+
+    await("the restarted node to report its hints")
+        .until(() -> Holdings.hintsHeld(holder, absent.id()) >= paths.size());
+    absent.resume();
+    await("the delivery of all hints")
+        .until(() -> Holdings.hintsDelivered(holder, absent.id()) >= paths.size());
+    faults.cluster().awaitAllUp();
+    for (String path : paths) {
+      assertThat(Holdings.of(absent, path))
+          .hasSize(3)
+          .allSatisfy(copy -> assertThat(copy.versions()).isNotEmpty());
+    }
+  }
+
+  /** Anti-entropy runs only once an hour here, so everything that arrives was a hint. */
   @Test
   @Tag("endurance")
   @FaultyCluster(

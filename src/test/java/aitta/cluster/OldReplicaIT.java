@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,7 +22,6 @@ class OldReplicaIT {
   private final List<RegisterLedger> ledgers = new ArrayList<>();
 
   @Test
-  @Tag("endurance") // the simulation has such returns too, and TombstoneIT sets a disk back
   @FaultyCluster(nodes = 3)
   void writesThroughANodeWithARestoredDirectoryDoNotVanish(Faults faults) {
     TestNode node = faults.node(0);

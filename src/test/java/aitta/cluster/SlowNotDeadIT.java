@@ -46,7 +46,7 @@ class SlowNotDeadIT {
   private final AtomicLong longestNanos = new AtomicLong();
 
   @Test
-  @FaultyCluster(nodes = NODES)
+  @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
   void frozenNodeIsReplacedAndNobodyWaitsForIt(Faults faults) {
     TestNode frozen = faults.node(SLOW);
     underLoad(faults, faults.cluster().nodes().subList(0, SLOW), frozen::pause, frozen::resume);

@@ -12,8 +12,9 @@
  * <p>A start of a node costs seconds of processor time, so tests share clusters: {@link
  * aitta.cluster.SharedCluster} is for those that harm nobody, {@link aitta.cluster.FaultyCluster}
  * for those that kill, freeze and cut off, and mends what they leave. Two test JVMs run at a time,
- * each with clusters and ports of its own. Tests with the tag {@code endurance} take minutes, and
- * run with {@code -Pendurance} alone.
+ * each with clusters and ports of its own. Tests with the tag {@code external} need other software
+ * or root, and tests with the tag {@code endurance} take minutes. They run only in the Maven
+ * profiles with these names.
  *
  * <p>Invariants: all traffic stays on loopback or in namespaces made here; random choices come from
  * a printed seed ({@code -Daitta.seed=} repeats one); a wait ends with a state that was observed,

@@ -1,0 +1,111 @@
+package aitta;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks that every test runs in exactly one tier. The tags {@code external} and {@code endurance}
+ * divide the tests without overlap, so what remains to check is that no test escapes all tiers.
+ * This class reads the sources, because some of them compile only in the profile {@code external}.
+ */
+class TiersTest {
+  private static final Path ROOT = Path.of("src", "test", "java");
+  private static final Map<Path, String> SOURCES = new TreeMap<>();
+
+  @BeforeAll
+  static void read() throws IOException {
+    try (Stream<Path> files = Files.walk(ROOT)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        SOURCES.put(ROOT.relativize(file), Files.readString(file));
+      }
+    }
+    SOURCES.remove(Path.of("aitta", "TiersTest.java"));
+  }
+
+  @Test
+  void noTestCanBeSkipped() {
+    assertThat(files((file, code) -> has(code, "\\bAssumptions\\b|TestAborted|@Disabled|@Enabled")))
+        .isEmpty();
+  }
+
+  @Test
+  void everyClassWithTestsHasANameThatMavenRuns() {
+    assertThat(files((file, code) -> hasTests(code) && !has(file.toString(), "(Test|IT)\\.java$")))
+        .isEmpty();
+  }
+
+  @Test
+  void everyTagNamesATier() {
+    assertThat(files((file, code) -> has(code, "@Tag\\((?!\"(external|endurance)\"\\))")))
+        .isEmpty();
+  }
+
+  @Test
+  void classesThatUseOtherSoftwareHaveExternalTests() {
+    String uses = "Installed\\.require|TestNetwork\\.open|PastedBlock\\.start|separate = true";
+    assertThat(files((file, code) -> hasTests(code) && has(code, uses)))
+        .isNotEmpty()
+        .allMatch(file -> SOURCES.get(file).contains("@Tag(\"external\")"));
+  }
+
+  @Test
+  void classesThatOnlyTheExternalProfileCompilesAreTaggedExternal() throws IOException {
+    List<MatchResult> excludes = matches(Path.of("pom.xml"), "<exclude>(.*\\.java)</exclude>");
+    assertThat(excludes).isNotEmpty();
+    for (MatchResult exclude : excludes) {
+      PathMatcher excluded = FileSystems.getDefault().getPathMatcher("glob:" + exclude.group(1));
+      assertThat(SOURCES.keySet())
+          .as("sources like %s", exclude.group(1))
+          .anyMatch(excluded::matches);
+      assertThat(files((file, code) -> excluded.matches(file) && hasTests(code)))
+          .allMatch(file -> has(SOURCES.get(file), "\n@Tag\\(\"external\"\\)"));
+    }
+  }
+
+  @Test
+  void testsThatTheDocumentationNamesForGuaranteesRunWithoutAProfile() throws IOException {
+    List<MatchResult> named =
+        matches(Path.of("src/site/markdown/contributing.md"), "`(\\w+IT)#(\\w+)`");
+    assertThat(named).isNotEmpty();
+    for (MatchResult test : named) {
+      String code = SOURCES.get(Path.of("aitta", "cluster", test.group(1) + ".java"));
+      String declaration = "void " + test.group(2) + "(";
+      assertThat(code).as(test.group()).contains(declaration).doesNotContain("\n@Tag");
+      int method = code.indexOf(declaration);
+      String annotations = code.substring(code.lastIndexOf("\n\n", method), method);
+      assertThat(annotations).as(test.group()).doesNotContain("@Tag");
+    }
+  }
+
+  private static List<Path> files(BiPredicate<Path, String> condition) {
+    return SOURCES.keySet().stream()
+        .filter(file -> condition.test(file, SOURCES.get(file)))
+        .toList();
+  }
+
+  private static boolean hasTests(String code) {
+    return has(code, "@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
+  }
+
+  private static boolean has(String text, String regex) {
+    return Pattern.compile(regex).matcher(text).find();
+  }
+
+  private static List<MatchResult> matches(Path file, String regex) throws IOException {
+    return Pattern.compile(regex).matcher(Files.readString(file)).results().toList();
+  }
+}

@@ -1,0 +1,76 @@
+package aitta.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A paused node resumes with requests in its sockets whose clients have given up meanwhile. */
+@AcceptanceTest
+class LateWriteIT {
+  private static final int KEYS = 12;
+
+  private final String bucket = Paths.fresh("late");
+
+  @Test
+  @FaultyCluster(nodes = 3)
+  void abandonedWriteDoesNotReplaceANewerOne(Faults faults) throws IOException {
+    TestNode paused = faults.node(0);
+    TestClient other = faults.node(1).client();
+    List<RawHttpConnection> abandoned = new ArrayList<>();
+    try {
+      for (int i = 0; i < KEYS; i++) {
+        abandoned.add(paused.connect());
+        abandoned.get(i).exchange("PUT", path(i), bytes("first")).expect(204);
+      }
+      paused.pause();
+      for (int i = 0; i < KEYS; i++) {
+        // Without a context, this write replaces whatever it finds.
+        abandoned.get(i).send(RawHttpConnection.request("PUT", path(i), bytes("late")));
+        abandoned.get(i).finishSending();
+      }
+      TestCluster.awaitUnreachable(faults.node(1), List.of(paused));
+      for (int i = 0; i < KEYS; i++) {
+        other.put(path(i), "newer").expect(204);
+      }
+
+      paused.resume();
+      for (RawHttpConnection connection : abandoned) {
+        awaitEndOfRequest(connection);
+      }
+    } finally {
+      for (RawHttpConnection connection : abandoned) {
+        connection.close();
+      }
+    }
+
+    faults.cluster().awaitWhole();
+    for (int i = 0; i < KEYS; i++) {
+      Reply read = other.get(path(i) + "&r=all");
+      assertThat(read.status() == 300 ? read.siblingTexts() : List.of(read.expect(200).text()))
+          .as("values of key %d", i)
+          .contains("newer");
+    }
+  }
+
+  private static void awaitEndOfRequest(RawHttpConnection connection) throws IOException {
+    try {
+      connection.read();
+    } catch (EOFException | SocketException e) {
+      // The node may close the connection instead of responding to a client that has left.
+    }
+  }
+
+  private String path(int key) {
+    return Paths.key(bucket, "k" + key) + "?timeout=30s";
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}
