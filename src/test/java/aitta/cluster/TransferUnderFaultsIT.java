@@ -156,19 +156,15 @@ class TransferUnderFaultsIT {
 
   /** In a process of its own, which has no room for all the keys. */
   private Process verb(Path log, String... words) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of(
-            "-Xmx64m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+ExitOnOutOfMemoryError"));
-    command.addAll(List.of("-jar", System.getProperty("aitta.jar")));
+    List<String> command = new ArrayList<>(List.of("sh", System.getProperty("aitta.jar")));
     command.addAll(List.of(words));
     command.addAll(List.of("--deadline", "60s", "--url"));
     command.add(cluster.nodes().stream().map(TestNode::url).collect(Collectors.joining(",")));
-    return new ProcessBuilder(command)
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    String options = TestCluster.SOON_OVER + " -Xmx64m -XX:+ExitOnOutOfMemoryError";
+    builder.environment().put("JAVA_OPTS", options);
+    return builder
         .redirectError(log.resolveSibling(log.getFileName() + ".err").toFile())
         .redirectOutput(log.toFile())
         .start();

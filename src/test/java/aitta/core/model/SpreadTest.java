@@ -14,9 +14,10 @@ class SpreadTest {
     for (Spread spread : Spread.values()) {
       List<Integer> all = spread.rangesOf("b", ranges);
       TreeSet<Integer> sorted = new TreeSet<>(all);
-      assertThat(sorted).as("ascending").containsExactlyElementsOf(all);
+      assertThat(all).as("ascending").isEqualTo(List.copyOf(sorted));
       for (int i = 0; i < 3000; i++) {
-        assertThat(sorted).as(spread.name()).contains(spread.rangeOf(Key.of("b", "k" + i), ranges));
+        int range = spread.rangeOf(Key.of("b", "k" + i), ranges);
+        assertThat(sorted.contains(range)).as("%s has range %d", spread, range).isTrue();
       }
     }
     assertThat(Spread.TOGETHER.rangesOf("b", ranges)).hasSize(1);

@@ -139,6 +139,7 @@ final class LogUnderTest {
     return ((PeerMessage.Forwarded)
             await()
                 .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
                 .until(() -> ask(request), PeerMessage.Forwarded.class::isInstance))
         .outcome();
   }
