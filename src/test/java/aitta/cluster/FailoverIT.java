@@ -29,11 +29,8 @@ class FailoverIT {
   private static final Map<Port, Integer> OBJECTS =
       Map.of(Port.REDIS, 4, Port.REDIS_CLUSTER, 160, Port.HTTP, 32);
 
-  /** Where time is not what is tested: else a busy machine alone makes answers unclear. */
-  private static final String PATIENT = "aitta.request.timeout = 30s";
-
   @Test
-  @FaultyCluster(nodes = NODES, config = PATIENT)
+  @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
   void othersTakeOverAfterAKill(Faults faults) {
     AdditionWorkload work = workload(faults);
     takeOver(faults, work, Duration.ofSeconds(2), TestNode::kill);
@@ -42,6 +39,7 @@ class FailoverIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void othersTakeOverWithinTwoSecondsOfAKill(Faults faults) {
     expectTakenOver(faults, Duration.ofSeconds(2), TestNode::kill);
@@ -49,6 +47,7 @@ class FailoverIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void othersTakeOverWithinFiveSecondsOfAFreeze(Faults faults) {
     expectTakenOver(faults, Duration.ofSeconds(5), TestNode::pause);
@@ -56,6 +55,7 @@ class FailoverIT {
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void othersTakeOverWithinFiveSecondsOfACut(Faults faults) {
     expectTakenOver(
@@ -65,13 +65,14 @@ class FailoverIT {
   }
 
   @Test
-  @FaultyCluster(nodes = NODES, config = PATIENT)
+  @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
   void workersAtOtherNodesHaveJobsAgainAndNoneIsLost(Faults faults) {
     workWhileTheLeaderIsKilled(faults);
   }
 
   @Test
   @Tag("endurance")
+  @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void workersAtOtherNodesHaveJobsWithinTwoSecondsOfAKill(Faults faults) {
     assertThat(workWhileTheLeaderIsKilled(faults))
