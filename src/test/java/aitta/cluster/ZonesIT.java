@@ -1,7 +1,7 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * advertises another loopback address, at which a {@link DelayRelay} receives its peers' traffic.
  */
 @AcceptanceTest
+@Tag("external") // macOS has no second loopback address unless root adds one
 class ZonesIT {
   private static final List<String> ZONES = List.of("a", "a", "b", "c");
   private static final String ADVERTISED = "127.0.0.2";
@@ -73,7 +75,7 @@ class ZonesIT {
             new DelayRelay(
                 ADVERTISED, port, List.of(new InetSocketAddress(node.host(), port)), ONE_WAY));
       } catch (BindException e) {
-        assumeTrue(false, "needs the loopback address " + ADVERTISED + ": " + e.getMessage());
+        fail("This test needs the loopback address " + ADVERTISED + ". Add it, or use Linux.", e);
       }
       node.env().put("AITTA_ZONE", ZONES.get(i));
       node.env().put("AITTA_HOST", ADVERTISED);
