@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("endurance") // builds the older version
 @Tag("external")
 class UpgradeIT {
-  /** First commit whose formats can grow. */
-  private static final String OLDEST = "7c5ce5e421f1445e0d0fdc36c19ccd32bc0a66d3";
+  /** The first commit with the current formats. */
+  private static final String OLDEST = "de9f4d8d024ff730c9f599bfce65443e3e93d806";
 
   private static final int NODES = 3;
   private static final int WORKERS = 2;
