@@ -1,6 +1,7 @@
 package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
+import aitta.cli.output.Console;
 import aitta.server.config.Settings;
 import aitta.server.node.NodeProcess;
 import aitta.server.node.Parts;
@@ -70,8 +71,12 @@ public final class Rehearsal {
     System.exit(ExitCodes.FAILED);
   }
 
+  /**
+   * Runs a subcommand. Its words are not the arguments of this process, so they are used as they
+   * are.
+   */
   private static int run(String... words) {
-    return AittaCommand.run(words);
+    return AittaCommand.commandLine(Console.ofProcess(), words).execute(words);
   }
 
   private static List<Integer> freePorts(int count) throws IOException {

@@ -44,7 +44,7 @@ class CommandLineIT {
   @Tag("endurance")
   void newestJavaIsUsedOnceItHasAnArchive() throws Exception {
     jar = Files.copy(jar, folder.resolve("aitta.jar"));
-    Map<String, String> any = Map.of("JAVA_HOME", "");
+    Map<String, String> any = Map.of("JAVA_HOME", "", "LC_ALL", "C");
     assertThat(run(any, "class-archive")).as(output("err")).isZero();
     String java = output("out").replaceFirst(".* ", "").strip();
     assertThat(run(any, "--version")).isZero();
