@@ -2,6 +2,7 @@ package aitta.server.http.bucket;
 
 import aitta.api.Problem;
 import aitta.core.feed.FeedCursors;
+import aitta.server.concurrent.Stages;
 import aitta.server.feed.Feed;
 import aitta.server.feed.FeedOutcome;
 import aitta.server.feed.FeedRequest;
@@ -25,6 +26,7 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -113,7 +115,14 @@ public record FeedRoutes(
                 taker -> CompletableFuture.completedFuture(Done.getInstance()))
             .map(news -> KeyStream.held(text(news, form, request, cursors), room));
     if (form == FeedForm.EVENTS) {
-      text = text.recover(Feed.CutException.class, () -> EventStreams.RETRY);
+      text =
+          text.recover(
+              new PFBuilder<Throwable, ByteString>()
+                  .match(
+                      Throwable.class,
+                      failure -> Stages.cause(failure) instanceof Feed.CutException,
+                      failure -> EventStreams.RETRY)
+                  .build());
     }
     return text.keepAlive(SILENCE, form::silence)
         .via(cut.flow())
