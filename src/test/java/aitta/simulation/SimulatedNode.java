@@ -137,6 +137,10 @@ final class SimulatedNode {
   /** Notes that an operator has removed the node, whether or not it knows. */
   void isDeclaredGone() {
     goneSince = cluster.timeline().now();
+    if (!absent && !cluster.lostDisks().contains(disk)) {
+      writeOffDisk(); // the node has come back with a new disk since the operator decided to remove
+                      // it
+    }
   }
 
   /** Handles the news of its own removal: orphans the node's data and joins again as a new node. */
