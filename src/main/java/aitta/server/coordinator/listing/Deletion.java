@@ -19,8 +19,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Deletes all keys of a bucket with a given prefix: lists them page by page, and deletes each like
- * a plain delete. Failed steps are retried for a while.
+ * Deletes all keys of a bucket with a given prefix: lists them page by page, and deletes each one.
+ * Both steps use a strict quorum, whatever the bucket's defaults are, because a sloppy delete can
+ * miss a version that its coordinator does not have. Failed steps are retried for a while.
  *
  * <p>Nothing is left of what was acknowledged before its start. Keys written after that may or may
  * not be deleted.
@@ -125,8 +126,8 @@ final class Deletion {
             null,
             Request.Supersedes.AllKnown.INSTANCE,
             null,
-            properties.w(),
-            properties.strict(),
+            ConsistencyLevel.QUORUM,
+            true,
             properties.latest(),
             TIMEOUT);
     return tools
