@@ -8,11 +8,13 @@ import aitta.client.MemoryCluster;
 import aitta.client.ScriptedNode;
 import aitta.client.ScriptedNode.Answer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,8 +170,8 @@ class CommandLineIT {
 
   private Process start(List<String> options, Map<String, String> environment, String... args)
       throws IOException {
-    List<String> command = new ArrayList<>(List.of("sh", jar.toString()));
-    command.addAll(List.of(args));
+    String words = Stream.of(args).map(CommandLineIT::shellWord).collect(Collectors.joining(" "));
+    List<String> command = List.of("sh", "-c", "exec sh \"$0\" " + words, jar.toString());
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(folder.toFile())
@@ -180,6 +182,17 @@ class CommandLineIT {
     builder.environment().put("JAVA_OPTS", "-Xmx64m " + String.join(" ", options));
     builder.environment().putAll(environment);
     return builder.start();
+  }
+
+  /**
+   * Spells an argument in ASCII, so that it arrives as UTF-8 whatever the locale of this JVM is.
+   */
+  private static String shellWord(String argument) {
+    StringBuilder octal = new StringBuilder();
+    for (byte one : argument.getBytes(StandardCharsets.UTF_8)) {
+      octal.append("\\%03o".formatted(one & 0xff));
+    }
+    return "\"$(printf '" + octal + "')\"";
   }
 
   private String output(String where) throws IOException {
