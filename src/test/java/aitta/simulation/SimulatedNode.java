@@ -138,8 +138,8 @@ final class SimulatedNode {
   void isDeclaredGone() {
     goneSince = cluster.timeline().now();
     if (!absent && !cluster.lostDisks().contains(disk)) {
-      writeOffDisk(); // the node has come back with a new disk since the operator decided to remove
-                      // it
+      // The node has come back with a new disk since the operator decided to remove it.
+      writeOffDisk();
     }
   }
 
