@@ -12,10 +12,10 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import aitta.cli.Rehearsal;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.transfer.Restorer;
-import aitta.server.coordinator.CoordinatorContext;
-import aitta.server.coordinator.Leaders;
-import aitta.server.coordinator.WaitingClients;
-import aitta.server.peer.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.coordinator.CoordinatorContext;
+import aitta.server.strong.routing.Leaders;
+import aitta.server.strong.routing.WaitingClients;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -121,7 +121,8 @@ class LayersTest {
                 PeerMessage.Objects.class)
             .or(nameMatching(".*\\.LeaderCoordinator(\\$.*)?"));
     DescribedPredicate<JavaClass> dispatch =
-        belongToAnyOf(CoordinatorContext.class).or(name("aitta.server.coordinator.Coordinator"));
+        belongToAnyOf(CoordinatorContext.class)
+            .or(name("aitta.server.eventual.coordinator.Coordinator"));
     DescribedPredicate<JavaClass> eventual =
         resideInAnyPackage(
                 "aitta.core.version..",

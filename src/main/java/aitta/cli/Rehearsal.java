@@ -2,10 +2,10 @@ package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.Console;
-import aitta.server.config.Settings;
 import aitta.server.node.NodeProcess;
 import aitta.server.node.Parts;
-import aitta.server.security.Credentials;
+import aitta.server.support.config.Settings;
+import aitta.server.support.security.Credentials;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,8 +1,8 @@
 package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
-import aitta.server.security.BadCredentialsException;
-import aitta.server.security.PeerSecret;
+import aitta.server.support.security.BadCredentialsException;
+import aitta.server.support.security.PeerSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
-import aitta.server.security.Grant;
-import aitta.server.security.Role;
-import aitta.server.security.TokenTable;
-import aitta.server.security.TokenText;
-import aitta.server.security.TokensFile;
+import aitta.server.support.security.Grant;
+import aitta.server.support.security.Role;
+import aitta.server.support.security.TokenTable;
+import aitta.server.support.security.TokenText;
+import aitta.server.support.security.TokensFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

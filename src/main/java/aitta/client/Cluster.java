@@ -144,7 +144,7 @@ public final class Cluster {
   /**
    * Restores a part of a backup, without waiting for it. Idempotent.
    *
-   * @param piece as created by {@code aitta.server.backup.RestoreBatch}
+   * @param piece as created by {@code aitta.server.store.backup.restore.RestoreBatch}
    * @param merge whether newer versions and tombstones in eventual buckets win over the backup
    */
   public CompletionStage<RestoreReport> restore(byte[] piece, boolean merge) {

@@ -2,9 +2,9 @@ package aitta.bench;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.server.peer.Envelope;
-import aitta.server.peer.PeerFormat;
-import aitta.server.peer.PeerMessage;
+import aitta.server.cluster.peer.Envelope;
+import aitta.server.cluster.peer.PeerFormat;
+import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

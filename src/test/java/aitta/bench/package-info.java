@@ -7,8 +7,8 @@
  * java -cp target/test-classes:target/classes:$(cat target/classpath) org.openjdk.jmh.Main Context
  * }</pre>
  *
- * <p>The journal has its own in {@code aitta.server.journal.JournalAppendBenchmark}. {@code aitta
- * load} measures whole requests.
+ * <p>The journal has its own in {@code aitta.server.persistence.journal.JournalAppendBenchmark}.
+ * {@code aitta load} measures whole requests.
  *
  * <p>Experiments with whole requests, three nodes on 2 busy cores, µs of CPU per operation before
  * and after:

@@ -2,7 +2,7 @@ package aitta.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.config.Settings;
+import aitta.server.support.config.Settings;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;

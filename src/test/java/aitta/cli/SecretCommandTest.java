@@ -2,7 +2,7 @@ package aitta.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.security.PeerSecret;
+import aitta.server.support.security.PeerSecret;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

@@ -2,11 +2,11 @@ package aitta.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.security.Grant;
-import aitta.server.security.Principal;
-import aitta.server.security.Role;
-import aitta.server.security.TokenTable;
-import aitta.server.security.TokensFile;
+import aitta.server.support.security.Grant;
+import aitta.server.support.security.Principal;
+import aitta.server.support.security.Role;
+import aitta.server.support.security.TokenTable;
+import aitta.server.support.security.TokensFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

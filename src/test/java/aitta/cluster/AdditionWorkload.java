@@ -2,7 +2,7 @@ package aitta.cluster;
 
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
-import aitta.server.redis.RespClient;
+import aitta.server.frontend.redis.RespClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import aitta.Installed;
-import aitta.server.redis.RespClient;
+import aitta.server.frontend.redis.RespClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.Installed;
-import aitta.server.redis.RespClient;
-import aitta.server.redis.Transcript;
+import aitta.server.frontend.redis.RespClient;
+import aitta.server.frontend.redis.Transcript;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;

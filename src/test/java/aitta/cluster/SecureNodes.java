@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
-import aitta.server.security.TestAuthority;
+import aitta.server.support.security.TestAuthority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;

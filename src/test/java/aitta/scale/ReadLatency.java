@@ -3,7 +3,7 @@ package aitta.scale;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ReadRound;
 import aitta.core.version.Siblings;
-import aitta.server.coordinator.PeerHealth;
+import aitta.server.cluster.request.PeerHealth;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

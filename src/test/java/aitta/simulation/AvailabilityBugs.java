@@ -1,7 +1,7 @@
 package aitta.simulation;
 
-import aitta.server.peer.PeerMessage;
-import aitta.server.replica.ReplicaStatistics;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.ReplicaStatistics;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 

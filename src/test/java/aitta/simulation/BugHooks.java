@@ -1,16 +1,16 @@
 package aitta.simulation;
 
-import aitta.core.log.Members;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.Request;
-import aitta.server.antientropy.LocalReplicas;
-import aitta.server.coordinator.VersionAssigner;
-import aitta.server.log.Judge;
-import aitta.server.log.LostLogs;
-import aitta.server.peer.PeerMessage;
-import aitta.server.storage.RowStore;
+import aitta.core.raft.Members;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.coordinator.VersionAssigner;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.strong.execution.Judge;
+import aitta.server.strong.table.LostLogs;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package aitta.simulation;
 
-import aitta.server.replica.PeerPositions.PeerPosition;
-import aitta.server.replica.ReplicaStatistics;
-import aitta.server.replica.SavedPositions;
-import aitta.server.storage.TableId;
+import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.table.SavedPositions;
+import aitta.server.persistence.state.table.TableId;
 import java.util.List;
 import java.util.stream.IntStream;
 

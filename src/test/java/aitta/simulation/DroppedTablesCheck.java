@@ -1,6 +1,6 @@
 package aitta.simulation;
 
-import aitta.server.storage.TableId;
+import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

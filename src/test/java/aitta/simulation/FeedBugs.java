@@ -2,12 +2,12 @@ package aitta.simulation;
 
 import aitta.core.feed.Place;
 import aitta.core.model.NodeId;
-import aitta.server.peer.FeedMessage;
-import aitta.server.peer.PeerMessage;
-import aitta.server.peer.PeerMessage.Question;
-import aitta.server.peer.PeerMessage.Reason;
-import aitta.server.peer.PeerMessage.Reply;
-import aitta.server.peer.RangeMessage;
+import aitta.server.cluster.peer.message.FeedMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Question;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.cluster.peer.message.RangeMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;

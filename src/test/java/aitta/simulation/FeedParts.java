@@ -1,11 +1,11 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
-import aitta.server.feed.FeedSetup;
-import aitta.server.feed.FeedStatistics;
-import aitta.server.feed.Feeds;
-import aitta.server.feed.Watchers;
-import aitta.server.peer.SharedContext;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.store.feed.FeedSetup;
+import aitta.server.store.feed.FeedStatistics;
+import aitta.server.store.feed.Feeds;
+import aitta.server.store.feed.Watchers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -2,7 +2,7 @@ package aitta.simulation;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.log.Judge;
+import aitta.server.strong.execution.Judge;
 
 /** Planted bugs with clients that wait for jobs. */
 final class JobBugs {

@@ -1,12 +1,12 @@
 package aitta.simulation;
 
-import aitta.server.storage.Corruptions;
-import aitta.server.storage.DiskFullException;
-import aitta.server.storage.RowChange;
-import aitta.server.storage.RowScan;
-import aitta.server.storage.RowStore;
-import aitta.server.storage.TableId;
-import aitta.server.storage.TableMark;
+import aitta.server.persistence.state.table.Corruptions;
+import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package aitta.simulation;
 
-import aitta.server.log.LogTables;
-import aitta.server.log.StoredLogs;
-import aitta.server.storage.TableId;
-import aitta.server.storage.TableMark;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.strong.table.LogTables;
+import aitta.server.strong.table.StoredLogs;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;

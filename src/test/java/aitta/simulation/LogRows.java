@@ -1,9 +1,9 @@
 package aitta.simulation;
 
 import aitta.core.codec.Input;
-import aitta.core.strong.Rows;
-import aitta.server.storage.RowScan;
-import aitta.server.storage.TableId;
+import aitta.core.strong.row.Rows;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
 import java.util.HexFormat;
 

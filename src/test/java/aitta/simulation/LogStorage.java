@@ -1,12 +1,12 @@
 package aitta.simulation;
 
 import aitta.core.ring.Owners;
-import aitta.server.log.LogReplica;
-import aitta.server.log.LogRoom;
-import aitta.server.log.LogSetup;
-import aitta.server.log.LostLogs;
-import aitta.server.storage.CorruptionException;
-import aitta.server.storage.TableId;
+import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.replica.LogReplica;
+import aitta.server.strong.replica.LogRoom;
+import aitta.server.strong.replica.LogSetup;
+import aitta.server.strong.table.LostLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

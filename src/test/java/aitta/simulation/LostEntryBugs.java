@@ -1,11 +1,11 @@
 package aitta.simulation;
 
-import aitta.core.log.Entry;
-import aitta.core.log.Members;
-import aitta.core.log.Message;
 import aitta.core.model.NodeId;
-import aitta.server.log.LogMessages;
-import aitta.server.peer.PeerMessage;
+import aitta.core.raft.Entry;
+import aitta.core.raft.Members;
+import aitta.core.raft.Message;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.strong.table.LogMessages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package aitta.simulation;
 
-import aitta.server.storage.RowStore;
-import aitta.server.storage.StorageSetup;
+import aitta.server.persistence.state.StorageSetup;
+import aitta.server.persistence.state.table.RowStore;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.lang.reflect.Field;

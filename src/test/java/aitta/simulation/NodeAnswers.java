@@ -1,12 +1,12 @@
 package aitta.simulation;
 
-import aitta.core.log.Message;
 import aitta.core.model.NodeId;
-import aitta.server.log.LogMessages;
+import aitta.core.raft.Message;
+import aitta.server.cluster.peer.LocalHandlers;
+import aitta.server.cluster.peer.message.FeedMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.node.LocalAnswers;
-import aitta.server.peer.FeedMessage;
-import aitta.server.peer.LocalHandlers;
-import aitta.server.peer.PeerMessage;
+import aitta.server.strong.table.LogMessages;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 

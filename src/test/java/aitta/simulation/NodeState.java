@@ -5,12 +5,12 @@ import aitta.core.model.Key;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
-import aitta.server.hint.HintStore;
-import aitta.server.replica.RecoveryState;
-import aitta.server.replica.ReplicaStatistics;
-import aitta.server.replica.RowNames;
-import aitta.server.storage.RowScan;
-import aitta.server.storage.TableId;
+import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableId;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -1,9 +1,9 @@
 package aitta.simulation;
 
-import aitta.server.storage.RowChange;
-import aitta.server.storage.RowScan;
-import aitta.server.storage.ScanWalk;
-import aitta.server.storage.TableId;
+import aitta.server.persistence.state.ScanWalk;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableId;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;

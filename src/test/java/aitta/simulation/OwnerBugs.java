@@ -1,14 +1,14 @@
 package aitta.simulation;
 
 import aitta.core.ring.Acceptor;
-import aitta.server.antientropy.LocalReplicas;
-import aitta.server.node.ReplicaRouter;
-import aitta.server.peer.OwnerMessage;
-import aitta.server.peer.PeerMessage;
-import aitta.server.peer.RangeMessage;
-import aitta.server.replica.RecoveryState;
-import aitta.server.replica.ReplicaStatistics;
-import aitta.server.storage.TableId;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.ReplicaRouter;
+import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.persistence.state.table.TableId;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;

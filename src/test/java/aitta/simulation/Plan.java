@@ -1,7 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
-import aitta.server.replica.ReplicaState;
+import aitta.server.eventual.replica.ReplicaState;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;

@@ -2,11 +2,11 @@ package aitta.simulation;
 
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
-import aitta.server.antientropy.LocalReplicas;
-import aitta.server.peer.PeerMessage;
-import aitta.server.peer.RangeMessage;
-import aitta.server.replica.ReplicaStatistics;
-import aitta.server.storage.RowStore;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.persistence.state.table.RowStore;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;

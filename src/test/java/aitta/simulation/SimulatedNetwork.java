@@ -1,10 +1,10 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
-import aitta.server.peer.Envelope;
-import aitta.server.peer.PeerFormat;
-import aitta.server.peer.PeerMessage;
-import aitta.server.peer.RelayMessage;
+import aitta.server.cluster.peer.Envelope;
+import aitta.server.cluster.peer.PeerFormat;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RelayMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
-import aitta.server.membership.Heartbeats;
-import aitta.server.peer.PeerTransport;
-import aitta.server.peer.Relays;
+import aitta.server.cluster.membership.Heartbeats;
+import aitta.server.cluster.peer.PeerTransport;
+import aitta.server.cluster.peer.Relays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;

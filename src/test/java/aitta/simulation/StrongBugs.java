@@ -1,19 +1,19 @@
 package aitta.simulation;
 
-import aitta.core.log.Entry;
-import aitta.core.log.Message;
-import aitta.core.log.Position;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.raft.Entry;
+import aitta.core.raft.Message;
+import aitta.core.raft.Position;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.OtherTime;
-import aitta.core.strong.Rows.Row;
-import aitta.server.log.Judge;
-import aitta.server.log.LogMessages;
-import aitta.server.log.LostLogs;
-import aitta.server.peer.PeerMessage;
-import aitta.server.storage.TableId;
+import aitta.core.strong.row.OtherTime;
+import aitta.core.strong.row.Rows.Row;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.execution.Judge;
+import aitta.server.strong.table.LogMessages;
+import aitta.server.strong.table.LostLogs;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Planted bugs of Raft logs and their clients. {@code aitta.core.log.Flaws} plants more in the pure
- * log.
+ * Planted bugs of Raft logs and their clients. {@code aitta.core.raft.Flaws} plants more in the
+ * pure log.
  */
 final class StrongBugs {
   /** Answers a log's message in the name of its receiver. */

@@ -9,7 +9,7 @@ import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.Transaction;
+import aitta.core.strong.row.Transaction;
 import aitta.core.version.Precondition;
 import aitta.simulation.StrongRequest.Kind;
 import java.nio.charset.StandardCharsets;

@@ -3,11 +3,11 @@ package aitta.simulation;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
-import aitta.server.peer.PeerMessage;
-import aitta.server.peer.PeerMessage.Question;
-import aitta.server.peer.PeerMessage.Reply;
-import aitta.server.peer.RangeMessage;
-import aitta.server.peer.ReplicaStatus;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Question;
+import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.ReplicaStatus;
 import java.util.function.Consumer;
 
 /** Planted bugs that remove tombstones too early. */

@@ -2,12 +2,12 @@ package aitta.simulation;
 
 import aitta.core.model.NodeId;
 import aitta.core.version.AssignedVersion;
-import aitta.server.coordinator.VersionAssigner;
-import aitta.server.hint.HintStore;
-import aitta.server.peer.PeerMessage;
-import aitta.server.peer.ReplicaStatus;
-import aitta.server.replica.RangeReplica;
-import aitta.server.replica.WaitingWrite;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.coordinator.VersionAssigner;
+import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.WaitingWrite;
 import java.util.function.Consumer;
 
 /** Reports every version that a node assigns to the checks. */

@@ -1,7 +1,7 @@
 package aitta.cli.local;
 
-import aitta.server.config.SecuritySettings;
-import aitta.server.config.Settings;
+import aitta.server.support.config.SecuritySettings;
+import aitta.server.support.config.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -129,7 +129,8 @@ public record ClusterPlan(
    * per node.
    *
    * @return this plan with the encryption, access control and Redis ports of the settings
-   * @throws aitta.server.config.InvalidSettingException if the nodes would not start with them
+   * @throws aitta.server.support.config.InvalidSettingException if the nodes would not start with
+   *     them
    */
   public ClusterPlan under(Map<String, String> inherited) {
     Settings settings = null;

@@ -1,6 +1,9 @@
 package aitta.core.strong;
 
 import aitta.core.model.Key;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Scan;
 import java.util.random.RandomGenerator;
 
 /** The objects of a bucket in this range. */

@@ -1,6 +1,8 @@
 package aitta.core.strong;
 
-import aitta.core.strong.Rows.Row;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Rows.Row;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 

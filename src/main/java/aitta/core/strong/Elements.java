@@ -2,6 +2,7 @@ package aitta.core.strong;
 
 import aitta.core.model.Key;
 import aitta.core.strong.Fields.Field;
+import aitta.core.strong.row.Layout;
 import aitta.core.version.Version;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -92,7 +93,7 @@ public final class Elements {
    *
    * @param name of the place, as {@link #placeOf} has it
    */
-  void restore(byte[] name, byte[] element) {
+  public void restore(byte[] name, byte[] element) {
     long place = ByteBuffer.wrap(name).getLong();
     while (count() <= place) {
       addLast(NOTHING);
@@ -101,12 +102,12 @@ public final class Elements {
   }
 
   /** Whether too much is missing before a place for an element to be {@link #restore restored}. */
-  boolean isTooShortFor(byte[] name) {
+  public boolean isTooShortFor(byte[] name) {
     return ByteBuffer.wrap(name).getLong() > count() + MAX_AHEAD;
   }
 
   /** Finds an element by the name of its place; null for none. */
-  StoredValue find(byte[] name) {
+  public StoredValue find(byte[] name) {
     StoredObject object = object();
     long place = name.length == Long.BYTES ? ByteBuffer.wrap(name).getLong() : -1;
     return object == null || place < 0 || place >= object.count()
@@ -119,7 +120,7 @@ public final class Elements {
    *
    * @param from name of the first, or any text behind that of the one before
    */
-  Iterable<Field> parts(byte[] from) {
+  public Iterable<Field> parts(byte[] from) {
     StoredObject object = object();
     if (object == null) {
       return List.of();

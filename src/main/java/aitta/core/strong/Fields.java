@@ -1,7 +1,9 @@
 package aitta.core.strong;
 
 import aitta.core.model.Key;
-import aitta.core.strong.Rows.Row;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
 import aitta.core.version.Version;
 import java.util.List;
 import java.util.function.Function;

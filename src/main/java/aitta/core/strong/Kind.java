@@ -39,7 +39,7 @@ public enum Kind {
     return this != VALUE && this != STREAM;
   }
 
-  static Kind of(PartKind part) {
+  public static Kind of(PartKind part) {
     for (Kind kind : values()) {
       if (kind.part == part) {
         return kind;

@@ -2,6 +2,8 @@ package aitta.core.strong;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Transaction;
 
 /**
  * Answers to clients that may have had to wait, and ask again when they hear nothing: the last one

@@ -6,7 +6,12 @@ import aitta.core.feed.KnownPlaces;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
-import aitta.core.strong.Rows.Row;
+import aitta.core.strong.row.EntryEffects;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
+import aitta.core.strong.row.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -87,7 +92,7 @@ public final class NewestChanges {
    * @param max most objects
    * @return whether there may be more to forget now
    */
-  static boolean forget(Transaction rows, long graceMillis, int max) {
+  public static boolean forget(Transaction rows, long graceMillis, int max) {
     KnownPlaces places = places(rows);
     long count = deleted(rows);
     int left = max;
@@ -112,7 +117,7 @@ public final class NewestChanges {
   }
 
   /** When a deleted object is to be forgotten next; {@link ObjectStore#NEVER} if there is none. */
-  static long nextEnd(Rows rows, long graceMillis) {
+  public static long nextEnd(Rows rows, long graceMillis) {
     Row first = rows.ceiling(Layout.DELETED_LAST);
     return first != null && first.startsWith(Layout.DELETED_LAST)
         ? new Input(first.value()).getVarint() + graceMillis

@@ -1,6 +1,12 @@
 package aitta.core.strong;
 
 import aitta.core.model.Key;
+import aitta.core.strong.row.EntryFullException;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Notice;
+import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Scan;
+import aitta.core.strong.row.Transaction;
 import aitta.core.version.Dot;
 import aitta.core.version.Version;
 import java.nio.ByteBuffer;
@@ -37,7 +43,7 @@ public final class ObjectStore {
     this.rows = rows;
   }
 
-  Transaction rows() {
+  public Transaction rows() {
     return rows;
   }
 
@@ -136,7 +142,7 @@ public final class ObjectStore {
   }
 
   /** Decodes an object; deletes it if it has ended, and returns null. */
-  StoredObject live(Key key, byte[] row) {
+  public StoredObject live(Key key, byte[] row) {
     StoredObject found = row == lastRow ? last : StoredObject.decode(key, row);
     if (!found.hasEndedBy(rows.millis())) {
       return found;
@@ -303,7 +309,7 @@ public final class ObjectStore {
    * Gives the value or part that was just written the dot and time that it had in a backup. An
    * object with parts keeps its own new dot, because it passes through states that no client saw.
    */
-  void restoreVersion(Key key, Dot dot, long millis) {
+  public void restoreVersion(Key key, Dot dot, long millis) {
     StoredObject object = find(key.object());
     if (object == null) {
       return; // it has already expired

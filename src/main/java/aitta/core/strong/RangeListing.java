@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
+import aitta.core.strong.row.Layout;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -46,7 +47,7 @@ public final class RangeListing {
     return text(Layout.object(key)).substring(OBJECTS.length());
   }
 
-  static ListEntry of(String name, StoredObject object, Show show) {
+  public static ListEntry of(String name, StoredObject object, Show show) {
     if (show == Show.KEYS || object.kind() == Kind.VALUE) {
       Version version = Versions.version(object.value(), object.expiresAtMillis());
       return ListEntry.of(name, List.of(version), show);
@@ -54,11 +55,11 @@ public final class RangeListing {
     return ListEntry.ofKind(name, object.kind().part(), object.expiresAtMillis());
   }
 
-  static String text(byte[] row) {
+  public static String text(byte[] row) {
     return new String(row, StandardCharsets.ISO_8859_1);
   }
 
-  static byte[] bytes(String text) {
+  public static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 }

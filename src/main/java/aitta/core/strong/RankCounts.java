@@ -2,7 +2,10 @@ package aitta.core.strong;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
-import aitta.core.strong.Rows.Row;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
+import aitta.core.strong.row.Transaction;
 
 /**
  * Counts the members of a large ranking by parts of their order, so that a rank is found without

@@ -2,6 +2,7 @@ package aitta.core.strong;
 
 import aitta.core.model.Key;
 import aitta.core.quorum.PartOrder;
+import aitta.core.strong.row.Layout;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

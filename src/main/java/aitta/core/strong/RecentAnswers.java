@@ -3,6 +3,8 @@ package aitta.core.strong;
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.quorum.Request.Place;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

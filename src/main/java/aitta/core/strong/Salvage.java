@@ -1,7 +1,13 @@
 package aitta.core.strong;
 
 import aitta.core.model.Key;
-import aitta.core.strong.Rows.Row;
+import aitta.core.strong.row.EntryEffects;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Overlay;
+import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
+import aitta.core.strong.row.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

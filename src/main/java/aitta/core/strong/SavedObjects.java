@@ -4,7 +4,10 @@ import aitta.core.codec.Input;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Rows.Row;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 

@@ -26,7 +26,7 @@ public record StoredValue(
   static final int MAX_METADATA = 50;
 
   /** Returns the same change of nothing. */
-  StoredValue without() {
+  public StoredValue without() {
     return new StoredValue(NOTHING, Version.DEFAULT_TYPE, "", change, dot, millis);
   }
 
@@ -35,7 +35,7 @@ public record StoredValue(
     return new StoredValue(bytes, contentType, contentEncoding, change, saved, savedMillis);
   }
 
-  void writeTo(Output out) {
+  public void writeTo(Output out) {
     out.putVarint(change)
         .putVarint(millis)
         .putString(contentType.equals(Version.DEFAULT_TYPE) ? "" : contentType)
@@ -46,7 +46,7 @@ public record StoredValue(
         .endRecord();
   }
 
-  static StoredValue readFrom(Input in) {
+  public static StoredValue readFrom(Input in) {
     long change = in.getVarint();
     long millis = in.getVarint();
     String type = in.getString();

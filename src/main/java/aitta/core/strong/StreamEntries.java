@@ -4,7 +4,9 @@ import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Rows.Row;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
 import aitta.core.version.Version;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -117,7 +119,7 @@ public final class StreamEntries {
    * @param name id of an entry; empty for the {@link StreamHead}
    * @param value as the row of that part has it
    */
-  void restore(byte[] name, byte[] value) {
+  public void restore(byte[] name, byte[] value) {
     StreamHead head = head();
     if (name.length == 0) {
       StreamHead saved = StreamHead.decode(value);
@@ -138,7 +140,7 @@ public final class StreamEntries {
   }
 
   /** Finds a part by its name; null for none. */
-  StoredValue find(byte[] name) {
+  public StoredValue find(byte[] name) {
     StoredObject object = object();
     if (object == null || name.length != StreamId.BYTES) {
       return object == null || name.length > 0 ? null : object.value();
@@ -152,7 +154,7 @@ public final class StreamEntries {
    *
    * @param from name of the first, or any text behind that of the one before
    */
-  Iterable<Field> parts(byte[] from) {
+  public Iterable<Field> parts(byte[] from) {
     StoredObject object = object();
     if (object == null) {
       return List.of();

@@ -9,7 +9,7 @@ import aitta.core.version.Version;
 import java.util.List;
 
 /** Shows decided values in the form of versions, as the HTTP API knows them. */
-final class Versions {
+public final class Versions {
   private Versions() {}
 
   static Version version(StoredValue value, long expiresAtMillis) {
@@ -24,12 +24,12 @@ final class Versions {
         value.bytes());
   }
 
-  static Siblings of(StoredValue value, long expiresAtMillis) {
+  public static Siblings of(StoredValue value, long expiresAtMillis) {
     return Siblings.of(version(value, expiresAtMillis));
   }
 
   /** No version, but a context that names a dot. */
-  static Siblings without(Dot dot) {
+  public static Siblings without(Dot dot) {
     return new Siblings(Context.upTo(dot.writer(), dot.counter()), List.of(), Newest.NONE);
   }
 }

@@ -22,17 +22,17 @@
  * EntryEffects effects = entry.effects();                      // to the log; then to the rows, anywhere
  * }</pre>
  *
- * <p>{@link aitta.core.strong.RequestJudge} does so for requests of the HTTP API, and {@link
- * aitta.core.strong.RangeListing} makes the entries of listings.
+ * <p>{@link aitta.core.strong.request.RequestJudge} does so for requests of the HTTP API, and
+ * {@link aitta.core.strong.RangeListing} makes the entries of listings.
  *
  * <ul>
  *   <li>Answers, also those of reads, are given once the entry is decided; at once if it
- *       {@linkplain aitta.core.strong.Transaction#isEmpty is empty}.
+ *       {@linkplain aitta.core.strong.row.Transaction#isEmpty is empty}.
  *   <li>Nobody reads a clock: the entry has a time, which never falls. What has ended is deleted by
  *       the entry that meets it, so that no later leader, with another clock, shows it again.
  *   <li>Fields lie under the generation of their object, not under its name: deleting, renaming or
  *       replacing an object costs a few rows, however many fields it has. What is left of it is
- *       {@linkplain aitta.core.strong.Cleaner cleared} later.
+ *       {@linkplain aitta.core.strong.request.Cleaner cleared} later.
  *   <li>Each change has an id that is higher than all earlier ones in its log. Clients identify a
  *       version by that id together with the random writer id of the leader's term.
  * </ul>

@@ -6,22 +6,25 @@ import aitta.api.DurationText;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Ring;
-import aitta.server.backup.BackupCoordinator;
-import aitta.server.backup.BackupSteps;
-import aitta.server.backup.BackupThreads;
-import aitta.server.backup.ContinuousBackup;
-import aitta.server.backup.NodeBackup;
-import aitta.server.backup.RestoreBatch;
-import aitta.server.backup.RestoreIntake;
-import aitta.server.config.Settings;
-import aitta.server.http.backend.Administration;
-import aitta.server.membership.RingKeeper;
-import aitta.server.peer.Peers;
-import aitta.server.peer.RangeMessage;
-import aitta.server.settings.RuntimeSetting;
-import aitta.server.settings.SettingsKeeper;
-import aitta.server.settings.SettingsTable;
-import aitta.server.storage.StateStore;
+import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.view.RouteTable;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.settings.RuntimeSetting;
+import aitta.server.cluster.settings.SettingsKeeper;
+import aitta.server.cluster.settings.SettingsTable;
+import aitta.server.frontend.backend.Administration;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.store.admin.ControlPlane;
+import aitta.server.store.backup.BackupCoordinator;
+import aitta.server.store.backup.BackupSource;
+import aitta.server.store.backup.BackupSteps;
+import aitta.server.store.backup.BackupThreads;
+import aitta.server.store.backup.NodeBackup;
+import aitta.server.store.backup.continuous.ContinuousBackup;
+import aitta.server.store.backup.restore.RestoreBatch;
+import aitta.server.store.backup.restore.RestoreIntake;
+import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -36,7 +39,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /** Connects backups and restores to the other parts of a node. */
-final class BackupPlane implements Administration {
+public final class BackupPlane implements Administration {
   private static final Duration KEEPER_ANSWERS = Duration.ofSeconds(5);
 
   private final ActorSystem<?> system;
@@ -115,7 +118,7 @@ final class BackupPlane implements Administration {
    *
    * @return {@code {}} once they are on disk, else the reason why they are not
    */
-  static CompletionStage<String> takeSecrets(
+  public static CompletionStage<String> takeSecrets(
       ActorSystem<?> system, ActorRef<RingKeeper.Command> keeper, String document) {
     List<byte[]> secrets;
     try {

@@ -1,12 +1,13 @@
 package aitta.server.node;
 
 import aitta.core.model.NodeId;
-import aitta.server.membership.ClusterView;
-import aitta.server.membership.Peer;
-import aitta.server.peer.Peers;
-import aitta.server.redis.channel.Channels;
-import aitta.server.settings.BucketProperties;
-import aitta.server.settings.RuntimeSetting;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.Peer;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.cluster.settings.RuntimeSetting;
+import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.support.concurrent.Supervision;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,22 +1,23 @@
 package aitta.server.node;
 
-import static aitta.server.node.Supervision.restarting;
+import static aitta.server.support.concurrent.Supervision.restarting;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.config.Settings;
-import aitta.server.coordinator.Caller;
-import aitta.server.coordinator.CoordinatorContext;
-import aitta.server.coordinator.CoordinatorContext.ServedBuckets;
-import aitta.server.coordinator.CoordinatorPool;
-import aitta.server.coordinator.CoordinatorStatistics;
-import aitta.server.coordinator.Coordinators;
-import aitta.server.coordinator.Leaders;
-import aitta.server.coordinator.PeerHealth;
-import aitta.server.coordinator.ReadMemory;
-import aitta.server.coordinator.VersionAssigner;
-import aitta.server.coordinator.WaitingClients;
-import aitta.server.peer.SharedContext;
+import aitta.server.cluster.membership.view.RouteTable;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.CoordinatorStatistics;
+import aitta.server.cluster.request.PeerHealth;
+import aitta.server.eventual.coordinator.CoordinatorContext;
+import aitta.server.eventual.coordinator.CoordinatorContext.ServedBuckets;
+import aitta.server.eventual.coordinator.CoordinatorPool;
+import aitta.server.eventual.coordinator.Coordinators;
+import aitta.server.eventual.coordinator.ReadMemory;
+import aitta.server.eventual.coordinator.VersionAssigner;
+import aitta.server.strong.routing.Leaders;
+import aitta.server.strong.routing.WaitingClients;
+import aitta.server.support.config.Settings;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;

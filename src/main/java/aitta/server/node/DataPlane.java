@@ -1,15 +1,17 @@
 package aitta.server.node;
 
-import static aitta.server.node.Supervision.every;
+import static aitta.server.support.concurrent.Supervision.every;
 
 import aitta.api.MetricsReport;
-import aitta.server.clock.NodeClock;
-import aitta.server.config.Settings;
-import aitta.server.journal.JournalMonitor;
-import aitta.server.membership.ExitReason;
-import aitta.server.membership.Membership;
-import aitta.server.membership.directory.DataDirectory;
-import aitta.server.storage.StateStore;
+import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.persistence.Checkpointer;
+import aitta.server.persistence.journal.JournalMonitor;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.store.admin.NodeReports;
+import aitta.server.support.clock.NodeClock;
+import aitta.server.support.config.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

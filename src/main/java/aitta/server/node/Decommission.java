@@ -3,10 +3,10 @@ package aitta.server.node;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.server.membership.ClusterView;
-import aitta.server.membership.ExitReason;
-import aitta.server.membership.Membership;
-import aitta.server.membership.RingKeeper;
+import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.ExitReason;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -54,7 +54,7 @@ public final class Decommission {
    * @param emptied whether this node has no replica and no hint left, and the new owners have its
    *     strong objects
    */
-  Decommission(NodeContext context, ActorSystem<?> system, BooleanSupplier emptied) {
+  public Decommission(NodeContext context, ActorSystem<?> system, BooleanSupplier emptied) {
     this.context = context;
     this.system = system;
     this.emptied = emptied;
@@ -64,7 +64,7 @@ public final class Decommission {
    * Checks whether the node can go, and takes the next step. To be called every second, never by
    * two threads at once.
    */
-  void look() {
+  public void look() {
     ClusterView view = context.view().get();
     Ring ring = view.ring().orElse(null);
     if (going || ring == null) {

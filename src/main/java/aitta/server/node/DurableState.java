@@ -2,12 +2,12 @@ package aitta.server.node;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
-import aitta.server.membership.directory.DataDirectory;
-import aitta.server.storage.CorruptionException;
-import aitta.server.storage.StateRescue;
-import aitta.server.storage.StateSettings;
-import aitta.server.storage.StateStore;
-import aitta.server.storage.TableId;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.persistence.state.StateRescue;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.TableId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class DurableState {
   }
 
   /**
-   * @throws aitta.server.storage.StorageException if the disk does not allow it
+   * @throws aitta.server.persistence.state.table.StorageException if the disk does not allow it
    */
   static DurableState open(DataDirectory directory, StateSettings settings) {
     Path path = directory.path().resolve("state");

@@ -1,22 +1,23 @@
 package aitta.server.node;
 
-import static aitta.server.node.Supervision.every;
-import static aitta.server.node.Supervision.restarting;
+import static aitta.server.support.concurrent.Supervision.every;
+import static aitta.server.support.concurrent.Supervision.restarting;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
-import aitta.server.config.Settings;
-import aitta.server.feed.ChangeSignals;
-import aitta.server.feed.FeedOutcome;
-import aitta.server.feed.FeedRequest;
-import aitta.server.feed.FeedSetup;
-import aitta.server.feed.FeedStatistics;
-import aitta.server.feed.Feeds;
-import aitta.server.feed.Watchers;
-import aitta.server.peer.FeedMessage;
-import aitta.server.peer.PeerMessage;
-import aitta.server.peer.SharedContext;
-import aitta.server.settings.BucketRegistry;
+import aitta.server.cluster.changes.ChangeSignals;
+import aitta.server.cluster.membership.view.RouteTable;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.FeedMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.settings.BucketRegistry;
+import aitta.server.store.feed.FeedOutcome;
+import aitta.server.store.feed.FeedRequest;
+import aitta.server.store.feed.FeedSetup;
+import aitta.server.store.feed.FeedStatistics;
+import aitta.server.store.feed.Feeds;
+import aitta.server.store.feed.Watchers;
+import aitta.server.support.config.Settings;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package aitta.server.node;
 
-import aitta.server.settings.RuntimeSetting;
+import aitta.server.cluster.settings.RuntimeSetting;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;

@@ -1,14 +1,14 @@
 package aitta.server.node;
 
-import aitta.server.config.Settings;
-import aitta.server.membership.ClusterView;
-import aitta.server.membership.Membership;
-import aitta.server.membership.Readiness;
-import aitta.server.membership.RingKeeper;
-import aitta.server.membership.directory.DataDirectory;
-import aitta.server.settings.BucketRegistry;
-import aitta.server.settings.RuntimeSettings;
-import aitta.server.settings.SettingsKeeper;
+import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.cluster.settings.BucketRegistry;
+import aitta.server.cluster.settings.RuntimeSettings;
+import aitta.server.cluster.settings.SettingsKeeper;
+import aitta.server.support.config.Settings;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 

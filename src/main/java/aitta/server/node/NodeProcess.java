@@ -1,12 +1,12 @@
 package aitta.server.node;
 
 import aitta.core.model.ExplainedFailure;
-import aitta.server.concurrent.Daemons;
-import aitta.server.config.Settings;
-import aitta.server.membership.ExitReason;
-import aitta.server.membership.JoinTimeouts;
-import aitta.server.membership.directory.DataDirectory;
-import aitta.server.security.AuditFile;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.join.JoinTimeouts;
+import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.support.concurrent.Daemons;
+import aitta.server.support.config.Settings;
+import aitta.server.support.security.AuditFile;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;

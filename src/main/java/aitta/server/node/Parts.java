@@ -1,11 +1,10 @@
 package aitta.server.node;
 
-import aitta.server.config.Settings;
-import aitta.server.http.backend.Protection;
-import aitta.server.membership.directory.DataDirectory;
-import aitta.server.metrics.NodeMetrics;
-import aitta.server.security.AuditLog;
-import aitta.server.security.Credentials;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.frontend.backend.Protection;
+import aitta.server.support.config.Settings;
+import aitta.server.support.security.AuditLog;
+import aitta.server.support.security.Credentials;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;

@@ -1,7 +1,7 @@
 package aitta.server.node;
 
-import aitta.server.config.PortRange;
-import aitta.server.config.Settings;
+import aitta.server.support.config.PortRange;
+import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -1,15 +1,15 @@
 package aitta.server.node;
 
 import aitta.core.model.NodeId;
-import aitta.server.config.HostPort;
-import aitta.server.config.Settings;
-import aitta.server.http.backend.Backend;
-import aitta.server.http.backend.Protection;
-import aitta.server.membership.ClusterView;
-import aitta.server.membership.Peer;
-import aitta.server.redis.ClusterNodes;
-import aitta.server.redis.RedisServer;
-import aitta.server.redis.RedisTraffic;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.Peer;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.backend.Protection;
+import aitta.server.frontend.redis.ClusterNodes;
+import aitta.server.frontend.redis.RedisServer;
+import aitta.server.frontend.redis.RedisTraffic;
+import aitta.server.support.config.HostPort;
+import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

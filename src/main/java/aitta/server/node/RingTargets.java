@@ -5,7 +5,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Route;
-import aitta.server.hint.HintTargets;
+import aitta.server.eventual.hint.HintTargets;
 import java.util.List;
 
 /** Answers the hint store from this node's ring. */

@@ -8,13 +8,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Scripts that {@code aitta cluster} puts beside the folders of its nodes, to start them again. */
-final class StartScripts {
+public final class StartScripts {
   private static final String PREFIX = "start-";
 
   private StartScripts() {}
 
   /** Those beside a data directory, by node; none where the node was started in another way. */
-  static Map<String, String> beside(Path dataDir) {
+  public static Map<String, String> beside(Path dataDir) {
     Path folder = dataDir.toAbsolutePath();
     if (!Files.exists(folder.resolveSibling(PREFIX + folder.getFileName()))) {
       return Map.of();

@@ -1,10 +1,10 @@
 package aitta.server.node;
 
 import aitta.core.ring.Owners;
-import aitta.server.journal.JournalMonitor;
-import aitta.server.log.LogTables;
-import aitta.server.log.RangeLogs;
-import aitta.server.storage.TableId;
+import aitta.server.persistence.journal.JournalMonitor;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.replica.RangeLogs;
+import aitta.server.strong.table.LogTables;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -14,7 +14,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * acknowledged: listings and backups, which read them past their actors, wait for it. Safe for use
  * by many threads.
  */
-final class StartupReplay {
+public final class StartupReplay {
   private final JournalMonitor journal;
   private final Owners owners;
   private final LocalData local;
@@ -52,7 +52,7 @@ final class StartupReplay {
    * Fails while a table lacks events because their replay has failed. The node serves its other
    * ranges then, but a backup would miss acknowledged writes.
    */
-  void check() {
+  public void check() {
     List<Integer> failed = logs.states().failedReplays();
     if (!failed.isEmpty() || !local.hintStatistics().hasAllEvents()) {
       throw new IllegalStateException(

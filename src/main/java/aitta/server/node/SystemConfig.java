@@ -1,9 +1,9 @@
 package aitta.server.node;
 
-import aitta.server.config.Settings;
-import aitta.server.membership.Addresses;
-import aitta.server.membership.directory.ConfigCompatibility;
-import aitta.server.membership.directory.MemberRoles;
+import aitta.server.cluster.membership.directory.ConfigCompatibility;
+import aitta.server.cluster.membership.directory.MemberRoles;
+import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.support.config.Settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.LinkedHashMap;

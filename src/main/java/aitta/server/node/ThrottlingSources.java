@@ -1,11 +1,12 @@
 package aitta.server.node;
 
-import aitta.server.clock.NodeClock;
-import aitta.server.settings.RuntimeSetting;
-import aitta.server.settings.RuntimeSettings;
-import aitta.server.throttle.QueueDelayProbe;
-import aitta.server.throttle.Rate;
-import aitta.server.throttle.ServedTransfers;
+import aitta.server.cluster.settings.RuntimeSetting;
+import aitta.server.cluster.settings.RuntimeSettings;
+import aitta.server.support.clock.NodeClock;
+import aitta.server.support.concurrent.Supervision;
+import aitta.server.support.throttle.QueueDelayProbe;
+import aitta.server.support.throttle.Rate;
+import aitta.server.support.throttle.ServedTransfers;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;

@@ -3,7 +3,7 @@ package aitta.cli.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.server.security.TestAuthority;
+import aitta.server.support.security.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

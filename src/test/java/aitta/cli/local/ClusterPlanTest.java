@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.cluster.FreeTestPorts;
-import aitta.server.config.InvalidSettingException;
-import aitta.server.config.Settings;
+import aitta.server.support.config.InvalidSettingException;
+import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,6 +2,9 @@ package aitta.core.strong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.strong.row.EntryEffects;
+import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Transaction;
 import aitta.core.version.Dot;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +18,7 @@ public final class DecidedRows implements Rows {
   final TreeMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
   long entry;
   long sought; // rows that were looked for by their place
-  long millis = 1_000_000;
+  public long millis = 1_000_000;
   private final long writer;
 
   public DecidedRows() {
@@ -82,7 +85,7 @@ public final class DecidedRows implements Rows {
   }
 
   /** Rows of the objects that there are, without the index of their changes. */
-  List<byte[]> ofObjects() {
+  public List<byte[]> ofObjects() {
     return rows.keySet().stream().filter(row -> "dekxy".indexOf(row[2]) < 0).toList();
   }
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.strong.StreamEntries.Entry;
+import aitta.core.strong.request.Cleaner;
+import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Transaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -8,6 +8,7 @@ import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
+import aitta.core.strong.row.RangePages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

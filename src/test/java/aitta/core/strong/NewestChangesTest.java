@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.feed.Place;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListRequest.Show;
+import aitta.core.strong.request.Cleaner;
+import aitta.core.strong.row.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package aitta.core.strong;
 
 import aitta.core.model.Key;
+import aitta.core.strong.row.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

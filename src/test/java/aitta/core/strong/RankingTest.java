@@ -3,6 +3,7 @@ package aitta.core.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
+import aitta.core.strong.request.Cleaner;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

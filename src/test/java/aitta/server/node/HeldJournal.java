@@ -1,7 +1,7 @@
 package aitta.server.node;
 
-import aitta.server.journal.JournalMonitor;
-import aitta.server.storage.TableId;
+import aitta.server.persistence.journal.JournalMonitor;
+import aitta.server.persistence.state.table.TableId;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

@@ -11,16 +11,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Cluster of nodes {@code n1}, {@code n2}, … in one process. Each has all of them as seeds. */
-final class InProcessCluster implements AutoCloseable {
+public final class InProcessCluster implements AutoCloseable {
   /** Limit for conditions; longer than all timeouts in {@link InProcessNode}. */
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  public static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final Path home;
   private final List<Integer> ports;
   private final String seeds;
   private final List<InProcessNode> nodes = new ArrayList<>();
 
-  InProcessCluster(Path home, int size) {
+  public InProcessCluster(Path home, int size) {
     this.home = home;
     ports = freePorts(size);
     seeds = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
@@ -29,18 +29,18 @@ final class InProcessCluster implements AutoCloseable {
     }
   }
 
-  InProcessCluster start() {
+  public InProcessCluster start() {
     nodes.forEach(InProcessNode::start);
     awaitReady();
     return this;
   }
 
   /** Node {@code n<number>}, counted from 1. */
-  InProcessNode node(int number) {
+  public InProcessNode node(int number) {
     return nodes.get(number - 1);
   }
 
-  List<InProcessNode> nodes() {
+  public List<InProcessNode> nodes() {
     return nodes;
   }
 
@@ -69,7 +69,7 @@ final class InProcessCluster implements AutoCloseable {
   }
 
   /** Waits until each running node can reach exactly the running nodes. */
-  void awaitTogether() {
+  public void awaitTogether() {
     List<String> all =
         nodes.stream()
             .filter(InProcessNode::isAlive)

@@ -1,13 +1,13 @@
 package aitta.server.node;
 
-import aitta.server.config.Settings;
-import aitta.server.membership.ClusterView;
-import aitta.server.membership.ExitReason;
-import aitta.server.membership.JoinTimeouts;
-import aitta.server.membership.Peer;
-import aitta.server.membership.Readiness;
-import aitta.server.membership.directory.DataDirectory;
-import aitta.server.security.Credentials;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.join.JoinTimeouts;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.Peer;
+import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.support.config.Settings;
+import aitta.server.support.security.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * Node without a data plane, unless it is given one, on a thread of the test and with short
  * timeouts.
  */
-final class InProcessNode implements AutoCloseable {
+public final class InProcessNode implements AutoCloseable {
   private static final JoinTimeouts TIMES =
       new JoinTimeouts(100, 1500, 500, 1500, 500, 4000, 5000, 2000, 20_000, 500);
 
@@ -137,16 +137,16 @@ final class InProcessNode implements AutoCloseable {
         .orElse(Readiness.not("not yet made"));
   }
 
-  ClusterView view() {
+  public ClusterView view() {
     return context().view().get();
   }
 
-  NodeContext context() {
+  public NodeContext context() {
     return loop.context().orElseThrow();
   }
 
   /** Current actor system of the node. */
-  ActorSystem<?> system() {
+  public ActorSystem<?> system() {
     return system;
   }
 

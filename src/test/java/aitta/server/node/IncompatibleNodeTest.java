@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.NodeId;
-import aitta.server.config.HostPort;
-import aitta.server.config.Settings;
-import aitta.server.membership.Addresses;
-import aitta.server.membership.directory.MemberRoles;
+import aitta.server.cluster.membership.directory.MemberRoles;
+import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.support.config.HostPort;
+import aitta.server.support.config.Settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package aitta.server.node;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.server.config.InvalidSettingException;
-import aitta.server.config.Settings;
-import aitta.server.membership.JoinTimeouts;
-import aitta.server.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.join.JoinTimeouts;
+import aitta.server.support.config.InvalidSettingException;
+import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

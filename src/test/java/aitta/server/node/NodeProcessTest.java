@@ -3,7 +3,7 @@ package aitta.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.ExplainedFailure;
-import aitta.server.config.Settings;
+import aitta.server.support.config.Settings;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;

@@ -1,0 +1,19 @@
+package aitta.core.raft;
+
+import aitta.core.model.NodeId;
+import aitta.core.raft.Election.Candidate;
+
+/** Part that an owner plays in its term. Immutable: it replaces itself in the log. */
+sealed interface Phase permits Follower, Candidate, Leader, Recalling {
+  /** Takes a message of the present term, other than a request for a vote. */
+  void received(RangeLog log, NodeId from, Message.Body body);
+
+  /** Does what it set the timer for. */
+  void wake(RangeLog log);
+
+  /** Looks after each fact whether something can go on. */
+  default void settle(RangeLog log) {}
+
+  /** Learns that a node has gone or come back. */
+  default void reachable(RangeLog log, NodeId peer, boolean isReachable) {}
+}

@@ -1,0 +1,75 @@
+package aitta.core.strong.request;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.Output;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.StoredValue;
+import aitta.core.strong.Versions;
+import aitta.core.strong.row.Layout;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+
+/**
+ * Answers of writes that a client may repeat, of those alone that were done: what was refused is
+ * judged again.
+ */
+record AnsweredWrites(RequestJudge judge) {
+  /** Time for which an answer is known at least. */
+  static final long KEPT_MILLIS = 600_000;
+
+  private static final byte[] NOTHING = new byte[0];
+
+  /** Finds the answer to the same write; null for none. */
+  Outcome.WriteDone find(Request.Write write) {
+    byte[] row = judge.objects().rows().get(Layout.request(write.id(), write.key()));
+    if (row == null) {
+      return null;
+    }
+    Input in = new Input(row);
+    long expires = in.getVarint();
+    return done(write, StoredValue.readFrom(in), expires);
+  }
+
+  private Outcome.WriteDone done(Request.Write write, StoredValue kept, long expires) {
+    Request.Content content = write.content();
+    if (content == null || content.isPresent()) {
+      Siblings without = Versions.without(kept.dot());
+      return judge.done(
+          without, kept.dot(), content == null ? ClientContext.NOTHING : without.seen());
+    }
+    StoredValue value =
+        write.adds()
+            ? kept
+            : new StoredValue( // the client has sent it again
+                content.value(),
+                content.contentType(),
+                content.contentEncoding(),
+                kept.change(),
+                kept.dot(),
+                kept.millis());
+    Siblings siblings = Versions.of(value, expires);
+    return judge.done(siblings, kept.dot(), siblings.seen());
+  }
+
+  void remember(Request.Write write, Outcome.WriteDone done) {
+    Version version = done.siblings().find(done.dot());
+    boolean isSum = write.adds() && version != null;
+    ObjectStore objects = judge.objects();
+    StoredValue kept =
+        new StoredValue(
+            isSum ? version.value() : NOTHING,
+            isSum ? version.contentType() : Version.DEFAULT_TYPE,
+            "",
+            done.dot().counter(),
+            done.dot(),
+            objects.millis());
+    Output out = new Output(80).putVarint(version == null ? 0 : version.expiresAtMillis());
+    kept.writeTo(out);
+    byte[] row = Layout.request(write.id(), write.key());
+    objects.rows().put(row, out.toBytes());
+    objects.rows().put(Layout.end(objects.millis() + KEPT_MILLIS, row), NOTHING);
+  }
+}

@@ -1,0 +1,302 @@
+package aitta.core.strong.request;
+
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.PartOrder;
+import aitta.core.quorum.PartRange;
+import aitta.core.quorum.Request;
+import aitta.core.strong.Kind;
+import aitta.core.strong.Numbers;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.StoredObject;
+import aitta.core.strong.StoredValue;
+import aitta.core.strong.Versions;
+import aitta.core.version.ClientContext;
+import aitta.core.version.ClientView;
+import aitta.core.version.Context;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Carries out the requests of the HTTP API, each against what all before it have left. A key has
+ * one version at most; contexts and entity tags name its dot.
+ *
+ * @param n owners of the range: outcomes say that a majority of them has answered
+ */
+public record RequestJudge(ObjectStore objects, int n) {
+  /** Most bytes of the values that several requests read together. */
+  static final long MAX_READ_BYTES = 12L << 20;
+
+  /** Fields that are shown of an object that is read as one of several. */
+  private static final PartRange FIRST_PAGE =
+      new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1_000);
+
+  /** Undoes several requests because of one. */
+  private static final class RefusedException extends RuntimeException {
+
+    private final transient Outcome.OneRefused outcome;
+
+    RefusedException(int index, Outcome outcome) {
+      super(null, null, false, false);
+      this.outcome = new Outcome.OneRefused(index, outcome);
+    }
+  }
+
+  private Outcome runAll(Request.Several several) {
+    try {
+      return objects.atomically(
+          () -> {
+            List<Outcome> outcomes = new ArrayList<>(several.requests().size());
+            long bytes = 0;
+            for (Request request : several.requests()) {
+              Outcome outcome =
+                  request instanceof Request.Read read ? readWhole(read) : run(request);
+              bytes += bytesOf(outcome);
+              if (!request.isRead() && !(outcome instanceof Outcome.WriteDone)) {
+                throw new RefusedException(outcomes.size(), outcome);
+              }
+              if (bytes > MAX_READ_BYTES) {
+                throw new RefusedException(outcomes.size(), new Outcome.TooLarge(MAX_READ_BYTES));
+              }
+              outcomes.add(outcome);
+            }
+            return new Outcome.AllDone(outcomes);
+          });
+    } catch (RefusedException e) {
+      return e.outcome;
+    }
+  }
+
+  /** Reads a value, or the first fields of an object that has these. */
+  private Outcome readWhole(Request.Read read) {
+    Outcome outcome = run(read);
+    return outcome instanceof Outcome.ReadDone done && done.hasFields()
+        ? run(new Request.ReadParts(read.key(), FIRST_PAGE, read.timeout()))
+        : outcome;
+  }
+
+  private static long bytesOf(Outcome outcome) {
+    if (outcome instanceof Outcome.ReadDone read) {
+      return read.siblings().valueBytes();
+    }
+    return outcome instanceof Outcome.PartsRead read
+        ? read.page().parts().stream().mapToLong(part -> part.siblings().valueBytes()).sum()
+        : 0;
+  }
+
+  /**
+   * Carries out a request. A write with an id that was done within {@link
+   * AnsweredWrites#KEPT_MILLIS} is not done again, and has the first answer.
+   */
+  public Outcome run(Request request) {
+    if (request instanceof Request.Several several) {
+      return runAll(several);
+    }
+    return objects.atomically(
+        () -> {
+          if (request instanceof Request.Read read) {
+            return read(read.key());
+          }
+          if (request instanceof Request.ReadParts read) {
+            StoredObject object = objects.find(read.key());
+            return new Outcome.PartsRead(
+                FieldPages.read(objects, read.key(), read.range()),
+                majority(),
+                n,
+                object == null
+                    ? ClientContext.NOTHING
+                    : Versions.without(object.value().dot()).seen());
+          }
+          Request.Write write = (Request.Write) request;
+          if (write.id().isEmpty()) {
+            return write(write);
+          }
+          AnsweredWrites answers = new AnsweredWrites(this);
+          Outcome.WriteDone first = answers.find(write);
+          if (first != null) {
+            return first;
+          }
+          Outcome outcome = write(write);
+          if (outcome instanceof Outcome.WriteDone done) {
+            answers.remember(write, done);
+          }
+          return outcome;
+        });
+  }
+
+  private int majority() {
+    return n / 2 + 1;
+  }
+
+  private Outcome read(Key key) {
+    StoredObject object = objects.find(key.object());
+    boolean hasFields = !key.isPart() && object != null && object.kind() != Kind.VALUE;
+    Siblings shown = hasFields ? Versions.without(object.value().dot()) : present(key, object);
+    return new Outcome.ReadDone(shown, majority(), n, hasFields);
+  }
+
+  /** What a precondition sees: of an object with fields a version without a value. */
+  private Siblings present(Key key, StoredObject object) {
+    if (object == null) {
+      return Siblings.EMPTY;
+    }
+    if (!key.isPart()) {
+      StoredValue shown = object.kind() == Kind.VALUE ? object.value() : object.value().without();
+      return Versions.of(shown, object.expiresAtMillis());
+    }
+    StoredValue field = object.kind().part() == key.kind() ? part(key, object) : null;
+    return field == null ? Siblings.EMPTY : Versions.of(field, object.expiresAtMillis());
+  }
+
+  private StoredValue part(Key key, StoredObject object) {
+    return switch (object.kind()) {
+      case LIST -> objects.list(object.key()).find(key.part());
+      case STREAM -> objects.stream(object.key()).find(key.part());
+      default -> objects.fields(object.key(), object.kind()).find(key.part());
+    };
+  }
+
+  private Outcome write(Request.Write write) {
+    Key key = write.key();
+    StoredObject object = objects.find(key.object());
+    boolean fits = !key.isPart() || object == null || object.kind().part() == key.kind();
+    if (!fits && write.content() != null) {
+      return wrongKind(object);
+    }
+    if (fits
+        && key.kind() == PartKind.LIST
+        && objects.list(key.object()).isTooShortFor(key.part())) {
+      return new Outcome.WrongKind("a list that is much shorter");
+    }
+    Siblings present = present(key, object);
+    ClientView view = ClientView.of(present, true, objects.millis());
+    if (write.precondition() != null && !write.precondition().holds(view)
+        || !isSeen(write, present)) {
+      return new Outcome.PreconditionFailed(present);
+    }
+    // By the clock of a node that is behind, a lock would have ended before it is taken.
+    Request.Content content =
+        write.content() == null ? null : write.content().from(objects.millis());
+    if (write.adds()) {
+      content = sum(key, content, object, view);
+      if (content == null) {
+        return key.isPart() || object.kind() == Kind.VALUE
+            ? new Outcome.WrongKind("no number")
+            : wrongKind(object);
+      }
+    }
+    boolean hasHistory = hasOtherHistory(write, object, present);
+    if (fits) {
+      put(key, content, object);
+      WriteNotices.add(objects, key, content, object);
+    }
+    if (write.supersedes() instanceof Request.Supersedes.Restored saved && !hasHistory) {
+      objects.restoreVersion(key, saved.dot(), saved.millis());
+    }
+    if (content == null) {
+      Dot dot = objects.rows().lastDot();
+      return done(Versions.without(dot), dot, ClientContext.NOTHING);
+    }
+    Siblings after = present(key, objects.find(key.object()));
+    Dot dot = after.isEmpty() ? objects.rows().lastDot() : after.versions().get(0).dot();
+    return done(after, dot, after.seen());
+  }
+
+  /**
+   * Whether a write from a backup replaces another version or a recent delete. It then becomes a
+   * new version, so that the key's modification time does not move backwards.
+   */
+  private boolean hasOtherHistory(Request.Write write, StoredObject object, Siblings present) {
+    if (!(write.supersedes() instanceof Request.Supersedes.Restored saved)) {
+      return false;
+    }
+    if (object == null) {
+      return objects.lastChange(write.key().object()) != 0;
+    }
+    // Elements that arrive out of order replace placeholders.
+    return write.key().kind() != PartKind.LIST && !present.isEmpty() && !present.has(saved.dot());
+  }
+
+  private static Outcome wrongKind(StoredObject object) {
+    return new Outcome.WrongKind("a " + object.kind().name().toLowerCase(Locale.ROOT));
+  }
+
+  Outcome.WriteDone done(Siblings shown, Dot dot, ClientContext seen) {
+    return new Outcome.WriteDone(shown, dot, seen, majority(), n);
+  }
+
+  private void put(Key key, Request.Content content, StoredObject object) {
+    if (content == null && key.isPart()) {
+      objects.fields(key.object(), Kind.of(key.kind())).remove(key.part());
+    } else if (content == null) {
+      objects.delete(key);
+    } else if (content.isPresent()) {
+      objects.expireAt(key.object(), content.expiresAtMillis());
+    } else if (key.isPart()) {
+      putPart(key, content);
+      long expires = object == null ? ObjectStore.NEVER : object.expiresAtMillis();
+      if (content.expiresAtMillis() > expires) { // the fields of an object end together
+        objects.expireAt(key.object(), content.expiresAtMillis());
+      }
+    } else {
+      objects.setValue(
+          key,
+          content.value(),
+          content.contentType(),
+          content.contentEncoding(),
+          content.expiresAtMillis());
+    }
+  }
+
+  private void putPart(Key key, Request.Content content) {
+    if (key.kind() == PartKind.LIST) {
+      objects.list(key.object()).restore(key.part(), content.value());
+    } else if (key.kind() == PartKind.STREAM) {
+      objects.stream(key.object()).restore(key.part(), content.value());
+    } else {
+      objects
+          .fields(key.object(), Kind.of(key.kind()))
+          .put(key.part(), content.value(), content.contentType(), content.contentEncoding());
+    }
+  }
+
+  /** Whether the client knows what it replaces, as far as it says so. */
+  private static boolean isSeen(Request.Write write, Siblings present) {
+    if (write.supersedes() == Request.Supersedes.Nothing.INSTANCE) {
+      return present.isEmpty();
+    }
+    if (write.supersedes() instanceof Request.Supersedes.Exactly exactly) {
+      Context seen = exactly.seen().context();
+      // What it saw may be gone: a value would bring it back, a delete does no harm.
+      if (present.isEmpty()) {
+        return seen.isEmpty() || write.content() == null;
+      }
+      // A higher counter proves nothing: a rename or a restore can bring back an older version.
+      Dot dot = present.versions().get(0).dot();
+      return seen.highestOf(dot.writer()) == dot.counter();
+    }
+    return true;
+  }
+
+  /**
+   * Returns the sum as content; null if there is something that is no number. It ends with the
+   * number that was there; a field may make its object live longer.
+   */
+  private static Request.Content sum(
+      Key key, Request.Content added, StoredObject object, ClientView present) {
+    BigDecimal number = Numbers.parse(added.value());
+    if (!(present instanceof ClientView.One one)) {
+      return new Request.Content(Numbers.format(number), Numbers.TYPE, "", added.expiresAtMillis());
+    }
+    BigDecimal before = Numbers.parse(one.version().value());
+    long expires = key.isPart() ? added.expiresAtMillis() : object.expiresAtMillis();
+    return before == null
+        ? null
+        : new Request.Content(Numbers.format(before.add(number)), Numbers.TYPE, "", expires);
+  }
+}

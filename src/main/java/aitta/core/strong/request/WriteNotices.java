@@ -1,0 +1,46 @@
+package aitta.core.strong.request;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.Request;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.StoredObject;
+import aitta.core.strong.row.Notice;
+
+/** Names what a write of the HTTP API has changed as clients of Redis know it. */
+final class WriteNotices {
+  private WriteNotices() {}
+
+  /**
+   * Notes a write that was done. What an import writes in many steps is not told.
+   *
+   * @param before the object as it was; null for none
+   */
+  static void add(ObjectStore objects, Key key, Request.Content content, StoredObject before) {
+    Key object = key.object();
+    StoredObject after = objects.find(object);
+    if ((before == null ? 0 : before.change()) == (after == null ? 0 : after.change())) {
+      return;
+    }
+    if (content != null && content.isPresent()) {
+      boolean isEndless = content.expiresAtMillis() == ObjectStore.NEVER;
+      objects.note(new Notice.Changed(object, 'g', isEndless ? "persist" : "expire"));
+    } else if (key.isPart()) {
+      addPart(objects, key, content == null);
+    } else if (content != null) {
+      objects.note(new Notice.Changed(object, '$', "set"));
+    }
+    if (after == null) {
+      objects.note(new Notice.Changed(object, 'g', "del"));
+    }
+  }
+
+  private static void addPart(ObjectStore objects, Key key, boolean isRemoved) {
+    Key object = key.object();
+    switch (key.kind()) {
+      case MAP -> objects.note(new Notice.Changed(object, 'h', isRemoved ? "hdel" : "hset"));
+      case SET -> objects.note(new Notice.Changed(object, 's', isRemoved ? "srem" : "sadd"));
+      case RANKING -> objects.note(new Notice.Changed(object, 'z', isRemoved ? "zrem" : "zadd"));
+      default -> {}
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package aitta.core.strong.row;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.Output;
+import aitta.core.strong.row.Rows.Row;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What an entry of the log does, whoever applies it: rows get these values, and the time is so
+ * late.
+ *
+ * @param millis time of the entry, ms since 1970; never before that of an earlier one
+ * @param rows in their order; a value of null deletes the row
+ */
+public record EntryEffects(long millis, List<Row> rows) {
+  private static final int FORMAT = 1;
+  private static final int DELETED = 0;
+  private static final int PUT = 1;
+
+  public EntryEffects {
+    rows = List.copyOf(rows);
+  }
+
+  public byte[] encode() {
+    long size = 24;
+    for (Row row : rows) {
+      size += 12L + row.name().length + (row.value() == null ? 0 : row.value().length);
+    }
+    Output out = new Output(Math.toIntExact(size)).putByte(FORMAT);
+    out.putVarint(millis).putVarint(rows.size());
+    for (Row row : rows) {
+      out.putBytes(row.name());
+      if (row.value() == null) {
+        out.putByte(DELETED);
+      } else {
+        out.putByte(PUT).putBytes(row.value());
+      }
+    }
+    return out.toBytes();
+  }
+
+  /**
+   * Decodes effects.
+   *
+   * @throws aitta.core.codec.MalformedException if the bytes are damaged
+   */
+  public static EntryEffects decode(byte[] bytes) {
+    Input in = new Input(bytes).expectFormat(FORMAT, "an entry's effects");
+    long millis = in.getVarint();
+    int count = in.getCount(2);
+    List<Row> rows = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      byte[] name = in.getBytes();
+      rows.add(new Row(name, in.getByte() == DELETED ? null : in.getBytes()));
+    }
+    return new EntryEffects(millis, rows);
+  }
+}

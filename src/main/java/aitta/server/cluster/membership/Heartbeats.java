@@ -1,0 +1,59 @@
+package aitta.server.cluster.membership;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which members this node reaches directly. Not thread-safe.
+ *
+ * <p>Pekko counts a member as unreachable as long as any observer reports it. Such a report says
+ * little about this node's own link: if the link between A and C fails, A reports C and C reports
+ * A, although B reaches both. The observer may also be overloaded or dead. So a member that answers
+ * this node's heartbeats is reachable, whatever the gossip says. Gossip decides for all other
+ * members, and includes this node's own reports.
+ *
+ * @param <A> identifies one incarnation of a member
+ */
+public final class Heartbeats<A> {
+  /**
+   * Pekko's failure detector assumes a first response when it begins to monitor a member, so even a
+   * dead member seems to answer for up to four seconds.
+   */
+  private static final Duration TRUSTED_AFTER = Duration.ofSeconds(5);
+
+  private final Map<A, Long> monitoredSinceNanos = new HashMap<>();
+
+  /**
+   * Returns the members that are reachable now.
+   *
+   * @param isMonitored whether this node's failure detector monitors a member
+   * @param isAnswering whether that detector considers a member alive
+   * @param reported members that any observer has reported as unreachable
+   * @param nowNanos monotonic clock
+   */
+  public Set<A> reachable(
+      Set<A> members,
+      Predicate<A> isMonitored,
+      Predicate<A> isAnswering,
+      Set<A> reported,
+      long nowNanos) {
+    Set<A> monitored = members.stream().filter(isMonitored).collect(Collectors.toSet());
+    monitoredSinceNanos.keySet().retainAll(monitored);
+    monitored.forEach(member -> monitoredSinceNanos.putIfAbsent(member, nowNanos));
+    return members.stream()
+        .filter(
+            member ->
+                !reported.contains(member)
+                    || isTrusted(member, nowNanos) && isAnswering.test(member))
+        .collect(Collectors.toSet());
+  }
+
+  private boolean isTrusted(A member, long nowNanos) {
+    Long since = monitoredSinceNanos.get(member);
+    return since != null && nowNanos - since >= TRUSTED_AFTER.toNanos();
+  }
+}

@@ -1,0 +1,410 @@
+package aitta.server.cluster.membership;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.DirectoryClaims;
+import aitta.server.cluster.membership.join.JoinPlan;
+import aitta.server.cluster.membership.join.JoinTimeouts;
+import aitta.server.cluster.membership.join.Joiner;
+import aitta.server.cluster.membership.join.PeerProbes;
+import aitta.server.cluster.membership.join.SplitDetector;
+import aitta.server.cluster.membership.ring.RingBootstrap;
+import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.LocalNode;
+import aitta.server.cluster.membership.view.MemberDirectory;
+import aitta.server.cluster.membership.view.NodeStatus;
+import aitta.server.cluster.membership.view.ObservedMember;
+import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.cluster.membership.view.RemoteMessage;
+import aitta.server.cluster.membership.view.RestartHistory;
+import aitta.server.cluster.membership.view.RingState;
+import aitta.server.cluster.membership.view.ViewBoard;
+import aitta.server.support.config.ClusterSettings;
+import aitta.server.support.config.HostPort;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.apache.pekko.cluster.typed.Subscribe;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+
+/**
+ * Brings this node into its cluster, keeps it there, and publishes the {@link ClusterView}. The
+ * decisions are made by {@link JoinPlan}, {@link MemberDirectory} and {@link SplitDetector}.
+ */
+public final class Membership extends AbstractBehavior<Membership.Command> {
+  public static final String NAME = "membership";
+
+  public sealed interface Command {}
+
+  /** Asks a node for its status. Answered by an {@link Answer} with the same nonce. */
+  public record Probe(long nonce, NodeStatus from) implements Command, RemoteMessage {}
+
+  public record Answer(long nonce, NodeStatus from) implements Command, RemoteMessage {}
+
+  /** Reports this node's ring, when it is first known and after each change. */
+  public record RingIs(RingState state, List<byte[]> secrets) implements Command {}
+
+  /** Reports that all members of the ring have it on disk. */
+  public enum Settled implements Command {
+    INSTANCE
+  }
+
+  /** Registers the actors that work on the ring. */
+  public record Inform(
+      ActorRef<RingBootstrap.Command> bootstrap, ActorRef<RingKeeper.Command> keeper)
+      implements Command {}
+
+  /** Ends the actor system. Only the first one has an effect. */
+  public record End(ExitReason reason) implements Command {}
+
+  /** Subscribes to the cluster view: the watcher gets the current one and each new one. */
+  public record Watch(ActorRef<ClusterView> watcher) implements Command {}
+
+  public record Unwatch(ActorRef<ClusterView> watcher) implements Command {}
+
+  /** Reports the nodes that this node now reaches through a relay. */
+  public record RelayedChanged(Set<NodeId> nodes) implements Command {}
+
+  /**
+   * Announces to the peers that this actor system ends, so that they need not detect it. Answered
+   * once the reachable ones know.
+   */
+  public record SayGoodbye(ActorRef<Done> replyTo) implements Command {}
+
+  private record ClusterChanged(ClusterDomainEvent event) implements Command {}
+
+  private enum Tick implements Command {
+    INSTANCE
+  }
+
+  /** Reports that the process of a member has ended, or lives after all. */
+  private enum ProcessChanged implements Command {
+    INSTANCE
+  }
+
+  private final Setup setup;
+  private final LocalNode self;
+  private final Cluster cluster;
+  private final MemberWatch watch;
+  private final PeerDirectory knownPeers;
+  private final ViewPublisher views;
+  private final JoinPlan plan;
+  private final SplitDetector split;
+  private final PeerProbes probes;
+  private final Joiner joiner;
+
+  private Optional<RingState> state;
+  private List<byte[]> secrets;
+  private boolean settled;
+  private boolean ringExists;
+  private boolean ended;
+  private Optional<ActorRef<Done>> goodbye = Optional.empty();
+
+  /**
+   * What the actor works with.
+   *
+   * @param readiness told whether this node has a ring and is in its cluster
+   * @param end ends the actor system; called at most once
+   */
+  public record Setup(
+      LocalNode self,
+      ClusterSettings settings,
+      JoinTimeouts times,
+      RestartHistory history,
+      DataDirectory data,
+      ViewBoard board,
+      ActorRef<Readiness> readiness,
+      Consumer<ExitReason> end) {}
+
+  public static Behavior<Command> create(Setup setup) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new Membership(context, timers, setup)));
+  }
+
+  private Membership(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup)
+      throws IOException {
+    super(context);
+    context.setLoggerName(Membership.class);
+    ClusterSettings settings = setup.settings();
+    JoinTimeouts times = setup.times();
+    DataDirectory data = setup.data();
+    this.setup = setup;
+    this.self = setup.self();
+    this.cluster = Cluster.get(context.getSystem());
+    ActorRef<Command> me = context.getSelf();
+    ProcessWatch processes =
+        new ProcessWatch(context.getSystem(), () -> me.tell(ProcessChanged.INSTANCE));
+    this.watch = new MemberWatch(context.getSystem(), processes, self);
+    DirectoryClaims claims = data.claims();
+    FeatureLevel level = data.level();
+    this.state = data.ring().map(ring -> new RingState(ring, claims, level));
+    this.secrets = data.secrets();
+    this.knownPeers = new PeerDirectory(self.node(), data.peers());
+    this.views = new ViewPublisher(self, data, setup.board(), knownPeers);
+    this.split = new SplitDetector(self.node(), settings.seeds());
+    this.probes =
+        new PeerProbes(context.getSystem(), self.at(), times, settings.seeds(), knownPeers);
+    this.joiner = new Joiner(cluster, self.at(), context.getLog(), nowMillis());
+    this.plan = JoinPlan.of(self, settings, state, claims, times);
+    subscribe();
+    timers.startTimerWithFixedDelay(
+        Tick.INSTANCE, Duration.ZERO, Duration.ofMillis(times.probeEvery()));
+    publish();
+  }
+
+  private void subscribe() {
+    ActorRef<ClusterDomainEvent> events =
+        getContext().messageAdapter(ClusterDomainEvent.class, ClusterChanged::new);
+    cluster.subscriptions().tell(Subscribe.create(events, ClusterDomainEvent.class));
+    ActorRef<ThisActorSystemQuarantinedEvent> quarantined =
+        getContext()
+            .messageAdapter(
+                ThisActorSystemQuarantinedEvent.class,
+                event -> new End(ExitReason.restart(event.toString())));
+    getContext()
+        .getSystem()
+        .classicSystem()
+        .eventStream()
+        .subscribe(Adapter.toClassic(quarantined), ThisActorSystemQuarantinedEvent.class);
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessageEquals(Tick.INSTANCE, this::onTick)
+        .onMessage(ClusterChanged.class, message -> onChanged())
+        .onMessageEquals(ProcessChanged.INSTANCE, this::onChanged)
+        .onMessage(RelayedChanged.class, this::onRelayedChanged)
+        .onMessage(Probe.class, this::onProbe)
+        .onMessage(Answer.class, this::onAnswer)
+        .onMessage(RingIs.class, this::onRingIs)
+        .onMessageEquals(Settled.INSTANCE, this::onSettled)
+        .onMessage(Inform.class, this::onInform)
+        .onMessage(End.class, this::onEnd)
+        .onMessage(Watch.class, this::onWatch)
+        .onMessage(Unwatch.class, this::onUnwatch)
+        .onMessage(SayGoodbye.class, this::onSayGoodbye)
+        .build();
+  }
+
+  private Behavior<Command> onTick() {
+    look();
+    if (goodbye.isPresent()) {
+      return this;
+    }
+    if (watch.isUp()) {
+      stayTogether();
+    } else if (watch.ownStatus().isEmpty() && !watch.hasBeenMember()) {
+      join();
+    }
+    tellReadiness();
+    return this;
+  }
+
+  // Joining a cluster
+
+  private void join() {
+    long now = nowMillis();
+    Set<HostPort> candidates = probes.candidates();
+    probes.ask(candidates, status(), now);
+    JoinPlan.Step step =
+        plan.next(
+            new JoinPlan.Progress(
+                joiner.quietFor(now),
+                now - setup.history().unservingSinceMillis(),
+                joiner.joiningFor(now),
+                probes.recent(now),
+                candidates));
+    joiner.follow(step, now).ifPresent(this::end);
+  }
+
+  private Behavior<Command> onProbe(Probe message) {
+    NodeStatus from = message.from();
+    NodeStatus own = status();
+    probes.answer(message, own);
+    String refusal = JoinPlan.refusal(from, own);
+    if (refusal.isEmpty()) {
+      probes.meet(from.at());
+    } else if (!from.joined()) {
+      getContext().getLog().warn("Node {} at {} cannot join: {}", from.node(), from.at(), refusal);
+    }
+    return this;
+  }
+
+  private Behavior<Command> onAnswer(Answer message) {
+    Optional<NodeStatus> accepted = probes.accept(message, nowMillis());
+    accepted.ifPresent(this::noteRing);
+    accepted
+        .flatMap(from -> JoinPlan.namesake(self.node(), self.roles().directory(), self.at(), from))
+        .ifPresent(namesake -> probes.meet(namesake.at()));
+    if (accepted.isPresent() && watch.isUp()) {
+      watch.directory().provenOver(accepted.get()).forEach(this::down);
+      follow(split.hear(status(), accepted.get()));
+    }
+    return this;
+  }
+
+  /** Remembers that a ring exists, so that this node does not bootstrap another. */
+  private void noteRing(NodeStatus from) {
+    if (!ringExists && from.hasRing() && from.compat().refusals(self.compat()).isEmpty()) {
+      ringExists = true;
+      publish();
+    }
+  }
+
+  // As a member
+
+  private void stayTogether() {
+    watch.directory().superseded().forEach(this::down);
+    state.ifPresent(known -> watch.directory().removedFrom(known.ring()).forEach(this::down));
+    watch.rival().ifPresent(rival -> end(ExitReason.idInUse(self.node(), rival.at())));
+    probes.askAbsent(watch.directory(), status(), nowMillis());
+  }
+
+  private void follow(SplitDetector.Finding finding) {
+    if (finding instanceof SplitDetector.GiveUp giveUp && setup.history().mayMerge(nowMillis())) {
+      end(new ExitReason.Restart(ExitReason.Port.SAME, true, giveUp.reason()));
+    } else if (finding instanceof SplitDetector.Foreign foreign) {
+      getContext().getLog().error("{}", foreign.reason());
+      if (foreign.ends()) {
+        end(ExitReason.failure(foreign.reason()));
+      }
+    }
+  }
+
+  private void down(ObservedMember over) {
+    if (!over.status().isOver() && !watch.isSelf(over)) {
+      getContext().getLog().info("Node {} is no longer at {}", over.node(), over.at());
+      cluster.manager().tell(new Down(Addresses.toPekko(over.at())));
+    }
+  }
+
+  // Views and readiness
+
+  private Behavior<Command> onChanged() {
+    look();
+    tellReadiness();
+    return this;
+  }
+
+  private Behavior<Command> onRelayedChanged(RelayedChanged message) {
+    knownPeers.setRelayed(message.nodes());
+    publish();
+    return this;
+  }
+
+  private void look() {
+    boolean changed = watch.look();
+    if (watch.isGone()) {
+      goodbye.ifPresent(waiting -> waiting.tell(Done.getInstance()));
+      end(ExitReason.restart("this member was removed from the cluster by its peers"));
+    } else if (changed) {
+      views.keepAddresses(watch.directory());
+      publish();
+    }
+  }
+
+  private NodeStatus status() {
+    return NodeStatus.of(self, watch, state);
+  }
+
+  private void publish() {
+    views.publish(watch.directory(), state, secrets, ringExists);
+  }
+
+  private void tellReadiness() {
+    if (state.filter(known -> known.ring().isRemoved(self.node())).isPresent()) {
+      setup.readiness().tell(Readiness.not("this node has left the ring and is stopping"));
+      return;
+    }
+    setup
+        .readiness()
+        .tell(
+            Readiness.ofMembership(
+                watch.ownStatus(),
+                watch.directory(),
+                state.isPresent(),
+                settled,
+                setup.settings().initialNodes(),
+                probes.candidates()));
+  }
+
+  private Behavior<Command> onRingIs(RingIs message) {
+    state = Optional.of(message.state());
+    secrets = message.secrets();
+    publish();
+    tellReadiness();
+    return this;
+  }
+
+  private Behavior<Command> onSettled() {
+    settled = true;
+    tellReadiness();
+    return this;
+  }
+
+  private Behavior<Command> onInform(Inform message) {
+    views.inform(message);
+    publish();
+    return this;
+  }
+
+  private Behavior<Command> onWatch(Watch message) {
+    views.add(message.watcher());
+    getContext().watchWith(message.watcher(), new Unwatch(message.watcher()));
+    return this;
+  }
+
+  private Behavior<Command> onUnwatch(Unwatch message) {
+    views.remove(message.watcher());
+    getContext().unwatch(message.watcher());
+    return this;
+  }
+
+  // Ending
+
+  private Behavior<Command> onEnd(End message) {
+    end(message.reason());
+    return this;
+  }
+
+  private Behavior<Command> onSayGoodbye(SayGoodbye message) {
+    if (!watch.hasBeenMember() || cluster.isTerminated()) {
+      message.replyTo().tell(Done.getInstance());
+    } else {
+      goodbye = Optional.of(message.replyTo());
+      cluster.manager().tell(new Down(cluster.selfMember().address()));
+    }
+    return this;
+  }
+
+  private void end(ExitReason reason) {
+    if (!ended) {
+      ended = true;
+      setup.end().accept(reason);
+    }
+  }
+
+  private static long nowMillis() {
+    return System.nanoTime() / 1_000_000;
+  }
+}

@@ -1,0 +1,46 @@
+package aitta.server.cluster.membership;
+
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingFormat;
+import aitta.server.cluster.membership.ring.RingBootstrap;
+import aitta.server.cluster.membership.view.RingRegistry;
+import aitta.server.cluster.membership.view.RingState;
+import aitta.server.support.serialization.Cbor;
+import aitta.server.support.serialization.ManifestSerializer;
+import java.util.List;
+
+/**
+ * Serializes {@link aitta.server.cluster.membership.view.RemoteMessage}s and the {@link
+ * RingRegistry} as {@link Cbor}.
+ */
+public final class MembershipSerializer extends ManifestSerializer {
+  private static final Cbor CBOR =
+      new Cbor()
+          .compact(
+              Ring.class,
+              (ring, out) -> out.putRaw(RingFormat.encode(ring)),
+              in -> RingFormat.decode(in.getRaw(in.remaining())));
+
+  public MembershipSerializer() {
+    super(
+        7601,
+        List.of(
+            message("probe", Membership.Probe.class),
+            message("answer", Membership.Answer.class),
+            message("propose", RingBootstrap.Propose.class),
+            message("voted", RingBootstrap.Voted.class),
+            message("hand-out", RingBootstrap.HandOut.class),
+            message("kept", RingBootstrap.Kept.class),
+            message("wanted", RingBootstrap.Wanted.class),
+            new Format<>(
+                "ring-registry",
+                RingRegistry.class,
+                registry -> CBOR.encode(registry.states(), RingState[].class),
+                bytes -> RingRegistry.of(CBOR.decode(bytes, RingState[].class)))));
+  }
+
+  private static <T> Format<T> message(String manifest, Class<T> type) {
+    return new Format<>(
+        manifest, type, message -> CBOR.encode(message, type), bytes -> CBOR.decode(bytes, type));
+  }
+}

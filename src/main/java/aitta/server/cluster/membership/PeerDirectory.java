@@ -1,0 +1,136 @@
+package aitta.server.cluster.membership;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.KnownPeer;
+import aitta.server.cluster.membership.directory.MemberRoles;
+import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.LocalNode;
+import aitta.server.cluster.membership.view.MemberDirectory;
+import aitta.server.cluster.membership.view.MemberStage;
+import aitta.server.cluster.membership.view.ObservedMember;
+import aitta.server.cluster.membership.view.Peer;
+import aitta.server.cluster.membership.view.RingState;
+import aitta.server.support.config.HostPort;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Remembers names and addresses of all peers, reachable or not. Confined to one actor. */
+public final class PeerDirectory {
+  private final NodeId self;
+  private final Map<NodeId, KnownPeer> known = new TreeMap<>();
+  private Set<NodeId> relayed = Set.of();
+
+  PeerDirectory(NodeId self, List<KnownPeer> remembered) {
+    this.self = self;
+    remembered.forEach(peer -> known.put(peer.id(), peer));
+  }
+
+  /** Takes note of these members. Returns whether anything has changed. */
+  boolean note(Collection<ObservedMember> observedMembers) {
+    boolean changed = false;
+    for (ObservedMember member : observedMembers) {
+      if (!member.node().equals(self)) {
+        KnownPeer before = known.get(member.node());
+        KnownPeer after =
+            before == null
+                ? KnownPeer.of(member.roles(), member.at())
+                : before.seen(member.roles(), member.at());
+        changed |= !after.equals(before);
+        known.put(member.node(), after);
+      }
+    }
+    return changed;
+  }
+
+  /** Sets the nodes that are reachable through a relay. */
+  void setRelayed(Set<NodeId> nodes) {
+    relayed = nodes;
+  }
+
+  List<KnownPeer> peers() {
+    return List.copyOf(known.values());
+  }
+
+  /** Known addresses of all peers, the newest address of each first. */
+  public Set<HostPort> addresses() {
+    Set<HostPort> addresses = new LinkedHashSet<>();
+    for (int age = 0; age < KnownPeer.MAX_ADDRESSES; age++) {
+      for (KnownPeer peer : known.values()) {
+        if (age < peer.addresses().size()) {
+          addresses.add(peer.addresses().get(age));
+        }
+      }
+    }
+    return addresses;
+  }
+
+  /** Builds the view of the cluster from its members, its ring and what is remembered. */
+  ClusterView view(
+      LocalNode here,
+      MemberDirectory directory,
+      Optional<RingState> state,
+      List<byte[]> secrets,
+      DataDirectory data) {
+    Map<NodeId, Peer> peers = new TreeMap<>();
+    Optional<Ring> ring = state.map(RingState::ring);
+    ring.ifPresent(
+        its -> its.members().values().forEach(member -> peers.put(member.id(), absent(member))));
+    directory.current().forEach((id, member) -> peers.put(id, present(member)));
+    if (!directory.current().containsKey(self)) {
+      peers.put(self, joining(here));
+    }
+    FeatureLevel level = state.map(RingState::level).orElse(FeatureLevel.FIRST);
+    return new ClusterView(self, here.roles().start(), ring, secrets, peers, data.isNew(), level);
+  }
+
+  private Peer absent(RingMember member) {
+    KnownPeer peer = known.get(member.id());
+    return new Peer(
+        member.id(),
+        peer == null || peer.addresses().isEmpty()
+            ? null
+            : Addresses.toPekko(peer.addresses().get(0)),
+        peer == null ? null : peer.http(),
+        Peer.PeerStatus.UNREACHABLE,
+        0,
+        false);
+  }
+
+  private Peer present(ObservedMember member) {
+    boolean hasPath = member.reachable() || relayed.contains(member.node());
+    return peer(member.roles(), member.at(), status(member), hasPath && isServing(member));
+  }
+
+  private static boolean isServing(ObservedMember member) {
+    return member.status().isUp() || member.status() == MemberStage.LEAVING;
+  }
+
+  private static Peer.PeerStatus status(ObservedMember member) {
+    if (!member.reachable()) {
+      return Peer.PeerStatus.UNREACHABLE;
+    } else if (member.status() == MemberStage.JOINING) {
+      return Peer.PeerStatus.JOINING;
+    }
+    return member.status().isUp() ? Peer.PeerStatus.UP : Peer.PeerStatus.LEAVING;
+  }
+
+  private static Peer joining(LocalNode here) {
+    return peer(here.roles(), here.at(), Peer.PeerStatus.JOINING, true);
+  }
+
+  private static Peer peer(
+      MemberRoles roles, HostPort at, Peer.PeerStatus status, boolean reachable) {
+    return new Peer(
+        roles.node(), Addresses.toPekko(at), roles.http(), status, roles.start(), reachable);
+  }
+}

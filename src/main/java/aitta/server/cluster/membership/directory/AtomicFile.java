@@ -1,0 +1,209 @@
+package aitta.server.cluster.membership.directory;
+
+import aitta.core.codec.Hashes;
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingFormat;
+import aitta.server.support.io.Folders;
+import aitta.server.support.serialization.Cbor;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Small file that is replaced as a whole. After a crash at any moment it has either the old content
+ * or the new one: the new one is written beside it, forced to disk and renamed, and the folder is
+ * forced, too.
+ *
+ * <p>Format 2: {@code AITTA}, a format byte, the file's name, the content's length as a varint, the
+ * content, and a CRC-32C over all of it. The format byte is the version of the whole data
+ * directory, including the content of these files, the event journal and the tables. The name
+ * reveals a file that was renamed by mistake. Writers hold this object's monitor.
+ */
+final class AtomicFile {
+  private static final byte[] MAGIC = "AITTA".getBytes(StandardCharsets.US_ASCII);
+  private static final int FORMAT = 2;
+  private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
+  private static final String UNFINISHED = ".new";
+  private static final Set<PosixFilePermission> OWNER =
+      PosixFilePermissions.fromString("rw-------"); // some hold secrets
+  private static final Cbor CBOR =
+      new Cbor()
+          .compact(
+              Ring.class,
+              (ring, out) -> out.putRaw(RingFormat.encode(ring)),
+              in -> RingFormat.decode(in.getRaw(in.remaining())));
+
+  /** Content that may depend on the file to which it is written. */
+  interface Content {
+    byte[] of(Path unfinished) throws IOException;
+  }
+
+  private final Path folder;
+  private final String name;
+
+  AtomicFile(Path folder, String name) {
+    this.folder = folder;
+    this.name = name;
+  }
+
+  Path path() {
+    return folder.resolve(name);
+  }
+
+  /**
+   * Reads the content; empty if the file was never written.
+   *
+   * @throws DataDirectoryException if it is damaged, or in another format
+   */
+  Optional<byte[]> read() throws IOException {
+    if (!Files.exists(path())) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(content(bytes()));
+    } catch (MalformedException e) {
+      throw damaged(e);
+    }
+  }
+
+  /**
+   * Reads what {@link #writeValue} wrote; empty if the file was never written.
+   *
+   * @throws DataDirectoryException if it is damaged, or in another format
+   */
+  <T> Optional<T> read(Class<T> type) throws IOException {
+    Optional<byte[]> content = read();
+    try {
+      return content.map(bytes -> CBOR.decode(bytes, type));
+    } catch (MalformedException e) {
+      throw damaged(e);
+    }
+  }
+
+  /** Writes a record, or an array of them, as {@link Cbor}. */
+  void writeValue(Object value) throws IOException {
+    write(CBOR.encode(value, value.getClass()));
+  }
+
+  private byte[] bytes() throws IOException {
+    try {
+      return Files.readAllBytes(path());
+    } catch (IOException e) { // its message may not name the file
+      throw new IOException(path() + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  /** Exception for content that makes no sense although its checksum is right. */
+  DataDirectoryException damaged(RuntimeException cause) {
+    return new DataDirectoryException(
+        path()
+            + " is damaged ("
+            + cause.getMessage()
+            + "); restore the data directory from a backup, or move it away as a whole and start"
+            + " the node with an empty one, which its peers then fill",
+        cause);
+  }
+
+  void write(byte[] content) throws IOException {
+    write(unfinished -> content);
+  }
+
+  /** Writes content that is made once the new file exists, before it is renamed. */
+  synchronized void write(Content content) throws IOException {
+    Path unfinished = folder.resolve(name + UNFINISHED);
+    try (FileChannel file =
+        FileChannel.open(
+            unfinished,
+            Set.of(
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(OWNER))) {
+      ByteBuffer bytes = ByteBuffer.wrap(enveloped(content.of(unfinished)));
+      while (bytes.hasRemaining()) {
+        file.write(bytes);
+      }
+      file.force(true);
+    }
+    Files.move(
+        unfinished, path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Folders.force(folder);
+  }
+
+  /** Renames a damaged file, so that the node goes on as if it had never been written. */
+  synchronized void orphan(DataDirectoryException why) throws IOException {
+    Path orphaned = folder.resolve(name + ".damaged");
+    LOG.error("{}; going on without it, it is kept as {}", why.getMessage(), orphaned);
+    Files.move(path(), orphaned, StandardCopyOption.REPLACE_EXISTING);
+    Folders.force(folder);
+  }
+
+  synchronized void delete() throws IOException {
+    if (Files.deleteIfExists(path())) {
+      Folders.force(folder);
+    }
+  }
+
+  private byte[] enveloped(byte[] content) {
+    Output out = new Output(content.length + name.length() + 32);
+    out.putRaw(MAGIC).putByte(FORMAT).putString(name).putBytes(content);
+    byte[] checked = out.toBytes();
+    return new Output(checked.length + 8).putRaw(checked).putLong(checksum(checked)).toBytes();
+  }
+
+  private byte[] content(byte[] bytes) throws DataDirectoryException {
+    if (bytes.length < MAGIC.length + 1 + Long.BYTES) {
+      throw new MalformedException("only " + bytes.length + " bytes");
+    }
+    Input in = new Input(bytes, 0, bytes.length - Long.BYTES);
+    if (!new String(in.getRaw(MAGIC.length), StandardCharsets.US_ASCII).equals("AITTA")) {
+      throw new MalformedException("not a file of Aitta");
+    }
+    int format = in.getByte();
+    if (format > FORMAT) {
+      throw new DataDirectoryException(
+          path()
+              + " has format "
+              + format
+              + ", and this version reads format "
+              + FORMAT
+              + "; start the version that wrote it, or a newer one");
+    }
+    byte[] checked = Arrays.copyOf(bytes, bytes.length - Long.BYTES);
+    if (new Input(bytes, checked.length, Long.BYTES).getLong() != checksum(checked)) {
+      throw new MalformedException("its checksum is wrong");
+    }
+    if (format < FORMAT) { // after the checksum, so that damage is not mistaken for an old format
+      throw new DataDirectoryException(
+          String.format(
+              "the data in %s has format %d, but this version reads only format %d. Start the build"
+                  + " that wrote it and run 'aitta export' for each bucket, then run 'aitta import'"
+                  + " on a new cluster of this version",
+              folder, format, FORMAT));
+    }
+    String written = in.getString();
+    if (!written.equals(name)) {
+      throw new MalformedException("it was written as " + written);
+    }
+    return in.getBytes();
+  }
+
+  private static long checksum(byte[] bytes) {
+    return Integer.toUnsignedLong(Hashes.crc32c(bytes));
+  }
+}

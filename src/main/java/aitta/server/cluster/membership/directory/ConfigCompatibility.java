@@ -1,0 +1,83 @@
+package aitta.server.cluster.membership.directory;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Settings that must be equal on all nodes of a cluster.
+ *
+ * @param hash name of the hash that places keys on the ring
+ * @param wire version of the messages between nodes. It changes only when a rolling upgrade is
+ *     impossible; compatible changes use a {@link aitta.core.codec.FeatureLevel} instead
+ */
+public record ConfigCompatibility(String cluster, int ranges, int replicas, String hash, int wire) {
+  /** Hash by which {@code aitta.core.model.Key} places a key. */
+  public static final String HASH = "md5-128";
+
+  private static final int WIRE = 3;
+
+  /** Paths of the values in the configuration that Pekko compares when a node joins. */
+  public static final List<String> PATHS =
+      List.of(
+          "aitta-compat.cluster",
+          "aitta-compat.ranges",
+          "aitta-compat.replicas",
+          "aitta-compat.hash",
+          "aitta-compat.wire");
+
+  public static ConfigCompatibility of(String cluster, int ranges, int replicas) {
+    return new ConfigCompatibility(cluster, ranges, replicas, HASH, WIRE);
+  }
+
+  public Config toConfig() {
+    Map<String, Object> values = new LinkedHashMap<>();
+    values.put(PATHS.get(0), cluster);
+    values.put(PATHS.get(1), ranges);
+    values.put(PATHS.get(2), replicas);
+    values.put(PATHS.get(3), hash);
+    values.put(PATHS.get(4), wire);
+    return ConfigFactory.parseMap(values, "what all nodes must agree on");
+  }
+
+  /**
+   * @throws com.typesafe.config.ConfigException if a value is missing or of another type
+   */
+  public static ConfigCompatibility of(Config config) {
+    return new ConfigCompatibility(
+        config.getString(PATHS.get(0)),
+        config.getInt(PATHS.get(1)),
+        config.getInt(PATHS.get(2)),
+        config.getString(PATHS.get(3)),
+        config.getInt(PATHS.get(4)));
+  }
+
+  /**
+   * Explains each difference that keeps {@code joining} out of this cluster; empty if it may join.
+   */
+  public List<String> refusals(ConfigCompatibility joining) {
+    List<String> reasons = new ArrayList<>();
+    refuse(reasons, "the cluster is named (AITTA_CLUSTER)", cluster, joining.cluster);
+    refuse(reasons, "the number of ranges (AITTA_RANGES) is", ranges, joining.ranges);
+    refuse(reasons, "the number of replicas (AITTA_REPLICAS) is", replicas, joining.replicas);
+    refuse(reasons, "the hash of keys is", hash, joining.hash);
+    if (wire != joining.wire) {
+      reasons.add(
+          String.format(
+              "the cluster uses message format %d and the joining node uses format %d, so they"
+                  + " cannot work together; start a separate cluster and move the data with 'aitta"
+                  + " export' and 'aitta import'",
+              wire, joining.wire));
+    }
+    return reasons;
+  }
+
+  private static void refuse(List<String> reasons, String what, Object here, Object there) {
+    if (!here.equals(there)) {
+      reasons.add(what + " " + here + " in the cluster and " + there + " at the joining node");
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package aitta.server.cluster.membership.directory;
+
+import java.io.IOException;
+
+/**
+ * Thrown when a data directory cannot be used: another process holds it, it belongs to another node
+ * or cluster, or it is damaged. The message names the file and what can be done. Nothing was
+ * changed.
+ */
+public final class DataDirectoryException extends IOException {
+
+  public DataDirectoryException(String message) {
+    super(message);
+  }
+
+  public DataDirectoryException(String message, Throwable cause) {
+    super(message, cause);
+  }
+}

@@ -1,0 +1,123 @@
+package aitta.server.cluster.membership.join;
+
+import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.PeerDirectory;
+import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.cluster.membership.view.MemberDirectory;
+import aitta.server.cluster.membership.view.NodeStatus;
+import aitta.server.cluster.membership.view.ObservedMember;
+import aitta.server.cluster.membership.view.RemoteMessage;
+import aitta.server.support.config.HostPort;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Sends probes to peers and keeps their recent answers. Confined to one actor. */
+public final class PeerProbes {
+  /** Upper limit of addresses probed in one round. */
+  private static final int MAX_PROBES = 64;
+
+  /** Upper limit of addresses remembered only because a probe came from them. */
+  private static final int MAX_STRANGERS = 64;
+
+  private final ActorSystem<?> system;
+  private final HostPort self;
+  private final JoinTimeouts times;
+  private final List<HostPort> seeds;
+  private final PeerDirectory knownPeers;
+  private final Set<HostPort> strangers = new LinkedHashSet<>();
+  private final Map<HostPort, ReceivedAnswer> answers = new HashMap<>();
+
+  private long absentAskedAtMillis = Long.MIN_VALUE / 2;
+
+  /** Newest answer from one address, and when it came. */
+  private record ReceivedAnswer(NodeStatus status, long atMillis) {}
+
+  public PeerProbes(
+      ActorSystem<?> system,
+      HostPort self,
+      JoinTimeouts times,
+      List<HostPort> seeds,
+      PeerDirectory knownPeers) {
+    this.system = system;
+    this.self = self;
+    this.times = times;
+    this.seeds = seeds;
+    this.knownPeers = knownPeers;
+  }
+
+  /** Addresses to probe: seeds, known peers, and nodes that sent a probe; never this node. */
+  public Set<HostPort> candidates() {
+    Set<HostPort> all = new LinkedHashSet<>(seeds);
+    all.addAll(knownPeers.addresses());
+    all.addAll(strangers);
+    all.remove(self);
+    if (all.size() <= MAX_PROBES) {
+      return all;
+    }
+    List<HostPort> order = new ArrayList<>(all);
+    Collections.shuffle(order); // so that each gets its turn
+    return new LinkedHashSet<>(order.subList(0, MAX_PROBES));
+  }
+
+  /** Remembers the address of a node that may belong to this cluster. */
+  public void meet(HostPort stranger) {
+    if (strangers.size() < MAX_STRANGERS) {
+      strangers.add(stranger);
+    }
+  }
+
+  public void ask(Collection<HostPort> whom, NodeStatus own, long nowMillis) {
+    Membership.Probe question = new Membership.Probe(nowMillis, own);
+    whom.forEach(at -> send(at, question));
+  }
+
+  /** Asks those who are not in this cluster, or out of reach, now and then. */
+  public void askAbsent(MemberDirectory members, NodeStatus own, long nowMillis) {
+    if (nowMillis >= absentAskedAtMillis + times.splitCheckEvery()) {
+      absentAskedAtMillis = nowMillis;
+      Set<HostPort> absent = candidates();
+      members.current().values().stream()
+          .filter(ObservedMember::reachable)
+          .map(ObservedMember::at)
+          .forEach(absent::remove);
+      ask(absent, own, nowMillis);
+    }
+  }
+
+  public void answer(Membership.Probe question, NodeStatus own) {
+    send(question.from().at(), new Membership.Answer(question.nonce(), own));
+  }
+
+  private void send(HostPort at, RemoteMessage message) {
+    Addresses.tell(system, at, Membership.NAME, message);
+  }
+
+  /** Takes in an answer. Returns its content, or nothing if it is too old, as after a partition. */
+  public Optional<NodeStatus> accept(Membership.Answer answer, long nowMillis) {
+    long age = nowMillis - answer.nonce();
+    if (age < 0 || age > Math.max(times.splitCheckEvery(), times.answerLifetime())) {
+      return Optional.empty();
+    }
+    forgetOld(nowMillis);
+    answers.put(answer.from().at(), new ReceivedAnswer(answer.from(), nowMillis));
+    return Optional.of(answer.from());
+  }
+
+  /** Newest answer of each peer that answered lately. */
+  public List<NodeStatus> recent(long nowMillis) {
+    forgetOld(nowMillis);
+    return answers.values().stream().map(ReceivedAnswer::status).toList();
+  }
+
+  private void forgetOld(long nowMillis) {
+    answers.values().removeIf(answer -> nowMillis - answer.atMillis() > times.answerLifetime());
+  }
+}

@@ -1,0 +1,407 @@
+package aitta.server.cluster.membership.ring;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.DirectoryClaims;
+import aitta.server.cluster.membership.directory.RingVote;
+import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.cluster.membership.view.LocalNode;
+import aitta.server.cluster.membership.view.MemberDirectory;
+import aitta.server.cluster.membership.view.ObservedMember;
+import aitta.server.cluster.membership.view.RemoteMessage;
+import aitta.server.cluster.membership.view.RingState;
+import aitta.server.support.config.HostPort;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Gives this node its ring. In a fresh cluster the nodes vote for the first ring, by the rules of
+ * {@link BootstrapVote}. Otherwise the node joins an existing ring, or takes its old place again if
+ * its disk was lost. Later this actor keeps the node's zone and weight in the ring up to date.
+ *
+ * <p>Writes votes to disk on its own thread, so it needs a dispatcher that may block.
+ */
+public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command> {
+  public static final String NAME = "founding";
+  private static final Duration TICK = Duration.ofMillis(500);
+
+  /** Ticks after which a ring counts as settled without the proposer's word. */
+  private static final int SETTLED_AFTER_TICKS = 20;
+
+  public sealed interface Command {}
+
+  /**
+   * Asks a node to vote for a ring.
+   *
+   * @param granted nodes that have agreed already
+   */
+  public record Propose(NodeId proposer, HostPort at, Ring ring, Set<NodeId> granted)
+      implements Command, RemoteMessage {
+    public Propose {
+      granted = Set.copyOf(granted);
+    }
+  }
+
+  public record Voted(NodeId voter, String ring, BootstrapVote.Answer answer)
+      implements Command, RemoteMessage {}
+
+  /**
+   * Hands out a decided ring.
+   *
+   * @param at address to which {@link Kept} is sent
+   * @param settled whether all its members have it on disk
+   */
+  public record HandOut(HostPort at, RingState given, List<byte[]> secrets, boolean settled)
+      implements Command, RemoteMessage {
+    public HandOut {
+      secrets = List.copyOf(secrets);
+    }
+  }
+
+  /** Confirms that the ring is on this node's disk. */
+  public record Kept(NodeId node, String ring) implements Command, RemoteMessage {}
+
+  /** Asks for a ring to join. Answered by a {@link HandOut}, or not at all. */
+  public record Wanted(NodeId node, HostPort at) implements Command, RemoteMessage {}
+
+  /**
+   * Current state of membership.
+   *
+   * @param ringExists whether a node of this cluster has ever reported a ring
+   */
+  public record Surroundings(
+      MemberDirectory members, Optional<RingState> ring, List<byte[]> secrets, boolean ringExists)
+      implements Command {}
+
+  private record Adopted(RingKeeper.Adopted result) implements Command {}
+
+  private enum Tick implements Command {
+    INSTANCE
+  }
+
+  private final LocalNode self;
+  private final int initialNodes;
+  private final DataDirectory directory;
+  private final ActorRef<Membership.Command> membership;
+  private final ActorRef<RingKeeper.Command> keeper;
+  private final ActorRef<RingKeeper.Adopted> adopted;
+
+  private MemberDirectory members = MemberDirectory.of(List.of());
+  private Optional<RingState> ring = Optional.empty();
+  private List<byte[]> secrets = List.of();
+  private boolean ringExists;
+  private Optional<RingVote> vote;
+  private RingProposal proposal;
+  private Set<HostPort> waitingForKept = new LinkedHashSet<>();
+  private boolean settled;
+  private int ticksWithRing;
+
+  public static Behavior<Command> create(
+      LocalNode self,
+      int initialNodes,
+      DataDirectory directory,
+      ActorRef<Membership.Command> membership,
+      ActorRef<RingKeeper.Command> keeper) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new RingBootstrap(
+                        context, timers, self, initialNodes, directory, membership, keeper)));
+  }
+
+  private RingBootstrap(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      LocalNode self,
+      int initialNodes,
+      DataDirectory directory,
+      ActorRef<Membership.Command> membership,
+      ActorRef<RingKeeper.Command> keeper)
+      throws IOException {
+    super(context);
+    context.setLoggerName(RingBootstrap.class);
+    this.self = self;
+    this.initialNodes = initialNodes;
+    this.directory = directory;
+    this.membership = membership;
+    this.keeper = keeper;
+    this.adopted = context.messageAdapter(RingKeeper.Adopted.class, Adopted::new);
+    this.vote = directory.vote();
+    this.settled = directory.ring().isPresent();
+    if (settled) {
+      membership.tell(Membership.Settled.INSTANCE);
+    }
+    membership.tell(new Membership.Inform(context.getSelf(), keeper));
+    timers.startTimerAtFixedRate(Tick.INSTANCE, TICK);
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Surroundings.class, this::onSurroundings)
+        .onMessageEquals(Tick.INSTANCE, this::onTick)
+        .onMessage(Propose.class, this::onPropose)
+        .onMessage(Voted.class, this::onVoted)
+        .onMessage(HandOut.class, this::onHandOut)
+        .onMessage(Adopted.class, this::onAdopted)
+        .onMessage(Kept.class, this::onKept)
+        .onMessage(Wanted.class, this::onWanted)
+        .build();
+  }
+
+  private Behavior<Command> onSurroundings(Surroundings message) {
+    members = message.members();
+    ringExists = message.ringExists();
+    if (message.ring().isPresent()) { // this actor may know of its ring before membership does
+      ring = message.ring();
+      secrets = message.secrets();
+    }
+    if (ring.isEmpty() && (proposal == null || !proposal.decided())) {
+      lookForRing();
+    }
+    return this;
+  }
+
+  private Behavior<Command> onTick() {
+    if (ring.isPresent()) {
+      if (proposal != null && proposal.decided()) {
+        handOut();
+      }
+      if (!settled && ++ticksWithRing >= SETTLED_AFTER_TICKS) {
+        settle();
+      }
+      keepOwnEntry();
+    } else if (proposal != null && proposal.decided()) {
+      adopt(); // again: the last attempt to store it may have failed
+    } else {
+      lookForRing();
+    }
+    return this;
+  }
+
+  private void lookForRing() {
+    if (members.current().containsKey(self.node())) {
+      askForRing();
+      propose();
+    }
+  }
+
+  /**
+   * Updates this node's zone and weight in the ring if they were configured anew. Waits until most
+   * members are present, so that a removed node learns of its removal first.
+   */
+  private void keepOwnEntry() {
+    Ring now = ring.orElseThrow().ring();
+    long present =
+        members.present().stream().filter(peer -> now.members().containsKey(peer.node())).count();
+    if (2 * present > now.members().size()
+        && now.members().containsKey(self.node())
+        && !now.members().get(self.node()).equals(self.asRingMember())) {
+      keeper.tell(
+          new RingKeeper.Change(
+              newest ->
+                  newest.members().containsKey(self.node())
+                      ? newest.withMember(self.asRingMember())
+                      : newest,
+              getContext().getSystem().ignoreRef()));
+    }
+  }
+
+  private void askForRing() {
+    for (ObservedMember peer : members.present()) {
+      if (!peer.node().equals(self.node())) {
+        send(peer.at(), new Wanted(self.node(), self.at()));
+      }
+    }
+  }
+
+  private void propose() {
+    List<ObservedMember> present = members.present();
+    SortedSet<NodeId> ids =
+        present.stream().map(ObservedMember::node).collect(Collectors.toCollection(TreeSet::new));
+    boolean anyHasRing =
+        ringExists || present.stream().anyMatch(peer -> !peer.roles().ring().isEmpty());
+    if (!BootstrapVote.shouldPropose(self.node(), ids, anyHasRing, initialNodes)) {
+      if (proposal != null && !proposal.decided()) {
+        proposal = null;
+      }
+      return;
+    }
+    if (proposal == null || !proposal.members().equals(ids) && !proposal.decided()) {
+      proposal = RingProposal.of(present, self.compat());
+      getContext().getLog().info("Proposing ring {} of {}", proposal.ring().id(), ids);
+    }
+    for (ObservedMember peer : present) {
+      if (!proposal.granted().contains(peer.node())) {
+        Propose question = new Propose(self.node(), self.at(), proposal.ring(), proposal.granted());
+        send(peer.at(), question);
+      }
+    }
+  }
+
+  private Behavior<Command> onPropose(Propose message) {
+    Set<NodeId> ids =
+        message.ring().members().values().stream().map(RingMember::id).collect(Collectors.toSet());
+    boolean bound = ring.isPresent() || proposal != null && proposal.decided();
+    BootstrapVote.Answer answer =
+        BootstrapVote.judge(self.node(), bound, vote, message.proposer(), ids, message.granted());
+    if (answer == BootstrapVote.Answer.GRANTED) {
+      RingVote next = new RingVote(message.proposer(), message.ring().id());
+      if (!vote.equals(Optional.of(next))) {
+        try {
+          directory.keepVote(next);
+        } catch (IOException e) {
+          getContext().getLog().error("Cannot store a vote, so it is not given", e);
+          return this;
+        }
+        vote = Optional.of(next);
+      }
+      if (!message.proposer().equals(self.node())) {
+        proposal = null; // agreeing to another proposer gives up the own proposal
+      }
+    }
+    send(message.at(), new Voted(self.node(), message.ring().id(), answer));
+    return this;
+  }
+
+  private Behavior<Command> onVoted(Voted message) {
+    if (proposal == null || !proposal.ring().id().equals(message.ring())) {
+      return this;
+    }
+    if (message.answer() == BootstrapVote.Answer.GRANTED) {
+      proposal.granted().add(message.voter());
+      if (!proposal.decided() && BootstrapVote.isDecided(proposal.members(), proposal.granted())) {
+        proposal.decide();
+        adopt();
+      }
+    } else {
+      getContext()
+          .getLog()
+          .info("Node {} answers {} to the proposed ring", message.voter(), message.answer());
+    }
+    return this;
+  }
+
+  /** Adopts the ring that was proposed here and decided. */
+  private void adopt() {
+    adopt(new RingState(proposal.ring(), DirectoryClaims.NONE), proposal.secrets(), false);
+  }
+
+  private void adopt(RingState given, List<byte[]> itsSecrets, boolean taken) {
+    keeper.tell(new RingKeeper.Adopt(given, itsSecrets, taken, adopted));
+  }
+
+  private Behavior<Command> onHandOut(HandOut message) {
+    Ring given = message.given().ring();
+    if (ring.isPresent()) {
+      if (ring.get().ring().id().equals(given.id())) {
+        send(message.at(), new Kept(self.node(), given.id()));
+        if (message.settled()) {
+          settle();
+        }
+      }
+      return this;
+    }
+    boolean votedForIt = vote.isPresent() && vote.get().ring().equals(given.id());
+    waitingForKept.add(message.at());
+    if (given.members().containsKey(self.node())) {
+      adopt(message.given(), message.secrets(), !votedForIt);
+    } else {
+      getContext().getLog().info("Joining ring {} of {}", given.id(), given.members().keySet());
+      RingState joined = message.given().with(given.withMember(self.asRingMember()));
+      adopt(joined, message.secrets(), true);
+    }
+    if (message.settled()) {
+      settle();
+    }
+    return this;
+  }
+
+  private Behavior<Command> onAdopted(Adopted message) {
+    if (!message.result().problem().isEmpty()) {
+      getContext().getLog().error("No ring yet: {}", message.result().problem());
+      return this;
+    }
+    String id = message.result().state().ring().id();
+    try {
+      directory.forgetVote();
+      vote = Optional.empty();
+    } catch (IOException e) {
+      getContext().getLog().warn("Cannot delete an old vote, which does no harm", e);
+    }
+    waitingForKept.forEach(at -> send(at, new Kept(self.node(), id)));
+    waitingForKept.clear();
+    if (proposal != null && proposal.decided()) {
+      getContext().getLog().info("Created ring {} of {}", id, proposal.members());
+      proposal.kept().add(self.node());
+      ring = Optional.of(message.result().state());
+      secrets = proposal.secrets();
+      handOut();
+    }
+    return this;
+  }
+
+  private void handOut() {
+    boolean all = proposal.kept().containsAll(proposal.members());
+    for (NodeId id : proposal.members()) {
+      ObservedMember peer = members.current().get(id);
+      if (peer != null && !id.equals(self.node()) && (all || !proposal.kept().contains(id))) {
+        send(peer.at(), new HandOut(self.at(), ring.orElseThrow(), secrets, all));
+      }
+    }
+    if (all) {
+      proposal = null;
+      settle();
+    }
+  }
+
+  private void settle() {
+    if (!settled) {
+      settled = true;
+      membership.tell(Membership.Settled.INSTANCE);
+    }
+  }
+
+  private Behavior<Command> onKept(Kept message) {
+    if (proposal != null && proposal.decided() && proposal.ring().id().equals(message.ring())) {
+      proposal.kept().add(message.node());
+      if (proposal.kept().containsAll(proposal.members())) {
+        handOut();
+      }
+    }
+    return this;
+  }
+
+  private Behavior<Command> onWanted(Wanted message) {
+    if (ring.isPresent() && !secrets.isEmpty()) {
+      send(message.at(), new HandOut(self.at(), ring.get(), secrets, settled));
+    }
+    return this;
+  }
+
+  private void send(HostPort to, Command message) {
+    if (to.equals(self.at())) {
+      getContext().getSelf().tell(message);
+    } else {
+      Addresses.tell(getContext().getSystem(), to, NAME, message);
+    }
+  }
+}

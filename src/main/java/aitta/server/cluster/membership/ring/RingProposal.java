@@ -1,0 +1,85 @@
+package aitta.server.cluster.membership.ring;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.membership.directory.ConfigCompatibility;
+import aitta.server.cluster.membership.view.ObservedMember;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Ring proposed by this node, with the members that agreed to it and those that have stored it.
+ * Confined to one actor.
+ */
+final class RingProposal {
+  private static final int SECRET_BYTES = 32;
+
+  private final Ring ring;
+  private final List<byte[]> secrets;
+  private final SortedSet<NodeId> members;
+  private final SortedSet<NodeId> granted = new TreeSet<>();
+  private final SortedSet<NodeId> kept = new TreeSet<>();
+  private boolean decided;
+
+  private RingProposal(Ring ring, List<byte[]> secrets) {
+    this.ring = ring;
+    this.secrets = secrets;
+    this.members =
+        ring.members().values().stream()
+            .map(RingMember::id)
+            .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Proposes a ring of these members. */
+  static RingProposal of(List<ObservedMember> present, ConfigCompatibility compat) {
+    SecureRandom random = new SecureRandom();
+    byte[] suffix = new byte[8];
+    random.nextBytes(suffix);
+    // The time in front makes ids sort by age; only their being distinct is relied on elsewhere.
+    String id =
+        HexFormat.of().toHexDigits(System.currentTimeMillis(), 12)
+            + HexFormat.of().formatHex(suffix);
+    byte[] secret = new byte[SECRET_BYTES];
+    random.nextBytes(secret);
+    List<RingMember> members =
+        present.stream()
+            .map(peer -> new RingMember(peer.node(), peer.roles().zone(), peer.roles().weight()))
+            .toList();
+    return new RingProposal(
+        Ring.create(id, members, compat.ranges(), compat.replicas()), List.of(secret));
+  }
+
+  Ring ring() {
+    return ring;
+  }
+
+  List<byte[]> secrets() {
+    return secrets;
+  }
+
+  SortedSet<NodeId> members() {
+    return members;
+  }
+
+  SortedSet<NodeId> granted() {
+    return granted;
+  }
+
+  SortedSet<NodeId> kept() {
+    return kept;
+  }
+
+  /** Whether all members have agreed. A decided proposal is never given up. */
+  boolean decided() {
+    return decided;
+  }
+
+  void decide() {
+    decided = true;
+  }
+}

@@ -1,0 +1,76 @@
+package aitta.server.cluster.membership.view;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.membership.MemberWatch;
+import aitta.server.cluster.membership.directory.ConfigCompatibility;
+import aitta.server.cluster.membership.directory.DirectoryClaims;
+import aitta.server.cluster.membership.directory.MemberRoles;
+import aitta.server.support.config.HostPort;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Status of one node, as exchanged in probes and their answers.
+ *
+ * @param uid of its actor system
+ * @param joined whether it is up in a cluster, possibly one of its own
+ * @param ring id of its ring, or empty
+ * @param ringMembers ids of the ring's members
+ * @param removed nodes removed from the ring, each with the version of its entry
+ * @param claims which data directory holds which place in the ring
+ * @param members members of its cluster as it sees them; empty before it has joined
+ * @param level what all members of its ring can read
+ */
+public record NodeStatus(
+    ConfigCompatibility compat,
+    MemberRoles roles,
+    HostPort at,
+    long uid,
+    boolean joined,
+    String ring,
+    SortedSet<NodeId> ringMembers,
+    SortedMap<NodeId, Integer> removed,
+    DirectoryClaims claims,
+    List<ObservedMember> members,
+    FeatureLevel level) {
+
+  public NodeStatus {
+    ringMembers = Collections.unmodifiableSortedSet(new TreeSet<>(ringMembers));
+    removed = Collections.unmodifiableSortedMap(new TreeMap<>(removed));
+    members = List.copyOf(members);
+  }
+
+  public static NodeStatus of(LocalNode self, MemberWatch watch, Optional<RingState> state) {
+    return new NodeStatus(
+        self.compat(),
+        self.roles(),
+        self.at(),
+        self.uid(),
+        watch.isUp(),
+        RingState.idOf(state),
+        RingState.membersOf(state),
+        RingState.removedFrom(state),
+        state.map(RingState::claims).orElse(DirectoryClaims.NONE),
+        watch.observedMembers(),
+        state.map(RingState::level).orElse(FeatureLevel.FIRST));
+  }
+
+  public NodeId node() {
+    return roles.node();
+  }
+
+  public boolean hasRing() {
+    return !ring.isEmpty();
+  }
+
+  /** Whether {@code other} sees this actor system as a member of its cluster. */
+  public boolean isMemberOf(NodeStatus other) {
+    return other.members.stream().anyMatch(member -> member.isSameSystem(at, uid));
+  }
+}

@@ -1,0 +1,56 @@
+package aitta.server.cluster.membership.view;
+
+import aitta.core.model.NodeId;
+import aitta.server.support.config.HostPort;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Whether the node serves requests, and why not.
+ *
+ * @param reason explanation for the operator; empty when ready
+ */
+public record Readiness(boolean ready, String reason) {
+  public static final Readiness READY = new Readiness(true, "");
+
+  /**
+   * Judges readiness by membership alone.
+   *
+   * @param status status of this node as a member, if it is one
+   * @param asked addresses that the node asks to let it in
+   */
+  public static Readiness ofMembership(
+      Optional<MemberStage> status,
+      MemberDirectory members,
+      boolean hasRing,
+      boolean settled,
+      int initialNodes,
+      Collection<HostPort> asked) {
+    if (status.isEmpty()) {
+      return not("joining the cluster; asking " + (asked.isEmpty() ? "nobody" : words(asked)));
+    }
+    if (!status.get().isUp()) {
+      return not("joining the cluster; admitted, but not up yet");
+    }
+    if (!hasRing) {
+      List<NodeId> present = members.present().stream().map(ObservedMember::node).toList();
+      return present.size() < initialNodes
+          ? not(
+              String.format(
+                  "waiting for the initial nodes: %s of %s are present: %s",
+                  present.size(), initialNodes, words(present)))
+          : not("making the first ring with " + words(present));
+    }
+    return settled ? READY : not("waiting until every initial node has the ring on disk");
+  }
+
+  private static String words(Collection<?> things) {
+    return things.stream().map(Object::toString).collect(Collectors.joining(", "));
+  }
+
+  public static Readiness not(String reason) {
+    return new Readiness(false, reason);
+  }
+}

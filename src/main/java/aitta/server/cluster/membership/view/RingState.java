@@ -1,0 +1,61 @@
+package aitta.server.cluster.membership.view;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
+import aitta.server.cluster.membership.directory.DirectoryClaims;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Ring together with the data directories that hold the places in it.
+ *
+ * @param level what all its members can read
+ */
+public record RingState(Ring ring, DirectoryClaims claims, FeatureLevel level) {
+  public RingState {
+    Objects.requireNonNull(level, "level");
+  }
+
+  public RingState(Ring ring, DirectoryClaims claims) {
+    this(ring, claims, FeatureLevel.FIRST);
+  }
+
+  public RingState with(Ring changed) {
+    return new RingState(changed, claims, level);
+  }
+
+  /**
+   * Merges both states. A ring with the same id but other Q or N is ignored; the check of joining
+   * nodes keeps it out.
+   */
+  public RingState join(RingState other) {
+    return ring.isSameRing(other.ring)
+        ? new RingState(ring.merge(other.ring), claims.join(other.claims), level.join(other.level))
+        : this;
+  }
+
+  /** Id of the ring; empty without one. */
+  public static String idOf(Optional<RingState> state) {
+    return state.map(known -> known.ring.id()).orElse("");
+  }
+
+  public static SortedSet<NodeId> membersOf(Optional<RingState> state) {
+    return state.map(known -> new TreeSet<>(known.ring.members().keySet())).orElseGet(TreeSet::new);
+  }
+
+  /** Nodes removed from the ring, each with the version of its entry. */
+  static SortedMap<NodeId, Integer> removedFrom(Optional<RingState> state) {
+    SortedMap<NodeId, Integer> removed = new TreeMap<>();
+    state.ifPresent(
+        known ->
+            known.ring.entries().stream()
+                .filter(aitta.core.ring.RingEntry::isRemoved)
+                .forEach(entry -> removed.put(entry.id(), entry.version())));
+    return removed;
+  }
+}

@@ -1,0 +1,106 @@
+package aitta.server.cluster.membership.view;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
+import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
+import aitta.core.ring.Route;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Routes of all ranges. Each is computed once per view of the cluster and epoch. Safe for use by
+ * many threads.
+ */
+public final class RouteTable implements Route.Routes {
+  private record Table(
+      ClusterView view, Ring ring, Set<NodeId> reachable, AtomicReferenceArray<Route> routes) {}
+
+  private final Supplier<ClusterView> views;
+  private final Owners owners;
+  private final Function<String, Spread> spreads;
+  private volatile Table table;
+
+  /**
+   * @param spreads how the keys of a bucket are spread over the ring
+   */
+  public RouteTable(Supplier<ClusterView> views, Owners owners, Function<String, Spread> spreads) {
+    this.views = views;
+    this.owners = owners;
+    this.spreads = spreads;
+    this.table = tableOf(views.get());
+  }
+
+  @Override
+  public void learn(ReplicaSet replicaSet) {
+    owners.learn(replicaSet);
+  }
+
+  @Override
+  public Set<NodeId> reachable() {
+    return current().reachable();
+  }
+
+  private static Table tableOf(ClusterView view) {
+    Ring ring = view.knownRing();
+    Set<NodeId> reachable = new HashSet<>();
+    reachable.add(view.self());
+    for (Peer peer : view.peers().values()) {
+      if (view.isReachable(peer.id())) {
+        reachable.add(peer.id());
+      }
+    }
+    return new Table(view, ring, Set.copyOf(reachable), new AtomicReferenceArray<>(ring.ranges()));
+  }
+
+  @Override
+  public Route of(Key key) {
+    Table now = current();
+    return routeOf(now, spreads.apply(key.bucket()).rangeOf(key, now.ring().ranges()));
+  }
+
+  public Route of(int range) {
+    return routeOf(current(), range);
+  }
+
+  /** Routes of all ranges, in their order. */
+  public List<Route> all() {
+    Table now = current();
+    List<Route> all = new ArrayList<>(now.ring().ranges());
+    for (int range = 0; range < now.ring().ranges(); range++) {
+      all.add(routeOf(now, range));
+    }
+    return all;
+  }
+
+  private Table current() {
+    ClusterView view = views.get();
+    Table now = table;
+    if (now.view() != view) {
+      now = tableOf(view); // racing threads make equal tables
+      table = now;
+    }
+    return now;
+  }
+
+  private Route routeOf(Table table, int range) {
+    Route route = table.routes().get(range);
+    ReplicaSet replicaSet = owners.replicaSet(range);
+    if (route == null || route.epoch() < replicaSet.epoch()) {
+      Set<NodeId> down = new HashSet<>(table.ring().members().keySet());
+      down.removeAll(table.reachable());
+      List<NodeId> fallbacks = table.ring().fallbacks(replicaSet, down);
+      route =
+          new Route(range, replicaSet.owners(), replicaSet.epoch(), table.reachable(), fallbacks);
+      table.routes().set(range, route);
+    }
+    return route;
+  }
+}

@@ -1,0 +1,21 @@
+package aitta.server.cluster.membership.view;
+
+import java.util.function.Supplier;
+
+/** Holder of the newest {@link ClusterView}. Safe for use by many threads. */
+public final class ViewBoard implements Supplier<ClusterView> {
+  private volatile ClusterView view;
+
+  public ViewBoard(ClusterView first) {
+    view = first;
+  }
+
+  public void publish(ClusterView next) {
+    view = next;
+  }
+
+  @Override
+  public ClusterView get() {
+    return view;
+  }
+}

@@ -1,0 +1,83 @@
+package aitta.server.cluster.peer;
+
+import aitta.core.model.NodeId;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Sends messages to the {@link PeerEndpoint} of other nodes through Pekko Artery, at their last
+ * known address.
+ */
+public final class ArteryTransport implements PeerTransport {
+  /**
+   * Largest message sent whole; larger ones go as {@link Chunk}s. A frame of the ordinary channel
+   * holds 256 KiB.
+   */
+  private static final int MAX_WHOLE_BYTES = 128 * 1024;
+
+  private record Route(Address address, PeerOutbox outbox, ActorRef<Chunk> bulk) {}
+
+  private final NodeId self;
+  private final ActorRefResolver resolver;
+  private final Executor executor;
+  private final Function<NodeId, Optional<Address>> addresses;
+  private final Map<NodeId, Route> routes = new ConcurrentHashMap<>();
+
+  /**
+   * Number of the last chunked message. Begins at random, so that chunks sent before a restart are
+   * not mixed in.
+   */
+  private final AtomicLong transfers = new AtomicLong(new SecureRandom().nextLong(1L << 48));
+
+  /**
+   * @param addresses current address of each node; empty if it is unknown
+   */
+  public ArteryTransport(
+      NodeId self, ActorSystem<?> system, Function<NodeId, Optional<Address>> addresses) {
+    this.self = self;
+    this.resolver = ActorRefResolver.get(system);
+    this.executor = system.executionContext();
+    this.addresses = addresses;
+  }
+
+  @Override
+  public boolean send(NodeId to, Envelope envelope) {
+    Route route = route(to);
+    if (route == null) {
+      return false;
+    }
+    byte[] bytes = PeerFormat.encode(envelope);
+    if (bytes.length <= MAX_WHOLE_BYTES) {
+      return route.outbox().add(bytes);
+    }
+    Chunks.cut(self, transfers.incrementAndGet(), bytes).forEach(route.bulk()::tell);
+    return true;
+  }
+
+  private Route route(NodeId to) {
+    Address address = addresses.apply(to).orElse(null);
+    if (address == null) {
+      return null;
+    }
+    Route route = routes.get(to);
+    if (route == null || !route.address().equals(address)) {
+      ActorRef<Bundle> endpoint = resolver.resolveActorRef(address + "/user/" + PeerEndpoint.NAME);
+      route =
+          new Route(
+              address,
+              new PeerOutbox(executor, endpoint::tell, MAX_WHOLE_BYTES),
+              resolver.resolveActorRef(address + "/user/" + PeerEndpoint.BULK_NAME));
+      routes.put(to, route);
+    }
+    return route;
+  }
+}

@@ -1,0 +1,183 @@
+package aitta.server.cluster.peer;
+
+import static java.util.Map.entry;
+
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.ring.Acceptor;
+import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
+import aitta.core.ring.ProposalNumber;
+import aitta.core.version.Context;
+import aitta.core.version.Digest;
+import aitta.core.version.Precondition;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.ChannelMessage;
+import aitta.server.cluster.peer.message.ControlMessage;
+import aitta.server.cluster.peer.message.FeedMessage;
+import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.cluster.peer.message.NodeReport;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RelayMessage;
+import aitta.server.support.serialization.Cbor;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Encodes rare messages, and small rows on disk, as {@link Cbor}: those about ranges, replica sets
+ * and listings, forwarded writes, and those of operators. Their names are fixed, whatever the
+ * classes are called.
+ */
+public final class ColdFormat {
+  private static final Map<String, Class<?>> MESSAGES =
+      Map.ofEntries(
+          entry("forward", PeerMessage.Forward.class),
+          entry("forwarded", PeerMessage.Forwarded.class),
+          entry("doubt-leader", PeerMessage.DoubtLeader.class),
+          entry("leader-is", PeerMessage.LeaderIs.class),
+          entry("fetch-objects", PeerMessage.FetchObjects.class),
+          entry("objects", PeerMessage.Objects.class),
+          entry("greet", PeerMessage.Greet.class),
+          entry("greeted", PeerMessage.Greeted.class),
+          entry("relay-probe", RelayMessage.Probe.class),
+          entry("relay-probe-response", RelayMessage.ProbeResponse.class),
+          entry("relay-carried", RelayMessage.Carried.class),
+          entry("report", NodeReport.class),
+          entry("deliver", ChannelMessage.Deliver.class),
+          entry("delivered", ChannelMessage.Delivered.class),
+          entry("want", ChannelMessage.Want.class),
+          entry("ask-listeners", ChannelMessage.AskListeners.class),
+          entry("listeners", ChannelMessage.Listeners.class),
+          entry("watch", FeedMessage.Watch.class),
+          entry("noticed", FeedMessage.Noticed.class),
+          entry("ask", ControlMessage.Ask.class),
+          entry("told", ControlMessage.Told.class),
+          entry("list-rows", ListingMessage.ListRows.class),
+          entry("rows", ListingMessage.Rows.class),
+          entry("fetch-deletion", ListingMessage.FetchDeletion.class),
+          entry("deletion-is", ListingMessage.DeletionIs.class),
+          entry("prepare", OwnerMessage.Prepare.class),
+          entry("accept", OwnerMessage.Accept.class),
+          entry("voted", OwnerMessage.Voted.class),
+          entry("decided", OwnerMessage.Decided.class),
+          entry("ask-stands", OwnerMessage.AskStands.class),
+          entry("stands", OwnerMessage.Stands.class),
+          entry("fill", OwnerMessage.Fill.class),
+          entry("fill-is", OwnerMessage.FillIs.class),
+          entry("list-is", OwnerMessage.ReplicaSetIs.class),
+          entry("compare", RangeMessage.Compare.class),
+          entry("compared", RangeMessage.Compared.class),
+          entry("fetch-leaves", RangeMessage.FetchLeaves.class),
+          entry("leaves", RangeMessage.Leaves.class),
+          entry("list-keys", RangeMessage.ListKeys.class),
+          entry("key-list", RangeMessage.KeyList.class),
+          entry("fetch-sets", RangeMessage.FetchSiblings.class),
+          entry("sets", RangeMessage.SiblingsPage.class),
+          entry("store-sets", RangeMessage.StoreSiblings.class),
+          entry("fetch-reclaim", RangeMessage.FetchCollection.class),
+          entry("last-reclaim", RangeMessage.LastCollection.class),
+          entry("approve-reclaim", RangeMessage.ApproveCollection.class),
+          entry("approved", RangeMessage.Approved.class),
+          entry("apply-reclaim", RangeMessage.ApplyCollection.class),
+          entry("confirm", RangeMessage.Confirm.class),
+          entry("confirmed", RangeMessage.Confirmed.class),
+          entry("hints-about", RangeMessage.HintsAbout.class),
+          entry("held-hints", RangeMessage.HeldHints.class),
+          entry("start-repair", RangeMessage.StartRepair.class),
+          entry("started", RangeMessage.Started.class),
+          entry("repair-progress", RangeMessage.RepairProgress.class),
+          entry("progress", RangeMessage.Progress.class),
+          entry("fetch-caught-up", RangeMessage.FetchCaughtUp.class),
+          entry("caught-up", RangeMessage.CaughtUp.class),
+          entry("accept-loss", RangeMessage.AcceptLoss.class),
+          entry("fetch-changes", RangeMessage.FetchChanges.class),
+          entry("changes", RangeMessage.Changes.class));
+
+  private static final Map<String, Class<?>> VOTES =
+      Map.of(
+          "promised", Acceptor.Promised.class,
+          "sealed", Acceptor.Sealed.class,
+          "outbid", Acceptor.Rejected.class,
+          "decided", Acceptor.Decided.class,
+          "unaware", Acceptor.Unaware.class);
+
+  private static final Map<String, Class<?>> OUTCOMES =
+      Map.ofEntries(
+          entry("read", Outcome.ReadDone.class),
+          entry("parts", Outcome.PartsRead.class),
+          entry("written", Outcome.WriteDone.class),
+          entry("all", Outcome.AllDone.class),
+          entry("one", Outcome.OneRefused.class),
+          entry("large", Outcome.TooLarge.class),
+          entry("nothing-yet", Outcome.NothingYet.class),
+          entry("precondition", Outcome.PreconditionFailed.class),
+          entry("quorum", Outcome.QuorumNotMet.class),
+          entry("siblings", Outcome.TooManySiblings.class),
+          entry("kind", Outcome.WrongKind.class),
+          entry("strong-required", Outcome.StrongBucketRequired.class),
+          entry("context", Outcome.InvalidContext.class),
+          entry("overloaded", Outcome.Overloaded.class),
+          entry("busy", Outcome.Busy.class),
+          entry("not-ready", Outcome.NotReady.class));
+
+  private static final Map<String, Class<?>> SUPERSEDES =
+      Map.of(
+          "all-known", Request.Supersedes.AllKnown.class,
+          "nothing", Request.Supersedes.Nothing.class,
+          "exactly", Request.Supersedes.Exactly.class,
+          "restored", Request.Supersedes.Restored.class,
+          "increment", Request.Supersedes.Increment.class);
+
+  private static final Map<String, Class<?>> PRECONDITIONS =
+      Map.of(
+          "nothing", Precondition.NothingLive.class,
+          "something", Precondition.SomethingLive.class,
+          "matches", Precondition.Matches.class,
+          "matches-none", Precondition.MatchesNone.class);
+
+  private static final Set<Class<?>> TYPES = Set.copyOf(MESSAGES.values());
+
+  /** Format of all records that have keys, siblings, digests and replica sets in them. */
+  public static final Cbor RECORDS =
+      new Cbor()
+          .compact(Key.class, PeerFormat::writeKey, PeerFormat::readKey)
+          .compact(Siblings.class, SiblingsFormat::write, SiblingsFormat::read)
+          .compact(Digest.class, Digest::writeTo, Digest::readFrom)
+          .compact(Context.class, Context::writeTo, Context::readFrom)
+          .compact(
+              Duration.class,
+              (time, out) -> out.putVarint(time.toMillis()),
+              in -> Duration.ofMillis(in.getVarint()))
+          .nullable(PartKind.class)
+          .nullable(AcceptedReplicaSet.class)
+          .nullable(Precondition.class)
+          .nullable(Request.Content.class)
+          .nullable(ProposalNumber.class)
+          .named(PeerMessage.class, MESSAGES)
+          .named(Acceptor.Reply.class, VOTES)
+          .named(Outcome.class, OUTCOMES)
+          .named(Precondition.class, PRECONDITIONS)
+          .named(Request.Supersedes.class, SUPERSEDES);
+
+  private ColdFormat() {}
+
+  static boolean has(PeerMessage message) {
+    boolean ofCommands =
+        message instanceof PeerMessage.Forwarded forwarded
+            && forwarded.outcome() instanceof Outcome.CommandsDone;
+    return !ofCommands && TYPES.contains(message.getClass());
+  }
+
+  static byte[] encode(PeerMessage message) {
+    return RECORDS.encode(message, PeerMessage.class);
+  }
+
+  static PeerMessage decode(byte[] bytes) {
+    return RECORDS.decode(bytes, PeerMessage.class);
+  }
+}

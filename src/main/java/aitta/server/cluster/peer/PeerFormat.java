@@ -1,0 +1,268 @@
+package aitta.server.cluster.peer;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Context;
+import aitta.core.version.Digest;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.PeerMessage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Encodes {@link Envelope}s. Messages for reads and writes of objects have a compact format; all
+ * others use {@link ColdFormat}.
+ *
+ * <p>Format 2: version byte, sender, start, sent time and budget as varints, kind byte, id,
+ * components. Kinds from 64 on are replies. The components that a message cannot do without come
+ * first; the others may be missing at the end, see {@link aitta.core.codec}.
+ *
+ * <p>So the id can be read of kinds that this node does not know: a question then gets a typed
+ * refusal, and a reply becomes one.
+ */
+public final class PeerFormat {
+  private static final int FORMAT = 2;
+  private static final int COLD_QUESTION = 0;
+  private static final int FIRST_REPLY = 64;
+  private static final int COLD_REPLY = FIRST_REPLY;
+
+  /** Kinds that came after the first feature level, with theirs. */
+  private static final Map<Class<?>, Integer> NEWER = Map.of();
+
+  private PeerFormat() {}
+
+  /** Feature level from which on nodes know this kind of message. */
+  static int levelOf(PeerMessage message) {
+    return NEWER.getOrDefault(message.getClass(), FeatureLevel.FIRST.number());
+  }
+
+  /** Encoded size of a message without its envelope. */
+  public static int sizeOf(PeerMessage message) {
+    Output out = new Output(256);
+    write(message, out);
+    return out.toBytes().length;
+  }
+
+  public static byte[] encode(Envelope envelope) {
+    Output out = new Output(256);
+    out.putByte(FORMAT).putString(envelope.from().value());
+    out.putVarint(envelope.startMillis())
+        .putVarint(envelope.sentMillis())
+        .putVarint(envelope.budgetMillis());
+    write(envelope.message(), out);
+    return out.toBytes();
+  }
+
+  private static void write(PeerMessage message, Output out) {
+    if (ColdFormat.has(message)) {
+      boolean isReply = message instanceof PeerMessage.Reply;
+      start(out, isReply ? COLD_REPLY : COLD_QUESTION, message).putRaw(ColdFormat.encode(message));
+    } else if (message instanceof PeerMessage.Question question) {
+      writeQuestion(question, out);
+    } else {
+      writeReply((PeerMessage.Reply) message, out);
+    }
+  }
+
+  private static void writeQuestion(PeerMessage.Question message, Output out) {
+    if (message instanceof PeerMessage.Fetch fetch) {
+      writeKey(fetch.key(), start(out, 1, fetch)).putVarint(fetch.maxBytes());
+      out.putVarint(fetch.epoch());
+    } else if (message instanceof PeerMessage.Store store) {
+      SiblingsFormat.write(store.siblings(), writeKey(store.key(), start(out, 2, store)));
+      out.putLong(store.incarnation()).putVarint(store.seqNr()).putVarint(store.epoch());
+    } else if (message instanceof PeerMessage.FetchContext fetch) {
+      writeKey(fetch.key(), start(out, 7, fetch)).putVarint(fetch.epoch());
+    } else if (message instanceof PeerMessage.FetchHint fetch) {
+      writeNodes(fetch.owners(), writeKey(fetch.key(), start(out, 5, fetch)));
+      out.putByte(fetch.full() ? 1 : 0);
+    } else if (message instanceof PeerMessage.AskLeader ask) {
+      RequestFormat.write(ask.request(), start(out, 8, ask).putVarint(ask.range()));
+    } else if (message instanceof PeerMessage.OfLog ofLog) {
+      start(out, 9, ofLog).putVarint(ofLog.range()).putBytes(ofLog.message());
+    } else {
+      PeerMessage.StoreHint hint = (PeerMessage.StoreHint) message;
+      writeNodes(hint.targets(), writeKey(hint.key(), start(out, 6, hint)));
+      SiblingsFormat.write(hint.siblings(), out);
+    }
+  }
+
+  private static void writeReply(PeerMessage.Reply message, Output out) {
+    if (message instanceof PeerMessage.Forwarded forwarded) {
+      Outcome.CommandsDone done = (Outcome.CommandsDone) forwarded.outcome();
+      start(out, 74, forwarded).putBytes(done.reply());
+    } else if (message instanceof PeerMessage.DataReply data) {
+      SiblingsFormat.write(data.siblings(), start(out, 65, data));
+      out.putByte(data.caughtUp() ? 1 : 0);
+    } else if (message instanceof PeerMessage.DigestReply reply) {
+      reply.digest().writeTo(start(out, 66, reply));
+      out.putByte(reply.caughtUp() ? 1 : 0);
+    } else if (message instanceof PeerMessage.ContextReply reply) {
+      writeContext(reply.context(), start(out, 69, reply)).putByte(reply.caughtUp() ? 1 : 0);
+    } else if (message instanceof PeerMessage.Stored stored) {
+      start(out, 67, stored).putLong(stored.newestTimestamp());
+      out.putByte((stored.caughtUp() ? 1 : 0) | (stored.concurrent() ? 2 : 0))
+          .putLong(stored.incarnation())
+          .putVarint(stored.seqNr());
+    } else if (message instanceof PeerMessage.HintStored stored) {
+      writeNodes(stored.targets(), start(out, 68, stored));
+    } else if (message instanceof PeerMessage.Refused refused) {
+      start(out, 70, refused).putByte(refused.reason().ordinal()).putString(refused.detail());
+    } else if (message instanceof PeerMessage.Underway underway) {
+      writeContext(underway.made(), start(out, 72, underway).putVarint(underway.back()));
+    } else {
+      start(out, 71, message); // GoOn
+    }
+  }
+
+  private static Output writeContext(ClientContext context, Output out) {
+    context.context().writeTo(out.putLong(context.timestamp()));
+    return out;
+  }
+
+  private static ClientContext readContext(Input in) {
+    long timestamp = in.getLong();
+    return new ClientContext(Context.readFrom(in), timestamp);
+  }
+
+  private static Output start(Output out, int kind, PeerMessage message) {
+    return out.putByte(kind).putVarint(message.id());
+  }
+
+  /**
+   * Decodes an envelope. Its message is a refusal if only that cannot be read: a {@link
+   * PeerMessage.Refused}, or for a question what is answered with one.
+   *
+   * @throws MalformedException if the bytes do not begin with an envelope
+   */
+  public static Envelope decode(byte[] bytes) {
+    Input in = new Input(bytes).expectFormat(FORMAT, "a message");
+    try {
+      NodeId from = new NodeId(in.getString());
+      long start = in.getVarint();
+      long sent = in.getVarint();
+      int budget = (int) Math.min(in.getVarint(), Integer.MAX_VALUE);
+      return new Envelope(from, start, sent, budget, read(in.getByte(), in.getVarint(), in));
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException(e.getMessage());
+    }
+  }
+
+  private static PeerMessage read(int kind, long id, Input in) {
+    try {
+      if (kind == COLD_QUESTION || kind == COLD_REPLY) {
+        return ColdFormat.decode(in.getRaw(in.remaining()));
+      }
+      return kind < FIRST_REPLY ? readQuestion(kind, id, in) : readReply(kind, id, in);
+    } catch (MalformedException | IllegalArgumentException e) {
+      String why = "a message that this node cannot read: " + e.getMessage();
+      return kind < FIRST_REPLY
+          ? new PeerMessage.Unreadable(id, why)
+          : new PeerMessage.Refused(id, PeerMessage.Reason.NOT_UNDERSTOOD, why);
+    }
+  }
+
+  private static PeerMessage readQuestion(int kind, long id, Input in) {
+    switch (kind) {
+      case 1:
+        return new PeerMessage.Fetch(id, readKey(in), intOf(in.optional()), intOf(in));
+      case 2:
+        return new PeerMessage.Store(
+            id,
+            readKey(in),
+            SiblingsFormat.read(in),
+            in.optional().getLong(),
+            in.getVarint(),
+            intOf(in));
+      case 5:
+        return new PeerMessage.FetchHint(
+            id, readKey(in), readNodes(in), in.optional().getByte() == 1);
+      case 6:
+        return new PeerMessage.StoreHint(
+            id, readKey(in), new HashSet<>(readNodes(in)), SiblingsFormat.read(in));
+      case 7:
+        return new PeerMessage.FetchContext(id, readKey(in), intOf(in.optional()));
+      case 8:
+        return new PeerMessage.AskLeader(id, intOf(in), RequestFormat.read(in));
+      case 9:
+        return new PeerMessage.OfLog(id, intOf(in), in.getBytes());
+      default:
+        throw new MalformedException("a question of kind " + kind);
+    }
+  }
+
+  private static PeerMessage readReply(int kind, long id, Input in) {
+    switch (kind) {
+      case 65:
+        return new PeerMessage.DataReply(id, SiblingsFormat.read(in), in.optional().getByte() == 1);
+      case 66:
+        return new PeerMessage.DigestReply(id, Digest.readFrom(in), in.optional().getByte() == 1);
+      case 67:
+        long newest = in.getLong();
+        int flags = in.getByte();
+        long incarnation = in.getLong();
+        long seqNr = in.getVarint();
+        return new PeerMessage.Stored(
+            id, newest, (flags & 1) != 0, (flags & 2) != 0, incarnation, seqNr);
+      case 68:
+        return new PeerMessage.HintStored(id, new HashSet<>(readNodes(in)));
+      case 69:
+        return new PeerMessage.ContextReply(id, readContext(in), in.optional().getByte() == 1);
+      case 70:
+        return new PeerMessage.Refused(id, reason(in.getByte()), in.optional().getString());
+      case 71:
+        return new PeerMessage.GoOn(id);
+      case 72:
+        return new PeerMessage.Underway(id, in.getVarint(), readContext(in));
+      case 74:
+        return new PeerMessage.Forwarded(id, new Outcome.CommandsDone(in.getBytes()));
+      default:
+        throw new MalformedException("a reply of kind " + kind);
+    }
+  }
+
+  private static int intOf(Input in) {
+    long value = in.getVarint();
+    if (value < 0 || value > Integer.MAX_VALUE) {
+      throw new MalformedException("number out of range: " + Long.toUnsignedString(value));
+    }
+    return (int) value;
+  }
+
+  private static PeerMessage.Reason reason(int ordinal) {
+    PeerMessage.Reason[] all = PeerMessage.Reason.values();
+    return ordinal < all.length ? all[ordinal] : PeerMessage.Reason.NOT_UNDERSTOOD;
+  }
+
+  static Output writeKey(Key key, Output out) {
+    key.writeTo(out);
+    return out;
+  }
+
+  static Key readKey(Input in) {
+    return Key.readFrom(in);
+  }
+
+  static void writeNodes(Collection<NodeId> nodes, Output out) {
+    out.putVarint(nodes.size());
+    nodes.forEach(node -> out.putString(node.value()));
+  }
+
+  static List<NodeId> readNodes(Input in) {
+    int count = in.getCount(2);
+    List<NodeId> nodes = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      nodes.add(new NodeId(in.getString()));
+    }
+    return nodes;
+  }
+}

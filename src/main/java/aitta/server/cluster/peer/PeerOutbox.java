@@ -1,0 +1,96 @@
+package aitta.server.cluster.peer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Queue of messages to one node. A message never waits for others, but all that have gathered when
+ * the sending thread runs leave as one {@link Bundle}. Most of the cost of a message does not
+ * depend on its length, so this makes messages cheaper the busier a node is.
+ *
+ * <p>Keeps the order of messages added by one thread. Safe for use by many threads.
+ */
+final class PeerOutbox implements Runnable {
+  /** Limit of queued messages; further ones are refused. */
+  private static final int MAX_WAITING = 8192;
+
+  private static final int MAX_TOGETHER = 256;
+
+  private final Executor executor;
+  private final Consumer<Bundle> target;
+  private final int maxBytes;
+  private final Queue<byte[]> waiting = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger count = new AtomicInteger();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+
+  /**
+   * @param executor runs the sending; must not run it within {@code execute}, or no messages would
+   *     gather
+   * @param maxBytes limit for one bundle
+   */
+  PeerOutbox(Executor executor, Consumer<Bundle> target, int maxBytes) {
+    this.executor = executor;
+    this.target = target;
+    this.maxBytes = maxBytes;
+  }
+
+  /**
+   * Queues an encoded message.
+   *
+   * @return false if there is no room
+   */
+  boolean add(byte[] message) {
+    if (count.incrementAndGet() > MAX_WAITING) {
+      count.decrementAndGet();
+      return false;
+    }
+    waiting.add(message);
+    schedule();
+    return true;
+  }
+
+  private void schedule() {
+    if (scheduled.compareAndSet(false, true)) {
+      try {
+        executor.execute(this);
+      } catch (RejectedExecutionException theSystemStops) {
+        waiting.clear();
+      }
+    }
+  }
+
+  @Override
+  public void run() {
+    try {
+      while (!waiting.isEmpty()) {
+        send();
+      }
+    } finally {
+      scheduled.set(false);
+      if (!waiting.isEmpty()) {
+        schedule();
+      }
+    }
+  }
+
+  private void send() {
+    List<byte[]> together = new ArrayList<>();
+    int bytes = 0;
+    for (byte[] next = waiting.peek(); next != null; next = waiting.peek()) {
+      bytes += Bundle.OVERHEAD_BYTES + next.length;
+      if (!together.isEmpty() && (bytes > maxBytes || together.size() == MAX_TOGETHER)) {
+        break;
+      }
+      together.add(waiting.poll());
+      count.decrementAndGet();
+    }
+    target.accept(new Bundle(together));
+  }
+}

@@ -1,0 +1,15 @@
+package aitta.server.cluster.peer;
+
+import aitta.server.support.serialization.ManifestSerializer;
+import java.util.List;
+
+/** Serializes what nodes send to each other's {@link PeerEndpoint}. */
+public final class PeerSerializer extends ManifestSerializer {
+  public PeerSerializer() {
+    super(
+        7603,
+        List.of(
+            new Format<>("b", Bundle.class, Bundle::encode, Bundle::decode),
+            new Format<>("c", Chunk.class, Chunk::encode, Chunk::decode)));
+  }
+}

@@ -1,0 +1,97 @@
+package aitta.server.cluster.peer;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+import aitta.core.model.Key;
+import aitta.core.quorum.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Encodes requests for the leader of a range: a byte for the kind, then the request in the form of
+ * {@link ColdFormat}; of commands, which are many, and of several requests their components.
+ */
+final class RequestFormat {
+  private static final List<Class<? extends Request>> KINDS =
+      List.of(Request.Read.class, Request.ReadParts.class, Request.Write.class);
+
+  private static final int COMMANDS = 16;
+  private static final int SEVERAL = 17;
+  private static final int WAITING = 18; // commands of a client that may wait
+  private static final int PLACED = 19; // commands that may come again
+
+  // Whether the commands write, only read, or are a retry of a write.
+  private static final int CHANGE = 0;
+  private static final int READ = 1;
+  private static final int REPEATED = 2;
+
+  private RequestFormat() {}
+
+  static void write(Request request, Output out) {
+    if (request instanceof Request.RunCommands run) {
+      int kind = run.waiter() != null ? WAITING : run.place() != null ? PLACED : COMMANDS;
+      boolean isRepeated = kind == PLACED && run.place().isRepeated();
+      PeerFormat.writeKey(run.key(), out.putByte(kind))
+          .putBytes(run.commands())
+          .putByte(run.isRead() ? READ : isRepeated ? REPEATED : CHANGE)
+          .putVarint(run.timeout().toMillis());
+      if (run.waiter() != null) {
+        write(run.waiter(), out);
+      } else if (run.place() != null) {
+        out.putLong(run.place().node()).putVarint(run.place().number());
+        out.putVarint(run.place().turn());
+      }
+    } else if (request instanceof Request.Several several) {
+      out.putByte(SEVERAL).putVarint(several.timeout().toMillis());
+      out.putVarint(several.requests().size());
+      several.requests().forEach(one -> write(one, out));
+    } else {
+      out.putByte(KINDS.indexOf(request.getClass()))
+          .putBytes(ColdFormat.RECORDS.encode(request, request.getClass()));
+    }
+  }
+
+  static Request read(Input in) {
+    int kind = in.getByte();
+    if (kind == COMMANDS || kind == WAITING || kind == PLACED) {
+      Key key = PeerFormat.readKey(in);
+      byte[] commands = in.getBytes();
+      int what = in.getByte();
+      Duration timeout = Duration.ofMillis(in.getVarint());
+      Request.Waiter waiter = kind == WAITING ? readWaiter(in) : null;
+      Request.Place place =
+          kind == PLACED
+              ? new Request.Place(
+                  in.getLong(), (int) in.getVarint(), in.getVarint(), what == REPEATED)
+              : null;
+      return new Request.RunCommands(key, commands, what == READ, timeout, waiter, place);
+    }
+    if (kind == SEVERAL) {
+      Duration timeout = Duration.ofMillis(in.getVarint());
+      List<Request> requests = new ArrayList<>();
+      for (int left = in.getCount(2); left > 0; left--) {
+        requests.add(read(in));
+      }
+      if (requests.isEmpty()) {
+        throw new MalformedException("several requests without one");
+      }
+      return new Request.Several(requests, timeout);
+    }
+    if (kind >= KINDS.size()) {
+      throw new MalformedException("a request of kind " + kind);
+    }
+    return ColdFormat.RECORDS.decode(in.getBytes(), KINDS.get(kind));
+  }
+
+  private static void write(Request.Waiter waiter, Output out) {
+    out.putLong(waiter.id()).putVarint(waiter.number()).putVarint(waiter.maxMillis());
+    out.putVarint(waiter.waitedMillis()).putVarint(waiter.back());
+  }
+
+  private static Request.Waiter readWaiter(Input in) {
+    return new Request.Waiter(
+        in.getLong(), in.getVarint(), in.getVarint(), in.getVarint(), in.getVarint());
+  }
+}

@@ -1,0 +1,93 @@
+package aitta.server.cluster.request;
+
+import aitta.core.model.NodeId;
+import java.util.Arrays;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Client of a request.
+ *
+ * @param isWaiting whether it still waits for the outcome. A write that its client has given up
+ *     must not replace what was written since: so this is asked after the versions to be replaced
+ *     are known. Called by any thread; must not block
+ */
+public record Caller(RequestTrace trace, BooleanSupplier isWaiting) {
+  /** This node itself, which waits for every request that it makes. */
+  public static final Caller THIS_NODE = new Caller(RequestTrace.NONE, () -> true);
+
+  /**
+   * Trace of one request: its steps with their times, for the log of slow requests. Keeps the first
+   * {@value #MAX_STEPS} steps. Safe for use by many threads.
+   */
+  public static final class RequestTrace {
+    private static final int MAX_STEPS = 48;
+    private static final int FIRST_ROOM = 8;
+
+    /** Trace that records nothing. */
+    public static final RequestTrace NONE = new RequestTrace(0);
+
+    private final long startNanos;
+    private String[] what;
+    private NodeId[] who;
+    private long[] when;
+    private int steps;
+    private int leftOut;
+
+    private RequestTrace(int room) {
+      startNanos = System.nanoTime();
+      what = new String[room];
+      who = new NodeId[room];
+      when = new long[room];
+    }
+
+    /** Starts a trace now. */
+    public static RequestTrace begin() {
+      return new RequestTrace(FIRST_ROOM);
+    }
+
+    /**
+     * Records a step.
+     *
+     * @param what a constant, so that no text is built unless the trace is read
+     * @param who the node concerned; null for none
+     */
+    public void add(String what, NodeId who) {
+      if (this != NONE) {
+        append(what, who, System.nanoTime());
+      }
+    }
+
+    private synchronized void append(String text, NodeId node, long now) {
+      if (steps == MAX_STEPS) {
+        leftOut++;
+        return;
+      }
+      if (steps == what.length) {
+        int room = Math.min(MAX_STEPS, steps * 2);
+        what = Arrays.copyOf(what, room);
+        who = Arrays.copyOf(who, room);
+        when = Arrays.copyOf(when, room);
+      }
+      what[steps] = text;
+      who[steps] = node;
+      when[steps] = now;
+      steps++;
+    }
+
+    /** Formats the steps with the time since the start, such as {@code 0.1 ms asked n2, ...}. */
+    @Override
+    public synchronized String toString() {
+      StringBuilder text = new StringBuilder();
+      for (int i = 0; i < steps; i++) {
+        text.append(i == 0 ? "" : ", ")
+            .append(Math.round((when[i] - startNanos) / 1e5) / 10.0)
+            .append(" ms ")
+            .append(what[i]);
+        if (who[i] != null) {
+          text.append(' ').append(who[i]);
+        }
+      }
+      return leftOut == 0 ? text.toString() : text + ", and " + leftOut + " more steps";
+    }
+  }
+}

@@ -1,0 +1,337 @@
+package aitta.server.cluster.settings;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.version.HybridTime;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.ddata.Key;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
+import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
+import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
+import org.apache.pekko.pattern.StatusReply;
+
+/**
+ * Keeps the {@link SettingsTable} on disk, and merges it with the other nodes' through Distributed
+ * Data. Writes to disk on its own thread, so it needs a dispatcher that may block; changes from
+ * other nodes within a moment are written together.
+ */
+public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Command> {
+  /** Limit on buckets with properties of their own. Bounds the size of each message and file. */
+  public static final int MAX_BUCKETS = 10_000;
+
+  /** Limit on runtime settings that were ever changed. */
+  static final int MAX_SETTINGS = 100;
+
+  private static final Duration COALESCE = Duration.ofMillis(100);
+  private static final Duration RETRY = Duration.ofSeconds(2);
+
+  /** How long a change waits for silent nodes; gossip informs them later. */
+  private static final Duration PUSH = Duration.ofMillis(800);
+
+  /** Receives the values of a scope, at first and after each change. */
+  public interface Listener {
+    void changed(String scope, Map<String, String> values);
+  }
+
+  public sealed interface Command {}
+
+  /**
+   * Asks for a change of settings.
+   *
+   * @param scope a bucket, or {@link SettingsTable#NODES}
+   * @param changes already checked; an empty text removes a value
+   * @param replyTo receives the scope's values then, or the reason why nothing was changed
+   */
+  public record Change(
+      String scope, Map<String, String> changes, ActorRef<StatusReply<Map<String, String>>> replyTo)
+      implements Command {
+    public Change {
+      changes = Map.copyOf(changes);
+    }
+  }
+
+  /**
+   * Takes in what another node has, without waiting for gossip.
+   *
+   * @param replyTo receives a table with the scope alone, once that is on disk
+   */
+  public record Merge(
+      String scope, SettingsTable received, ActorRef<StatusReply<SettingsTable>> replyTo)
+      implements Command {}
+
+  private record Learned(Replicator.GetResponse<SettingsTable> response, Change change)
+      implements Command {}
+
+  private record Pushed(
+      Replicator.UpdateResponse<SettingsTable> response,
+      Map<String, String> values,
+      ActorRef<StatusReply<Map<String, String>>> replyTo)
+      implements Command {}
+
+  private record Changed(Replicator.SubscribeResponse<SettingsTable> response) implements Command {}
+
+  private record Restored(Replicator.UpdateResponse<SettingsTable> response) implements Command {}
+
+  private enum Save implements Command {
+    INSTANCE
+  }
+
+  private static final class PartKey extends Key<SettingsTable> {
+
+    PartKey(int part) {
+      super("aitta-settings-" + part);
+    }
+  }
+
+  private final DataDirectory directory;
+  private final Listener listener;
+  private final Clock clock;
+  private final Duration maxSkew;
+  private final TimerScheduler<Command> timers;
+  private final ReplicatorMessageAdapter<Command, SettingsTable> replicator;
+  private SettingsTable table;
+  private long lastTimestamp;
+  private boolean unsaved;
+
+  /**
+   * Starts the actor.
+   *
+   * @param maxSkew timestamps further ahead than this are not adopted as this node's time
+   */
+  public static Behavior<Command> create(
+      DataDirectory directory, Listener listener, Clock clock, Duration maxSkew) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new SettingsKeeper(context, timers, directory, listener, clock, maxSkew)));
+  }
+
+  private SettingsKeeper(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      DataDirectory directory,
+      Listener listener,
+      Clock clock,
+      Duration maxSkew)
+      throws IOException {
+    super(context);
+    context.setLoggerName(SettingsKeeper.class);
+    this.directory = directory;
+    this.listener = listener;
+    this.clock = clock;
+    this.maxSkew = maxSkew;
+    this.timers = timers;
+    this.table = load(directory);
+    this.replicator =
+        new ReplicatorMessageAdapter<>(
+            context,
+            DistributedData.get(context.getSystem()).replicator(),
+            Duration.ofMinutes(
+                10)); // past this time the actor fails, even if the machine is only slow
+    table.scopes().forEach(this::adopt);
+    IntStream.range(0, SettingsTable.PARTS)
+        .forEach(
+            part -> {
+              replicator.subscribe(new PartKey(part), Changed::new);
+              restore(part);
+            });
+  }
+
+  private static SettingsTable load(DataDirectory directory) throws IOException {
+    byte[] saved = directory.settings().orElse(null);
+    try {
+      return saved == null ? SettingsTable.EMPTY : SettingsTable.of(saved);
+    } catch (MalformedException e) {
+      throw directory.settingsDamaged(e);
+    }
+  }
+
+  /** Sends the settings from disk to the other nodes. */
+  private void restore(int part) {
+    SettingsTable saved = table.part(part);
+    if (!saved.scopes().isEmpty()) {
+      replicator.askUpdate(
+          replyTo ->
+              new Replicator.Update<>(
+                  new PartKey(part),
+                  SettingsTable.EMPTY,
+                  Replicator.writeLocal(),
+                  replyTo,
+                  known -> known.mergeData(saved)),
+          Restored::new);
+    }
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Change.class, this::onChange)
+        .onMessage(Merge.class, this::onMerge)
+        .onMessage(Learned.class, this::onLearned)
+        .onMessage(Pushed.class, this::onPushed)
+        .onMessage(Changed.class, this::onChanged)
+        .onMessage(Restored.class, this::onRestored)
+        .onMessageEquals(Save.INSTANCE, this::onSave)
+        .onSignal(PostStop.class, signal -> unsaved ? onSave() : this)
+        .build();
+  }
+
+  /**
+   * Reads the replicator's local state first, since another node's recent change may have reached
+   * it but not this actor.
+   */
+  private Behavior<Command> onChange(Change message) {
+    replicator.askGet(
+        replyTo ->
+            new Replicator.Get<>(
+                new PartKey(SettingsTable.partOf(message.scope())),
+                Replicator.readLocal(),
+                replyTo),
+        response -> new Learned(response, message));
+    return this;
+  }
+
+  private Behavior<Command> onMerge(Merge message) {
+    learn(message.received());
+    try {
+      if (unsaved) {
+        save();
+      }
+      message.replyTo().tell(StatusReply.success(table.only(message.scope())));
+    } catch (IOException e) {
+      message.replyTo().tell(StatusReply.error(e));
+    }
+    return this;
+  }
+
+  private Behavior<Command> onLearned(Learned message) {
+    if (message.response() instanceof Replicator.GetSuccess<SettingsTable> known) {
+      learn(known.get(known.key()));
+    }
+    change(message.change());
+    return this;
+  }
+
+  private void change(Change message) {
+    String scope = message.scope();
+    boolean removesOnly = message.changes().values().stream().allMatch(String::isEmpty);
+    if (removesOnly && table.values(scope).isEmpty()) {
+      message.replyTo().tell(StatusReply.success(Map.of())); // else the removal would be stored
+      return;
+    }
+    long last = Math.max(lastTimestamp, table.timestamp(scope));
+    SettingsTable before = table;
+    SettingsTable after =
+        table.with(scope, message.changes(), HybridTime.next(last, clock.millis()));
+    if (after.size(SettingsTable.NODES) > MAX_SETTINGS) {
+      message.replyTo().tell(StatusReply.error(TooManySettingsException.ofNodes(MAX_SETTINGS)));
+      return;
+    }
+    if (after.buckets() > Math.max(MAX_BUCKETS, before.buckets())) {
+      message.replyTo().tell(StatusReply.error(TooManySettingsException.ofBuckets(MAX_BUCKETS)));
+      return;
+    }
+    try {
+      table = after;
+      save();
+    } catch (IOException | RuntimeException e) {
+      table = before;
+      message.replyTo().tell(StatusReply.error(e));
+      return;
+    }
+    adopt(scope);
+    push(scope, message.replyTo());
+  }
+
+  private void push(String scope, ActorRef<StatusReply<Map<String, String>>> client) {
+    SettingsTable changed = table.only(scope);
+    replicator.askUpdate(
+        replyTo ->
+            new Replicator.Update<>(
+                new PartKey(SettingsTable.partOf(scope)),
+                SettingsTable.EMPTY,
+                new Replicator.WriteAll(PUSH),
+                replyTo,
+                known -> known.mergeData(changed)),
+        response -> new Pushed(response, changed.values(scope), client));
+  }
+
+  private Behavior<Command> onPushed(Pushed message) {
+    if (!(message.response() instanceof Replicator.UpdateSuccess<SettingsTable>)) {
+      getContext()
+          .getLog()
+          .info("Not every node has received a change yet: {}", message.response());
+    }
+    message.replyTo().tell(StatusReply.success(message.values()));
+    return this;
+  }
+
+  private Behavior<Command> onChanged(Changed message) {
+    if (message.response() instanceof Replicator.Changed<SettingsTable> changed) {
+      learn(changed.get(changed.key()));
+    }
+    return this;
+  }
+
+  private void learn(SettingsTable received) {
+    SettingsTable before = table;
+    table = before.mergeData(received);
+    for (String scope : received.scopes()) {
+      if (!table.isSame(before, scope)) {
+        adopt(scope);
+        saveSoon(COALESCE);
+      }
+    }
+  }
+
+  private Behavior<Command> onRestored(Restored message) {
+    if (!(message.response() instanceof Replicator.UpdateSuccess<SettingsTable>)) {
+      getContext()
+          .getLog()
+          .warn("Settings from disk were not sent to the other nodes: {}", message.response());
+    }
+    return this;
+  }
+
+  private void adopt(String scope) {
+    lastTimestamp =
+        HybridTime.observe(
+            lastTimestamp, table.timestamp(scope), clock.millis(), maxSkew.toMillis());
+    listener.changed(scope, table.values(scope));
+  }
+
+  private void saveSoon(Duration delay) {
+    unsaved = true;
+    if (!timers.isTimerActive(Save.INSTANCE)) {
+      timers.startSingleTimer(Save.INSTANCE, Save.INSTANCE, delay);
+    }
+  }
+
+  private Behavior<Command> onSave() {
+    try {
+      save();
+    } catch (IOException e) {
+      getContext().getLog().error("Cannot write settings to disk, will retry", e);
+      saveSoon(RETRY);
+    }
+    return this;
+  }
+
+  private void save() throws IOException {
+    directory.keepSettings(table.toBytes());
+    unsaved = false;
+  }
+}

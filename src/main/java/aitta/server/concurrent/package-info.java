@@ -1,2 +1,0 @@
-/** What the JDK does not do with stages and threads in one call. Knows no other part of Aitta. */
-package aitta.server.concurrent;

@@ -1,0 +1,204 @@
+package aitta.server.eventual;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.peer.Inbox;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.coordinator.VersionAssigner;
+import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.replica.MemoryReads;
+import aitta.server.eventual.replica.PeerPositions;
+import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.RangeReplica.Verdict;
+import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.table.RecoveryState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Passes messages to this node's replicas, by range, and to its hint store. Safe for use by many
+ * threads.
+ */
+public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
+  private final Owners owners;
+  private final MemoryReads reads;
+  private final Consumer<HintStore.Command> hints;
+  private final Map<Integer, Inbox<RangeReplica.Command>> replicas = new ConcurrentHashMap<>();
+  private final ReplicaStatistics statistics = new ReplicaStatistics();
+  private final PeerPositions peerPositions = new PeerPositions();
+
+  public ReplicaRouter(Owners owners, MemoryReads reads, Consumer<HintStore.Command> hints) {
+    this.owners = owners;
+    this.reads = reads;
+    this.hints = hints;
+  }
+
+  public NodeId self() {
+    return owners.self();
+  }
+
+  /**
+   * Replicas by range. Once they are started, only the {@code ReplicaSupervisor} changes the map.
+   */
+  public Map<Integer, Inbox<RangeReplica.Command>> replicas() {
+    return replicas;
+  }
+
+  /** Statistics published by the replicas. */
+  public ReplicaStatistics statistics() {
+    return statistics;
+  }
+
+  /** Latest known positions of other owners' replicas. */
+  public PeerPositions peerPositions() {
+    return peerPositions;
+  }
+
+  /** Whether all replicas have recovered from the journal. */
+  public boolean areRead() {
+    return statistics.readyRanges() >= replicas.size();
+  }
+
+  // Questions
+
+  /** Passes a question to the replica of the range. Refuses it if there is none. */
+  public void ask(int range, RangeReplica.Answer message) {
+    PeerMessage.Reply answer = reads.to(range, message);
+    if (answer != null) {
+      message.reply().accept(answer);
+    } else if (!request(range, message)) {
+      message.reply().accept(noReplica(range, message.question()));
+    }
+  }
+
+  private boolean request(int range, RangeReplica.Command request) {
+    Inbox<RangeReplica.Command> replica = replicas.get(range);
+    if (replica != null) {
+      replica.tell(request);
+    }
+    return replica != null;
+  }
+
+  private boolean tell(int range, RangeReplica.Command command) {
+    Inbox<RangeReplica.Command> replica = replicas.get(range);
+    if (replica != null) {
+      replica.actor().tell(command);
+    }
+    return replica != null;
+  }
+
+  private PeerMessage.Reply noReplica(int range, PeerMessage.Question question) {
+    ReplicaSet replicaSet = owners.replicaSet(range);
+    boolean isOld =
+        question instanceof PeerMessage.OfReplica ofReplica
+            && ofReplica.epoch() < replicaSet.epoch();
+    return isOld
+        ? new OwnerMessage.ReplicaSetIs(question.id(), replicaSet)
+        : new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
+  }
+
+  private String noReplicaOf(int range) {
+    return owners.self() + " has no replica of range " + range;
+  }
+
+  // For coordinators
+
+  @Override
+  public ReplicaStatus ownReplica(int range) {
+    return statistics
+        .of(range)
+        .filter(
+            replica ->
+                replica.recovery()
+                    != RecoveryState.UNVERIFIED) // nobody may record its position yet
+        .map(ReplicaStatistics.ReplicaSummary::status)
+        .orElse(ReplicaStatus.NONE);
+  }
+
+  @Override
+  public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {
+    if (!peer.equals(owners.self())
+        && replicas.containsKey(range)
+        && peerPositions.record(range, peer, incarnation, seqNr)) {
+      tell(range, RangeReplica.SaveIncarnations.INSTANCE);
+    }
+  }
+
+  @Override
+  public boolean isCaughtUp(int range) {
+    return statistics
+        .of(range)
+        .filter(replica -> replica.recovery() == RecoveryState.CAUGHT_UP)
+        .isPresent();
+  }
+
+  @Override
+  public void assign(int range, RangeReplica.AssignVersion request) {
+    if (!request(range, request)) {
+      PeerMessage.Reason reason = PeerMessage.Reason.NOT_OWNER;
+      request.waiting().assigned(new WaitingWrite.Refused(reason, noReplicaOf(range)));
+    }
+  }
+
+  @Override
+  public void assign(HintStore.AssignVersion request) {
+    hints.accept(request);
+  }
+
+  // For anti-entropy and recovery
+
+  @Override
+  public Set<Integer> ranges() {
+    return replicas.keySet();
+  }
+
+  @Override
+  public Optional<ReplicaStatistics.ReplicaSummary> of(int range) {
+    return statistics.of(range);
+  }
+
+  @Override
+  public void confirmed(int range, long incarnation) {
+    tell(range, new RangeReplica.Judge(Verdict.CONFIRMED, incarnation));
+  }
+
+  @Override
+  public void denied(int range, long incarnation) {
+    tell(range, new RangeReplica.Judge(Verdict.DENIED, incarnation));
+  }
+
+  @Override
+  public void caughtUp(int range, long incarnation) {
+    tell(range, new RangeReplica.Judge(Verdict.CAUGHT_UP, incarnation));
+  }
+
+  @Override
+  public void acceptLoss(int range) {
+    of(range)
+        .ifPresent(
+            replica ->
+                tell(range, new RangeReplica.Judge(Verdict.LOSS_ACCEPTED, replica.incarnation())));
+  }
+
+  @Override
+  public void orphan(int range, long incarnation, long mark) {
+    tell(range, new RangeReplica.Rebuild(incarnation, mark));
+  }
+
+  @Override
+  public void deadKeys(int range, int max, Consumer<List<DeadKey>> due) {
+    if (!tell(range, new RangeReplica.FindDead(max, due))) {
+      due.accept(List.of());
+    }
+  }
+}

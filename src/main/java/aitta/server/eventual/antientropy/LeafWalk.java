@@ -1,0 +1,153 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.KeyHash;
+import aitta.server.eventual.antientropy.LeafSearch.KeyDifference;
+import aitta.server.eventual.replica.table.RowNames;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Compares the keys of some leaves on both sides, a page at a time, and collects those whose
+ * siblings differ.
+ */
+final class LeafWalk {
+  private static final byte[] START = new byte[0];
+
+  private static final Comparator<KeyHash> ORDER =
+      Comparator.comparing(KeyHash::leaf).thenComparing(KeyHash::key);
+
+  /**
+   * Leaf that differs between the sides.
+   *
+   * @param own hash on this side; 0 for a leaf without keys
+   * @param peer hash on the other side; 0 for a leaf without keys
+   */
+  record Leaf(int leaf, long own, long peer) {}
+
+  private static final class Cursor {
+    private final Deque<KeyHash> keys = new ArrayDeque<>();
+    private int[] leaves;
+    private byte[] after = START;
+    private boolean more;
+
+    private Cursor(Stream<Leaf> wanted) {
+      this.leaves = wanted.mapToInt(Leaf::leaf).toArray();
+      this.more = leaves.length > 0;
+    }
+
+    private boolean isDry() {
+      return keys.isEmpty() && more;
+    }
+
+    private void add(RangeMessage.KeyList page) {
+      keys.addAll(page.keys());
+      more = page.more() && !page.keys().isEmpty();
+      if (more) {
+        KeyHash last = page.keys().get(page.keys().size() - 1);
+        leaves = IntStream.of(leaves).filter(leaf -> leaf >= last.leaf()).toArray();
+        after = RowNames.of(last.key());
+      }
+    }
+  }
+
+  private final Map<ExchangeSide, Cursor> cursors = new EnumMap<>(ExchangeSide.class);
+  private List<KeyDifference> found = new ArrayList<>();
+  private long compared;
+  private boolean done;
+
+  /**
+   * @param differing in ascending order
+   */
+  LeafWalk(List<Leaf> differing) {
+    cursors.put(ExchangeSide.OWN, new Cursor(differing.stream().filter(one -> one.own() != 0)));
+    cursors.put(ExchangeSide.PEER, new Cursor(differing.stream().filter(one -> one.peer() != 0)));
+  }
+
+  /** Asks for the next pages, where they are needed to go on. */
+  void ask(OpenQuestions questions, int range, Runnable advanced) {
+    for (ExchangeSide side : ExchangeSide.values()) {
+      Cursor cursor = cursors.get(side);
+      if (!done && cursor.isDry()) {
+        int[] listed = cursor.leaves;
+        byte[] after = cursor.after;
+        questions.ask(
+            side,
+            id -> new RangeMessage.ListKeys(id, range, listed, after),
+            RangeMessage.KeyList.class,
+            page -> {
+              cursor.add(page);
+              if (!isDry()) {
+                advance();
+                advanced.run();
+              }
+            });
+      }
+    }
+  }
+
+  private boolean isDry() {
+    return cursors.values().stream().anyMatch(Cursor::isDry);
+  }
+
+  private void advance() {
+    Cursor own = cursors.get(ExchangeSide.OWN);
+    Cursor peer = cursors.get(ExchangeSide.PEER);
+    while (!done && !isDry()) {
+      int order = order(own.keys.peek(), peer.keys.peek());
+      KeyHash mine = order <= 0 ? own.keys.poll() : null;
+      KeyHash theirs = order >= 0 ? peer.keys.poll() : null;
+      if (mine == null && theirs == null) {
+        done = true;
+      } else {
+        compare(mine, theirs);
+      }
+    }
+  }
+
+  /** Order of two keys; a side without more keys comes last. */
+  private static int order(KeyHash own, KeyHash peer) {
+    if (own == null || peer == null) {
+      return own == peer ? 0 : own == null ? 1 : -1;
+    }
+    return ORDER.compare(own, peer);
+  }
+
+  private void compare(KeyHash mine, KeyHash theirs) {
+    compared++;
+    long own = mine == null ? 0 : mine.hash();
+    long peer = theirs == null ? 0 : theirs.hash();
+    if (own != peer) {
+      found.add(new KeyDifference((mine != null ? mine : theirs).key(), own, peer));
+    }
+  }
+
+  boolean isDone() {
+    return done;
+  }
+
+  int foundCount() {
+    return found.size();
+  }
+
+  /** Takes the differences found since the last call. */
+  List<KeyDifference> take() {
+    List<KeyDifference> taken = found;
+    found = new ArrayList<>();
+    return taken;
+  }
+
+  /** Takes the number of keys compared since the last call. */
+  long takeCompared() {
+    long taken = compared;
+    compared = 0;
+    return taken;
+  }
+}

@@ -1,0 +1,212 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.PeerFormat;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.support.throttle.RateLimiter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Runs one {@link ExchangeRound}: sends its questions to this node's replica and to the peer's, no
+ * faster than the node's rate allows, and reports the result. Stops by itself.
+ */
+public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event> {
+  sealed interface Event {}
+
+  private record Replied(int tag, PeerMessage.Reply reply) implements Event {}
+
+  private record Send(ExchangeStep.Ask ask) implements Event {}
+
+  private enum Silence implements Event {
+    INSTANCE
+  }
+
+  /**
+   * One exchange to run.
+   *
+   * @param catchUp whether this node's replica is catching up
+   */
+  public record Task(int range, NodeId peer, boolean catchUp) {}
+
+  /** Result of an exchange. */
+  public record Ended(Task task, ExchangeStep.End end, long keysCompared, long keysRepaired) {}
+
+  /** Longest wait for an answer. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /**
+   * Pause before an overloaded replica is asked again. With {@link #MAX_RETRIES} it is given up
+   * after 5 s.
+   */
+  private static final Duration RETRY = Duration.ofMillis(250);
+
+  private static final int MAX_RETRIES = 20;
+
+  private final SharedContext shared;
+  private final RateLimiter limiter;
+  private final Task task;
+  private final TimerScheduler<Event> timers;
+  private final ActorRef<Ended> replyTo;
+  private final ExchangeRound round;
+  private final Map<Integer, Long> open = new HashMap<>(); // tag -> id
+  private final Map<Integer, ExchangeStep.Ask> asked = new HashMap<>();
+  private int delayed;
+  private int retries;
+  private boolean ended;
+
+  private RangeExchanger(
+      ActorContext<Event> context,
+      TimerScheduler<Event> timers,
+      SharedContext shared,
+      RateLimiter limiter,
+      Task task,
+      ActorRef<Ended> replyTo) {
+    super(context);
+    this.shared = shared;
+    this.limiter = limiter;
+    this.task = task;
+    this.timers = timers;
+    this.replyTo = replyTo;
+    this.round = new ExchangeRound(task.range());
+  }
+
+  static Behavior<Event> create(
+      SharedContext shared, RateLimiter limiter, Task task, ActorRef<Ended> replyTo) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> {
+                  RangeExchanger exchanger =
+                      new RangeExchanger(context, timers, shared, limiter, task, replyTo);
+                  exchanger.timers.startSingleTimer(Silence.INSTANCE, PATIENCE);
+                  exchanger.follow(exchanger.round.start());
+                  return exchanger;
+                }));
+  }
+
+  @Override
+  public Receive<Event> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Replied.class, this::onReplied)
+        .onMessage(Send.class, this::onSend)
+        .onMessageEquals(Silence.INSTANCE, this::onSilence)
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  private Behavior<Event> follow(List<ExchangeStep> steps) {
+    for (ExchangeStep step : steps) {
+      if (step instanceof ExchangeStep.Ask ask) {
+        send(ask);
+      } else {
+        ExchangeStep.End end = (ExchangeStep.End) step;
+        ended = true;
+        replyTo.tell(new Ended(task, end, round.keysCompared(), round.keysRepaired()));
+        return Behaviors.stopped();
+      }
+    }
+    watch();
+    return this;
+  }
+
+  /** Waits for an answer only while nothing is held back here. */
+  private void watch() {
+    if (delayed > 0) {
+      timers.cancel(Silence.INSTANCE);
+    } else {
+      timers.startSingleTimer(Silence.INSTANCE, PATIENCE);
+    }
+  }
+
+  /** Whether a message counts: comparisons are small, and most exchanges end with the first. */
+  private static boolean costs(ExchangeStep.Ask ask, PeerMessage message) {
+    return ask.side() == ExchangeSide.PEER
+        && !(message instanceof RangeMessage.Compare)
+        && !(message instanceof RangeMessage.Compared);
+  }
+
+  private void send(ExchangeStep.Ask ask) {
+    long wait = costs(ask, ask.question().apply(0)) ? limiter.waitNanos(shared.clock().nanos()) : 0;
+    if (wait > 0) {
+      delay(ask, Duration.ofNanos(wait));
+    } else {
+      sendNow(ask);
+    }
+  }
+
+  private void delay(ExchangeStep.Ask ask, Duration wait) {
+    delayed++;
+    timers.startSingleTimer(ask, new Send(ask), wait);
+  }
+
+  private void sendNow(ExchangeStep.Ask ask) {
+    ActorRef<Event> self = getContext().getSelf();
+    long id = shared.peers().open((from, reply) -> self.tell(new Replied(ask.tag(), reply)));
+    open.put(ask.tag(), id);
+    asked.put(ask.tag(), ask);
+    PeerMessage.Question question = ask.question().apply(id);
+    NodeId to = ask.side() == ExchangeSide.OWN ? shared.peers().self() : task.peer();
+    pay(ask, question);
+    shared.peers().ask(to, question, (int) PATIENCE.toMillis());
+  }
+
+  private void pay(ExchangeStep.Ask ask, PeerMessage message) {
+    if (costs(ask, message)) {
+      limiter.sent(PeerFormat.sizeOf(message), shared.clock().nanos());
+    }
+  }
+
+  private Behavior<Event> onReplied(Replied message) {
+    Long id = open.remove(message.tag());
+    if (id == null) {
+      return this;
+    }
+    shared.peers().close(id);
+    ExchangeStep.Ask ask = asked.remove(message.tag());
+    pay(ask, message.reply());
+    boolean busy =
+        message.reply() instanceof PeerMessage.Refused refused
+            && refused.reason() == Reason.OVERLOADED;
+    if (busy && retries < MAX_RETRIES) {
+      retries++;
+      delay(ask, RETRY);
+      watch();
+      return this;
+    }
+    return follow(round.replied(message.tag(), message.reply()));
+  }
+
+  private Behavior<Event> onSend(Send message) {
+    delayed--;
+    send(message.ask());
+    watch();
+    return this;
+  }
+
+  private Behavior<Event> onSilence() {
+    return follow(round.broken("no answer within " + PATIENCE.toSeconds() + " s"));
+  }
+
+  private Behavior<Event> onPostStop() {
+    open.values().forEach(shared.peers()::close);
+    if (!ended) {
+      ExchangeStep.End end = new ExchangeStep.Failed("stopped");
+      replyTo.tell(new Ended(task, end, round.keysCompared(), round.keysRepaired()));
+    }
+    return this;
+  }
+}

@@ -1,0 +1,354 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.RangeIncarnation;
+import aitta.server.eventual.antientropy.RangeExchanger.Ended;
+import aitta.server.eventual.antientropy.RangeExchanger.Task;
+import aitta.server.eventual.antientropy.RecoveryExchanges.Attempt;
+import aitta.server.eventual.antientropy.ReplicaVerification.Verdict;
+import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
+import aitta.server.eventual.replica.table.RecoveryState;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Brings this node's replicas to the state caught up: has restarted ones verified by the other
+ * owners, and lets those that lost something catch up. Each node has one.
+ */
+public final class RecoverySupervisor extends AbstractBehavior<RecoverySupervisor.Command> {
+  public sealed interface Command {}
+
+  private enum Tick implements Command {
+    INSTANCE
+  }
+
+  private record Confirmed(NodeId from, PeerMessage.Reply reply) implements Command {}
+
+  private record ExchangeEnded(Ended ended) implements Command {}
+
+  /**
+   * Parts.
+   *
+   * @param suspect whether replicas may have lost the last writes that they acknowledged; false
+   *     once all have caught up
+   * @param copied whether the data directory is a copy of another one, which may have been used
+   *     since; false once all have caught up
+   * @param repairs runs the exchanges
+   * @param allCaughtUp called each time that all replicas have caught up again, and once at the
+   *     start if they have
+   */
+  public record Setup(
+      LocalReplicas replicas,
+      BooleanSupplier suspect,
+      BooleanSupplier copied,
+      ActorRef<RepairScheduler.Command> repairs,
+      Runnable allCaughtUp) {}
+
+  private record Question(NodeId to, List<RangeIncarnation> asked, long askedNanos) {}
+
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /** Interval while some replica has not caught up. */
+  private static final Duration SHORT_INTERVAL = Duration.ofMillis(100);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private final SharedContext shared;
+  private final Owners owners;
+  private final LocalReplicas replicas;
+  private final Setup setup;
+  private final TimerScheduler<Command> timers;
+  private final ActorRef<Ended> exchangeEnded;
+  private final ReplicaVerification verification;
+  private final RecoveryExchanges exchanges = new RecoveryExchanges();
+  private final Map<Long, Question> open = new HashMap<>();
+  private final Map<NodeId, Long> askedNanos = new HashMap<>();
+  private final Map<Task, Attempt> attempts = new HashMap<>();
+  private final RecoveryLog log;
+  private boolean wasIdle; // at the last look
+
+  private RecoverySupervisor(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      SharedContext shared,
+      Setup setup) {
+    super(context);
+    this.timers = timers;
+    context.setLoggerName(RecoverySupervisor.class);
+    this.shared = shared;
+    this.owners = shared.owners();
+    this.replicas = setup.replicas();
+    this.setup = setup;
+    this.verification =
+        new ReplicaVerification(
+            () -> setup.suspect().getAsBoolean() || setup.copied().getAsBoolean());
+    this.exchangeEnded = context.messageAdapter(Ended.class, ExchangeEnded::new);
+    this.log = new RecoveryLog(context.getLog(), millis());
+  }
+
+  public static Behavior<Command> create(SharedContext shared, Setup setup) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> {
+                  timers.startSingleTimer(Tick.INSTANCE, SHORT_INTERVAL);
+                  return new RecoverySupervisor(context, timers, shared, setup);
+                }));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessageEquals(Tick.INSTANCE, this::onTick)
+        .onMessage(Confirmed.class, this::onConfirmed)
+        .onMessage(ExchangeEnded.class, message -> onExchangeEnded(message.ended()))
+        .onSignal(PreRestart.class, signal -> closeAll())
+        .onSignal(PostStop.class, signal -> closeAll())
+        .build();
+  }
+
+  /** Monotonic time in ms, for differences alone: a wall clock may be set back. */
+  private long millis() {
+    return TimeUnit.NANOSECONDS.toMillis(shared.clock().nanos());
+  }
+
+  private Behavior<Command> onTick() {
+    Map<Integer, ReplicaSummary> unverified = new HashMap<>();
+    Map<Integer, ReplicaSummary> catchingUp = new HashMap<>();
+    Set<Integer> ranges = ownedRanges();
+    int caughtUp = 0;
+    for (int range : ranges) {
+      ReplicaSummary replica = replicas.of(range).orElse(null);
+      if (replica == null) {
+        continue;
+      }
+      if (replica.recovery() == RecoveryState.UNVERIFIED) {
+        unverified.put(range, replica);
+      } else if (replica.recovery() == RecoveryState.CATCHING_UP) {
+        catchingUp.put(range, replica);
+      } else {
+        caughtUp++;
+      }
+    }
+    if (log.note(ranges.size(), caughtUp, unverified.size(), catchingUp.size(), millis())) {
+      setup.allCaughtUp().run();
+    }
+    boolean isIdle = unverified.isEmpty() && catchingUp.isEmpty() && open.isEmpty();
+    if (!isIdle || !wasIdle) {
+      confirm(unverified);
+      if (setup.copied().getAsBoolean()) {
+        catchingUp.putAll(unverified);
+      }
+      catchUp(catchingUp);
+    }
+    wasIdle = isIdle;
+    timers.startSingleTimer(Tick.INSTANCE, caughtUp < ranges.size() ? SHORT_INTERVAL : INTERVAL);
+    return this;
+  }
+
+  /**
+   * Ranges that this node owns. Its replicas of others are pending or retiring, and answer no
+   * reads.
+   */
+  private Set<Integer> ownedRanges() {
+    return replicas.ranges().stream().filter(owners::owns).collect(Collectors.toSet());
+  }
+
+  private void confirm(Map<Integer, ReplicaSummary> unverified) {
+    verification.retain(unverified.keySet());
+    unverified.forEach(
+        (range, replica) ->
+            verification.add(
+                new RangeIncarnation(range, replica.incarnation(), replica.seqNrToVerify()),
+                owners.othersOf(range)));
+    settle(unverified);
+    closeLate();
+    Set<NodeId> waited =
+        open.values().stream().map(Question::to).collect(Collectors.toCollection(HashSet::new));
+    verification
+        .asks(owners::isReachable)
+        .forEach(
+            (node, positions) -> {
+              if (!waited.contains(node) && isDue(node)) {
+                ask(node, positions);
+              }
+            });
+  }
+
+  private boolean isDue(NodeId node) {
+    Long last = askedNanos.get(node);
+    return last == null || shared.clock().nanos() - last >= INTERVAL.toNanos();
+  }
+
+  private void ask(NodeId node, List<RangeIncarnation> positions) {
+    askedNanos.put(node, shared.clock().nanos());
+    ActorRef<Command> self = getContext().getSelf();
+    long id = shared.peers().open((from, reply) -> self.tell(new Confirmed(from, reply)));
+    open.put(id, new Question(node, positions, shared.clock().nanos()));
+    shared.peers().ask(node, new RangeMessage.Confirm(id, positions), (int) PATIENCE.toMillis());
+  }
+
+  private void closeLate() {
+    long now = shared.clock().nanos();
+    open.entrySet()
+        .removeIf(
+            entry -> {
+              boolean late = now - entry.getValue().askedNanos() > PATIENCE.toNanos();
+              if (late) {
+                shared.peers().close(entry.getKey());
+              }
+              return late;
+            });
+  }
+
+  private Behavior<Command> onConfirmed(Confirmed message) {
+    Question question = open.remove(message.reply().id());
+    shared.peers().close(message.reply().id());
+    if (question != null && message.reply() instanceof RangeMessage.Confirmed answer) {
+      verification.answered(
+          message.from(), question.asked(), setOf(answer.confirmed()), setOf(answer.denied()));
+      Map<Integer, ReplicaSummary> unverified = new HashMap<>();
+      for (RangeIncarnation position : question.asked()) {
+        replicas
+            .of(position.range())
+            .filter(replica -> replica.incarnation() == position.incarnation())
+            .filter(replica -> replica.recovery() == RecoveryState.UNVERIFIED)
+            .ifPresent(replica -> unverified.put(position.range(), replica));
+      }
+      settle(unverified);
+    }
+    return this;
+  }
+
+  private static Set<Integer> setOf(int[] ranges) {
+    return IntStream.of(ranges).boxed().collect(Collectors.toSet());
+  }
+
+  private void settle(Map<Integer, ReplicaSummary> unverified) {
+    unverified.forEach(
+        (range, replica) -> {
+          switch (verification.verdict(range, owners::isReachable)) {
+            case CONFIRMED:
+              if (!setup.copied().getAsBoolean()) { // else it needs exchanges as well
+                replicas.confirmed(range, replica.incarnation());
+              }
+              break;
+            case DENIED:
+              getContext()
+                  .getLog()
+                  .warn(
+                      "range {}: another owner has seen a later state of this node's replica; it"
+                          + " catches up",
+                      range);
+              replicas.denied(range, replica.incarnation());
+              break;
+            default: // the next answer may settle it
+          }
+        });
+  }
+
+  private void catchUp(Map<Integer, ReplicaSummary> all) {
+    Map<Integer, ReplicaSummary> catchingUp = new HashMap<>(all);
+    catchingUp.keySet().removeIf(owners::isLeftAlone);
+    exchanges.retain(catchingUp.keySet());
+    catchingUp.forEach(
+        (range, replica) -> {
+          List<NodeId> others = owners.othersOf(range);
+          boolean isNewcomer = replica.canVerifyPeer() || replica.predecessor() != null;
+          if (replica.recovery() == RecoveryState.UNVERIFIED) {
+            exchanges.addCopied(range, replica.incarnation(), others);
+          } else if (!isNewcomer && mayHaveLostAnOwner(range)) {
+            List<NodeId> members = owners.otherMembers();
+            exchanges.addOfFewer(range, replica.incarnation(), others, members);
+          } else {
+            exchanges.add(range, replica.incarnation(), others, replica.predecessor());
+          }
+        });
+    catchingUp.forEach(
+        (range, replica) -> {
+          boolean isVerified =
+              replica.recovery() == RecoveryState.CATCHING_UP
+                  || verification.verdict(range, owners::isReachable) == Verdict.CONFIRMED;
+          if (isVerified && exchanges.hasCaughtUp(range)) {
+            replicas.caughtUp(range, replica.incarnation());
+          }
+        });
+    for (Attempt attempt : exchanges.begin(millis(), owners::isReachable)) {
+      Task task = new Task(attempt.range(), attempt.peer(), true);
+      attempts.put(task, attempt);
+      setup.repairs().tell(new RepairScheduler.CatchUp(task, exchangeEnded));
+    }
+  }
+
+  private boolean mayHaveLostAnOwner(int range) {
+    int n = owners.of(range).size();
+    return n < owners.ring().replicas() && RecoveryExchanges.mayLackWhatOneHasWhoLeft(n);
+  }
+
+  private Behavior<Command> onExchangeEnded(Ended ended) {
+    Attempt attempt = attempts.remove(ended.task());
+    if (attempt != null) {
+      exchanges.ended(attempt, gainOf(attempt, ended.end()), millis());
+      log.exchanged(ended.keysRepaired());
+    }
+    return this;
+  }
+
+  private RecoveryExchanges.Gain gainOf(Attempt attempt, ExchangeStep.End end) {
+    if (end instanceof ExchangeStep.NoReplica) {
+      return RecoveryExchanges.Gain.ALL;
+    }
+    if (!(end instanceof ExchangeStep.Completed completed)
+        || !isOf(attempt, completed.own().incarnation())
+        || !isUnderOneEpoch(attempt.range(), completed)) {
+      return RecoveryExchanges.Gain.NONE;
+    }
+    if (completed.peer().caughtUp()) {
+      return RecoveryExchanges.Gain.ALL_OF_CAUGHT_UP;
+    }
+    return completed.peer().incarnation() == 0
+        ? RecoveryExchanges.Gain.ALL_OF_UNVERIFIED
+        : RecoveryExchanges.Gain.ALL;
+  }
+
+  /** Whether this is the replica that the exchange was begun for. An unverified one says 0. */
+  private static boolean isOf(Attempt attempt, long incarnation) {
+    return incarnation == attempt.incarnation() || incarnation == 0;
+  }
+
+  /**
+   * Whether both replicas and this node knew the same epoch. Else a quorum of an older replica set
+   * may have acknowledged later writes that were not compared.
+   */
+  private boolean isUnderOneEpoch(int range, ExchangeStep.Completed completed) {
+    int epoch = owners.replicaSet(range).epoch();
+    return completed.own().epoch() == epoch && completed.peer().epoch() == epoch;
+  }
+
+  private Behavior<Command> closeAll() {
+    open.keySet().forEach(shared.peers()::close);
+    open.clear();
+    return this;
+  }
+}

@@ -1,0 +1,157 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.core.model.Key;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.antientropy.LeafSearch.KeyDifference;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Repairs some keys: fetches the siblings of both sides, joins them, and stores the result where
+ * something was missing. No side is sent what it has.
+ */
+final class RepairBatch {
+  /** Keys fetched at once. Few, since requests to the replica wait meanwhile. */
+  private static final int MAX_KEYS = 128;
+
+  private static final int MAX_STORE_BYTES = RangeMessage.MAX_PAGE_BYTES;
+
+  private final OpenQuestions questions;
+  private final int range;
+  private final ReplicaStatus own;
+  private final Deque<KeyDifference> left;
+  private final Runnable done;
+  private final Map<ExchangeSide, Map<Key, Siblings>> fetched = new EnumMap<>(ExchangeSide.class);
+  private int storing;
+  private long repaired;
+
+  /**
+   * @param own status of this node's replica, sent along with what is stored
+   * @param done called when every key has been dealt with
+   */
+  RepairBatch(
+      OpenQuestions questions,
+      int range,
+      ReplicaStatus own,
+      Collection<KeyDifference> differences,
+      Runnable done) {
+    this.questions = questions;
+    this.range = range;
+    this.own = own;
+    this.left = new ArrayDeque<>(differences);
+    this.done = done;
+  }
+
+  void goOn() {
+    if (left.isEmpty()) {
+      done.run();
+      return;
+    }
+    List<KeyDifference> batch = left.stream().limit(MAX_KEYS).toList();
+    fetched.clear();
+    fetch(ExchangeSide.OWN, batch.stream().filter(one -> one.own() != 0).toList());
+    fetch(ExchangeSide.PEER, batch.stream().filter(one -> one.peer() != 0).toList());
+  }
+
+  private void fetch(ExchangeSide side, List<KeyDifference> wanted) {
+    if (wanted.isEmpty()) {
+      arrived(side, List.of());
+      return;
+    }
+    List<Key> keys = wanted.stream().map(KeyDifference::key).toList();
+    questions.ask(
+        side,
+        id -> new RangeMessage.FetchSiblings(id, range, keys),
+        RangeMessage.SiblingsPage.class,
+        reply -> arrived(side, reply.siblings()));
+  }
+
+  private void arrived(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {
+    Map<Key, Siblings> byKey = new HashMap<>();
+    siblings.forEach(one -> byKey.put(one.key(), one.siblings()));
+    fetched.put(side, byKey);
+    if (fetched.size() == ExchangeSide.values().length) {
+      join();
+    }
+  }
+
+  /** Joins the keys that both replies contain; either reply may have been cut. */
+  private void join() {
+    Map<ExchangeSide, List<RangeMessage.KeySiblings>> lacking = new EnumMap<>(ExchangeSide.class);
+    for (ExchangeSide side : ExchangeSide.values()) {
+      lacking.put(side, new ArrayList<>());
+    }
+    while (!left.isEmpty() && isHere(left.peek())) {
+      Key key = left.poll().key();
+      Siblings joined = of(ExchangeSide.OWN, key).join(of(ExchangeSide.PEER, key));
+      boolean changes = false;
+      for (ExchangeSide side : ExchangeSide.values()) {
+        if (!of(side, key).includes(joined)) {
+          lacking.get(side).add(new RangeMessage.KeySiblings(key, joined));
+          changes = true;
+        }
+      }
+      repaired += changes ? 1 : 0;
+    }
+    storing = 1; // until all of them are asked
+    lacking.forEach(this::store);
+    stored();
+  }
+
+  private boolean isHere(KeyDifference one) {
+    boolean own = one.own() == 0 || fetched.get(ExchangeSide.OWN).containsKey(one.key());
+    return own && (one.peer() == 0 || fetched.get(ExchangeSide.PEER).containsKey(one.key()));
+  }
+
+  private Siblings of(ExchangeSide side, Key key) {
+    return fetched.get(side).getOrDefault(key, Siblings.EMPTY);
+  }
+
+  private void store(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {
+    List<RangeMessage.KeySiblings> message = new ArrayList<>();
+    long bytes = 0;
+    for (RangeMessage.KeySiblings one : siblings) {
+      message.add(one);
+      bytes += SiblingsFormat.sizeBound(one.siblings());
+      if (bytes >= MAX_STORE_BYTES) {
+        send(side, message);
+        message = new ArrayList<>();
+        bytes = 0;
+      }
+    }
+    if (!message.isEmpty()) {
+      send(side, message);
+    }
+  }
+
+  private void send(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {
+    storing++;
+    questions.ask(
+        side,
+        id -> new RangeMessage.StoreSiblings(id, range, own, siblings),
+        PeerMessage.Stored.class,
+        reply -> stored());
+  }
+
+  private void stored() {
+    storing--;
+    if (storing == 0) {
+      goOn();
+    }
+  }
+
+  /** How many keys lacked something on either side. */
+  long repaired() {
+    return repaired;
+  }
+}

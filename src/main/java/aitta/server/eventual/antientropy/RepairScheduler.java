@@ -1,0 +1,285 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
+import aitta.server.eventual.antientropy.RangeExchanger.Ended;
+import aitta.server.eventual.antientropy.RangeExchanger.Task;
+import aitta.server.support.throttle.RateLimiter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Runs the exchanges of one node, a few at a time, and keeps their results. Begins them on request,
+ * and by itself when a range's steward has been silent for too long.
+ */
+public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Command> {
+  public sealed interface Command {}
+
+  /**
+   * Compare a range with the other owners now.
+   *
+   * @param range -1 for all
+   */
+  public record Begin(int range) implements Command {}
+
+  /**
+   * Compare ranges with owners that are back, or new: they may lack what was too old for hints, or
+   * too much. To be sent every few seconds, as this also notes who is away.
+   *
+   * @param hinted nodes for which there are hints; these bring most of what a node lacks, so that
+   *     exchanges wait for them
+   */
+  public record CompareReturned(Set<NodeId> hinted) implements Command {}
+
+  /**
+   * Report the exchanges of each range of this node.
+   *
+   * @param replyTo called once, from this actor's thread
+   */
+  public record Report(Consumer<List<RangeRepair>> replyTo) implements Command {}
+
+  /** Let this node's replica catch up with a peer's. Answered when the exchange has ended. */
+  public record CatchUp(Task task, ActorRef<Ended> replyTo) implements Command {}
+
+  private record ExchangeEnded(Ended ended) implements Command {}
+
+  private enum CheckStewards implements Command {
+    INSTANCE
+  }
+
+  /**
+   * Limits of one kind of exchange.
+   *
+   * @param concurrency how many at once; asked each time
+   */
+  public record Lane(RateLimiter limiter, IntSupplier concurrency) {}
+
+  /**
+   * Parts and settings.
+   *
+   * @param owned limits for ranges that this node owns
+   * @param moving limits for ranges that move here or away, which wait for no others
+   * @param epochs told under which epochs ranges were compared
+   * @param interval within which each pair of owners compares a range
+   */
+  public record Setup(
+      Lane owned, Lane moving, LocalReplicas replicas, ComparedEpochs epochs, Duration interval) {}
+
+  /**
+   * Intervals without a request from a range's steward after which its owners go on alone, once an
+   * interval.
+   */
+  private static final int SILENT_INTERVALS = 3;
+
+  private static final int ALL = -1;
+
+  private final SharedContext shared;
+  private final Setup setup;
+  private final ExchangeQueue owned;
+  private final ExchangeQueue moving;
+  private final Map<Integer, RepairProgress> progress = new HashMap<>();
+  private final Map<Integer, Long> requestedNanos = new HashMap<>(); // by range
+  private final Map<Task, List<ActorRef<Ended>>> callers = new HashMap<>();
+  private final long startNanos;
+  private final ActorRef<Ended> ended;
+
+  private RepairScheduler(ActorContext<Command> context, SharedContext shared, Setup setup) {
+    super(context);
+    context.setLoggerName(RepairScheduler.class);
+    this.shared = shared;
+    this.setup = setup;
+    this.owned = new ExchangeQueue(setup.owned().concurrency());
+    this.moving = new ExchangeQueue(setup.moving().concurrency());
+    this.startNanos = nanos();
+    this.ended = context.messageAdapter(Ended.class, ExchangeEnded::new);
+  }
+
+  public static Behavior<Command> create(SharedContext shared, Setup setup) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> {
+                  startChecking(timers, setup.interval());
+                  return new RepairScheduler(context, shared, setup);
+                }));
+  }
+
+  private static void startChecking(TimerScheduler<Command> timers, Duration interval) {
+    timers.startTimerWithFixedDelay(CheckStewards.INSTANCE, interval);
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Begin.class, this::onBegin)
+        .onMessage(CatchUp.class, this::onCatchUp)
+        .onMessage(Report.class, this::onReport)
+        .onMessage(ExchangeEnded.class, message -> onEnded(message.ended()))
+        .onMessageEquals(CheckStewards.INSTANCE, this::onCheckStewards)
+        .onMessage(CompareReturned.class, this::onCompareReturned)
+        .onSignal(PreRestart.class, signal -> onRestart())
+        .build();
+  }
+
+  /** Its exchanges end with it. Those who wait for one would never ask again. */
+  private Behavior<Command> onRestart() {
+    ExchangeStep.End failed = new ExchangeStep.Failed("a defect, which the log tells");
+    List.copyOf(callers.keySet())
+        .forEach(task -> answerCallers(task, new Ended(task, failed, 0, 0)));
+    return this;
+  }
+
+  private long nanos() {
+    return shared.clock().nanos();
+  }
+
+  private Behavior<Command> onBegin(Begin message) {
+    if (message.range() == ALL) {
+      setup.replicas().ranges().forEach(this::requested);
+    } else {
+      requested(message.range());
+    }
+    beginNext();
+    return this;
+  }
+
+  private void requested(int range) {
+    requestedNanos.put(range, nanos());
+    add(range);
+  }
+
+  private void add(int range) {
+    for (NodeId partner : shared.owners().partnersIn(range)) {
+      if (shared.owners().isReachable(partner)) {
+        owned.add(new Task(range, partner, false));
+      }
+    }
+  }
+
+  private Behavior<Command> onCatchUp(CatchUp message) {
+    callers.computeIfAbsent(message.task(), task -> new ArrayList<>(1)).add(message.replyTo());
+    (shared.owners().owns(message.task().range()) ? owned : moving).add(message.task());
+    beginNext();
+    return this;
+  }
+
+  private void beginNext() {
+    begin(owned, setup.owned().limiter());
+    begin(moving, setup.moving().limiter());
+  }
+
+  private void begin(ExchangeQueue queue, RateLimiter limiter) {
+    for (Task task = queue.next(); task != null; task = queue.next()) {
+      setup.epochs().begins(task.range(), task.peer());
+      getContext().spawnAnonymous(RangeExchanger.create(shared, limiter, task, ended));
+    }
+  }
+
+  private Behavior<Command> onEnded(Ended ended) {
+    Task task = ended.task();
+    owned.ended(task);
+    moving.ended(task);
+    progress
+        .computeIfAbsent(task.range(), range -> new RepairProgress())
+        .ended(ended, shared.clock().millis());
+    getContext().getLog().debug("{}: {}", task, ended.end());
+    if (ended.end() instanceof ExchangeStep.OldReplica old && old.side() == ExchangeSide.OWN) {
+      getContext()
+          .getLog()
+          .warn(
+              "range {}: this node's replica was away while {} collected tombstones; it is dropped"
+                  + " and rebuilt from the other owners",
+              task.range(),
+              task.peer());
+      setup.replicas().orphan(task.range(), old.incarnation(), old.collections());
+    }
+    if (ended.end() instanceof ExchangeStep.Completed completed
+        && completed.own().epoch() == completed.peer().epoch()) {
+      setup.epochs().compared(task.range(), task.peer(), completed.own().epoch());
+    }
+    answerCallers(task, ended);
+    beginNext();
+    return this;
+  }
+
+  private void answerCallers(Task task, Ended ended) {
+    List<ActorRef<Ended>> waiting = callers.remove(task);
+    if (waiting != null) {
+      waiting.forEach(one -> one.tell(ended));
+    }
+  }
+
+  private Behavior<Command> onReport(Report message) {
+    message
+        .replyTo()
+        .accept(
+            setup.replicas().ranges().stream()
+                .map(range -> progress.getOrDefault(range, new RepairProgress()).report(range))
+                .toList());
+    return this;
+  }
+
+  private Behavior<Command> onCheckStewards() {
+    long now = nanos();
+    long limit = setup.interval().multipliedBy(SILENT_INTERVALS).toNanos();
+    for (int range : setup.replicas().ranges()) {
+      if (now - requestedNanos.getOrDefault(range, startNanos) >= limit) {
+        add(range);
+      }
+    }
+    beginNext();
+    return this;
+  }
+
+  private Behavior<Command> onCompareReturned(CompareReturned message) {
+    Owners owners = shared.owners();
+    owners.otherMembers().stream()
+        .filter(node -> !owners.isReachable(node))
+        .forEach(node -> setup.epochs().away(node, setup.replicas().ranges()));
+    if (!message.hinted().contains(shared.self())) {
+      setup.epochs().due(owners, setup.replicas().ranges()).stream()
+          .filter(task -> !message.hinted().contains(task.peer()))
+          .forEach(owned::add);
+      beginNext();
+    }
+    return this;
+  }
+
+  /** Results of one range's exchanges on this node since its start. Used by one thread. */
+  private static final class RepairProgress {
+    private long lastRunMillis;
+    private long keysCompared;
+    private long keysRepaired;
+    private final Map<NodeId, Boolean> inSync = new HashMap<>();
+
+    void ended(Ended ended, long nowMillis) {
+      keysCompared += ended.keysCompared();
+      keysRepaired += ended.keysRepaired();
+      if (ended.end() instanceof ExchangeStep.Completed completed) {
+        lastRunMillis = nowMillis;
+        inSync.put(ended.task().peer(), completed.inSync());
+      }
+    }
+
+    RangeRepair report(int range) {
+      boolean all = !inSync.isEmpty() && !inSync.containsValue(false);
+      return new RangeRepair(range, lastRunMillis, keysCompared, keysRepaired, all);
+    }
+  }
+}

@@ -1,0 +1,306 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.support.config.TombstoneSettings;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Frees the space of deleted and expired keys in the ranges whose first owner is this node, by a
+ * {@link CollectionRound} for each. Starts none while a member of the ring cannot be reached, as
+ * any may keep a hint. A range has no second round within the settle time, since a replica that
+ * misses two is dropped and rebuilt. Each node has one.
+ */
+public final class TombstoneCollector extends AbstractBehavior<TombstoneCollector.Command> {
+  public sealed interface Command {}
+
+  private enum Look implements Command {
+    INSTANCE
+  }
+
+  private record Dead(int range, List<DeadKey> keys) implements Command {}
+
+  private record Replied(int range, NodeId from, PeerMessage.Reply reply) implements Command {}
+
+  private record Settled(int range) implements Command {}
+
+  private record Late(int range) implements Command {}
+
+  /** Round under way, with the open questions of its present step. */
+  private static final class Running {
+    private final CollectionRound round;
+    private final int epoch; // under which it was begun
+    private final Set<NodeId> members;
+    private final Set<Long> open = new HashSet<>();
+    private long proposal;
+
+    private Running(CollectionRound round, int epoch, Set<NodeId> members) {
+      this.round = round;
+      this.epoch = epoch;
+      this.members = members;
+    }
+  }
+
+  /** Keys of one round. Each owner looks them up in one go while requests wait. */
+  private static final int MAX_KEYS = 1024;
+
+  /** Rounds at once; bounds memory, as a full round takes some 300 KB. */
+  private static final int MAX_ROUNDS = 64;
+
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration SOONEST = Duration.ofSeconds(1);
+  private static final Duration LATEST = Duration.ofSeconds(60);
+
+  private final SharedContext shared;
+  private final Owners owners;
+  private final LocalReplicas replicas;
+  private final TombstoneSettings settings;
+  private final TimerScheduler<Command> timers;
+  private final Map<Integer, Running> running = new HashMap<>();
+  private final Set<Integer> looking = new HashSet<>();
+  private final Set<Integer> due = new LinkedHashSet<>(); // to be looked at, in this order
+
+  private TombstoneCollector(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      SharedContext shared,
+      LocalReplicas replicas,
+      TombstoneSettings settings) {
+    super(context);
+    context.setLoggerName(TombstoneCollector.class);
+    this.shared = shared;
+    this.owners = shared.owners();
+    this.replicas = replicas;
+    this.settings = settings;
+    this.timers = timers;
+    timers.startTimerWithFixedDelay(Look.INSTANCE, interval(settings.grace()));
+  }
+
+  public static Behavior<Command> create(
+      SharedContext shared, LocalReplicas replicas, TombstoneSettings settings) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new TombstoneCollector(context, timers, shared, replicas, settings)));
+  }
+
+  /** A quarter of the grace time, within bounds: space is freed soon after it. */
+  private static Duration interval(Duration grace) {
+    Duration quarter = grace.dividedBy(4);
+    Duration atMost = quarter.compareTo(LATEST) > 0 ? LATEST : quarter;
+    return atMost.compareTo(SOONEST) < 0 ? SOONEST : atMost;
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessageEquals(Look.INSTANCE, this::onLook)
+        .onMessage(Dead.class, this::onDead)
+        .onMessage(Replied.class, this::onReplied)
+        .onMessage(Settled.class, this::onSettled)
+        .onMessage(Late.class, this::onLate)
+        .onSignal(PreRestart.class, signal -> closeAll())
+        .onSignal(PostStop.class, signal -> closeAll())
+        .build();
+  }
+
+  private Behavior<Command> onLook() {
+    due.addAll(replicas.ranges());
+    lookAtNext();
+    return this;
+  }
+
+  private void lookAtNext() {
+    if (!owners.members().stream().allMatch(owners::isReachable)) {
+      return;
+    }
+    Iterator<Integer> next = due.iterator();
+    while (next.hasNext() && running.size() + looking.size() < MAX_ROUNDS) {
+      int range = next.next();
+      next.remove();
+      look(range);
+    }
+  }
+
+  private void look(int range) {
+    boolean first = owners.of(range).get(0).equals(owners.self());
+    boolean caughtUp = caughtUpReplica(range) != null;
+    // A new owner that misses two collections while it is filled has to begin again.
+    boolean isMoving = !owners.of(range).containsAll(owners.ring().target().get(range));
+    if (first && caughtUp && !isMoving && !running.containsKey(range) && looking.add(range)) {
+      ActorRef<Command> self = getContext().getSelf();
+      replicas.deadKeys(range, MAX_KEYS, keys -> self.tell(new Dead(range, keys)));
+    }
+  }
+
+  private ReplicaSummary caughtUpReplica(int range) {
+    return replicas.of(range).filter(c -> c.recovery() == RecoveryState.CAUGHT_UP).orElse(null);
+  }
+
+  private Behavior<Command> onDead(Dead message) {
+    int range = message.range();
+    looking.remove(range);
+    ReplicaSummary replica = caughtUpReplica(range);
+    if (!message.keys().isEmpty() && replica != null) {
+      int epoch = owners.replicaSet(range).epoch();
+      Set<NodeId> members = Set.copyOf(owners.members());
+      CollectionRound round =
+          new CollectionRound(
+              replica.status().collections() + 1,
+              shared.random()::nextLong,
+              Set.copyOf(owners.of(range)),
+              members,
+              message.keys());
+      running.put(range, new Running(round, epoch, members));
+      follow(range, round.start());
+    }
+    lookAtNext();
+    return this;
+  }
+
+  private void follow(int range, CollectionRound.Step step) {
+    Running one = running.get(range);
+    if (step == CollectionRound.WAIT) {
+      return;
+    }
+    close(one);
+    if (!(step instanceof CollectionRound.End) && hasChanged(range, one)) {
+      ended(range, new CollectionRound.End(0, "owners or members have changed"));
+    } else if (step instanceof CollectionRound.Approve approve) {
+      one.proposal = approve.proposal();
+      ask(
+          range,
+          owners.of(range),
+          id ->
+              new RangeMessage.ApproveCollection(
+                  id, range, approve.number(), approve.proposal(), approve.keys()));
+    } else if (step instanceof CollectionRound.Apply apply) {
+      ask(
+          range,
+          owners.of(range),
+          id ->
+              new RangeMessage.ApplyCollection(
+                  id, range, apply.number(), apply.proposal(), apply.keys()));
+    } else if (step instanceof CollectionRound.AskHints hints) {
+      List<Key> keys = hints.keys().stream().map(DeadKey::key).toList();
+      ask(range, owners.members(), id -> new RangeMessage.HintsAbout(id, range, keys));
+    } else if (step instanceof CollectionRound.End end) {
+      ended(range, end);
+    } else {
+      timers.startSingleTimer(new Settled(range), new Settled(range), settings.settleTime());
+    }
+  }
+
+  /**
+   * Whether owners or members have changed: a new owner has approved nothing, a new member was not
+   * asked for hints.
+   */
+  private boolean hasChanged(int range, Running one) {
+    return owners.replicaSet(range).epoch() != one.epoch || !owners.members().equals(one.members);
+  }
+
+  private void ended(int range, CollectionRound.End end) {
+    running.remove(range);
+    timers.cancel(new Late(range));
+    if (end.why() == null) {
+      getContext().getLog().debug("range {}: {} deleted keys collected", range, end.keys());
+      due.add(range); // there may be more, but others come first
+    } else {
+      getContext().getLog().debug("range {}: no tombstones collected, {}", range, end.why());
+    }
+    lookAtNext();
+  }
+
+  private void ask(
+      int range, Collection<NodeId> nodes, LongFunction<PeerMessage.Question> message) {
+    ActorRef<Command> self = getContext().getSelf();
+    timers.startSingleTimer(new Late(range), new Late(range), PATIENCE);
+    Running one = running.get(range);
+    Map<NodeId, Long> ids = new HashMap<>();
+    for (NodeId node : nodes) {
+      long id = shared.peers().open((from, reply) -> self.tell(new Replied(range, from, reply)));
+      one.open.add(id);
+      ids.put(node, id);
+    }
+    ids.forEach(
+        (node, id) -> shared.peers().ask(node, message.apply(id), (int) PATIENCE.toMillis()));
+  }
+
+  private Behavior<Command> onReplied(Replied message) {
+    Running one = running.get(message.range());
+    if (one == null || !one.open.remove(message.reply().id())) {
+      return this;
+    }
+    shared.peers().close(message.reply().id());
+    follow(message.range(), answered(one, message.from(), message.reply()));
+    return this;
+  }
+
+  private static CollectionRound.Step answered(Running one, NodeId from, PeerMessage.Reply reply) {
+    if (reply instanceof RangeMessage.Approved approved) {
+      return one.round.approved(from, one.proposal, approved.held());
+    }
+    if (reply instanceof RangeMessage.HeldHints hints) {
+      return one.round.hinted(from, hints.held());
+    }
+    if (reply instanceof PeerMessage.Stored) {
+      return one.round.applied(from);
+    }
+    return one.round.failed(
+        from,
+        reply instanceof PeerMessage.Refused refused
+            ? refused.reason() + ", " + refused.detail()
+            : reply.getClass().getSimpleName());
+  }
+
+  private Behavior<Command> onSettled(Settled message) {
+    Running one = running.get(message.range());
+    if (one != null) {
+      follow(message.range(), one.round.settled());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onLate(Late message) {
+    Running one = running.get(message.range());
+    if (one != null) {
+      follow(message.range(), one.round.late());
+    }
+    return this;
+  }
+
+  private void close(Running one) {
+    one.open.forEach(shared.peers()::close);
+    one.open.clear();
+  }
+
+  private Behavior<Command> closeAll() {
+    running.values().forEach(this::close);
+    return this;
+  }
+}

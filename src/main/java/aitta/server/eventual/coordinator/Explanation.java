@@ -1,0 +1,75 @@
+package aitta.server.eventual.coordinator;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Route;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.concurrent.Stages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Reads what each owner and fallback node of a key holds, without merging, to explain the answer of
+ * a read.
+ */
+public final class Explanation {
+  /**
+   * State of the key on one node.
+   *
+   * @param owner false for hints that the node holds for owners
+   * @param siblings null if it did not answer
+   * @param caughtUp whether a strict read may count it
+   */
+  public record ExplainedReplica(NodeId node, boolean owner, Siblings siblings, boolean caughtUp) {}
+
+  private Explanation() {}
+
+  /**
+   * @return completes within {@code timeoutMillis}: the owners in preference order, then nodes with
+   *     hints for them; nodes that did not answer have no siblings
+   */
+  public static CompletableFuture<List<ExplainedReplica>> of(
+      Peers peers, Route route, Key key, int timeoutMillis) {
+    List<CompletableFuture<ExplainedReplica>> answers = new ArrayList<>();
+    for (NodeId owner : route.owners()) {
+      answers.add(
+          route.reachable().contains(owner)
+              ? peers
+                  .request(owner, id -> new PeerMessage.Fetch(id, key, true), timeoutMillis)
+                  .thenApply(reply -> replica(owner, true, reply))
+              : CompletableFuture.completedFuture(replica(owner, true, null)));
+    }
+    // An owner may have hints for the others.
+    Stream.concat(route.owners().stream(), route.fallbacks().stream())
+        .filter(route.reachable()::contains)
+        .forEach(
+            node ->
+                answers.add(
+                    peers
+                        .request(
+                            node,
+                            id -> new PeerMessage.FetchHint(id, key, route.owners(), true),
+                            timeoutMillis)
+                        .thenApply(reply -> replica(node, false, reply))));
+    return Stages.all(answers)
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(one -> one.owner() || !route.isOwner(one.node()) || hasVersions(one))
+                    .toList());
+  }
+
+  private static ExplainedReplica replica(NodeId node, boolean owner, PeerMessage.Reply reply) {
+    return reply instanceof PeerMessage.DataReply data
+        ? new ExplainedReplica(node, owner, data.siblings(), data.caughtUp())
+        : new ExplainedReplica(node, owner, null, true);
+  }
+
+  private static boolean hasVersions(ExplainedReplica replica) {
+    return replica.siblings() != null && !replica.siblings().isEmpty();
+  }
+}

@@ -1,0 +1,79 @@
+package aitta.server.eventual.coordinator;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.HistoryRound;
+import aitta.core.quorum.Request;
+import aitta.core.ring.Route;
+import aitta.core.version.ClientContext;
+import aitta.server.cluster.peer.message.PeerMessage;
+import java.util.List;
+
+/**
+ * Precedes a write whose context is abbreviated: sends what {@link HistoryRound} decides, and then
+ * starts the write with the completed context. It never fails the write. If the owners are slow,
+ * the write starts with the history that has been found by then.
+ */
+final class HistoryCoordinator implements Coordinator {
+  /** At most this fraction of the write's time is spent on the history. */
+  private static final int SHARE_OF_TIME = 4;
+
+  private final CoordinatorContext shared;
+  private final Request.Write write;
+  private final RunningRequest running;
+  private final HistoryRound round;
+  private final long id;
+
+  private HistoryCoordinator(
+      CoordinatorContext shared, Request.Write write, RunningRequest running) {
+    this.shared = shared;
+    this.write = write;
+    this.running = running;
+    Route route = shared.routes().of(write.key());
+    List<NodeId> owners = route.owners().stream().filter(route.reachable()::contains).toList();
+    this.round = new HistoryRound(write.seen(), shared.self(), owners);
+    this.id = running.open(shared);
+  }
+
+  static Coordinator create(
+      CoordinatorContext shared, Request.Write write, RunningRequest running) {
+    long now = shared.clock().nanos();
+    long share = (running.deadlineNanos() - now) / SHARE_OF_TIME;
+    running.wakeAt(now + Math.min(share, shared.fallbackAfter().toNanos()));
+    return new HistoryCoordinator(shared, write, running).follow();
+  }
+
+  @Override
+  public Coordinator onReplied(Replied message) {
+    running.caller().trace().add("history from", message.from());
+    if (message.reply() instanceof PeerMessage.DigestReply reply) {
+      round.replied(message.from(), reply.digest());
+    } else {
+      round.failed(message.from());
+    }
+    return follow();
+  }
+
+  @Override
+  public Coordinator onWake() {
+    return startWrite();
+  }
+
+  private Coordinator follow() {
+    int budget = shared.budgetMillis(running.deadlineNanos());
+    for (NodeId owner : round.asks()) {
+      shared.peers().ask(owner, new PeerMessage.Fetch(id, write.key(), false), budget);
+    }
+    return round.isDone() ? startWrite() : this;
+  }
+
+  private Coordinator startWrite() {
+    close();
+    return RoutedWrite.start(
+        shared, write.superseding(round.context()), ClientContext.NOTHING, running);
+  }
+
+  @Override
+  public void close() {
+    shared.peers().close(id);
+  }
+}

@@ -1,0 +1,43 @@
+package aitta.server.eventual.hint;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.server.eventual.replica.table.RowNames;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** Name of a hint's row: target node and key. Hints of one target are adjacent. */
+record HintId(NodeId target, Key key) {
+  /**
+   * Encodes the row name: one byte for the length of the target's name, the name, the key's row.
+   */
+  byte[] row() {
+    return joined(prefix(target), RowNames.of(key));
+  }
+
+  /** Returns the common prefix of the rows for the keys of a bucket. */
+  static byte[] ofBucket(NodeId target, String bucket) {
+    return joined(prefix(target), (bucket + '\0').getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private static byte[] joined(byte[] prefix, byte[] rest) {
+    byte[] row = Arrays.copyOf(prefix, prefix.length + rest.length);
+    System.arraycopy(rest, 0, row, prefix.length, rest.length);
+    return row;
+  }
+
+  /** Returns the common prefix of a target's rows. */
+  static byte[] prefix(NodeId target) {
+    byte[] name = target.value().getBytes(StandardCharsets.US_ASCII);
+    byte[] prefix = new byte[name.length + 1];
+    prefix[0] = (byte) name.length;
+    System.arraycopy(name, 0, prefix, 1, name.length);
+    return prefix;
+  }
+
+  static HintId ofRow(byte[] row) {
+    int end = 1 + row[0];
+    NodeId target = new NodeId(new String(row, 1, row[0], StandardCharsets.US_ASCII));
+    return new HintId(target, RowNames.keyOf(Arrays.copyOfRange(row, end, row.length)));
+  }
+}

@@ -1,0 +1,229 @@
+package aitta.server.eventual.replica;
+
+import aitta.core.feed.Place;
+import aitta.core.merkle.MerkleTree;
+import aitta.core.model.Key;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.Chunk;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.replica.table.KeyIndex;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Answers requests about a whole range from the replica's Merkle tree and table. Changes no row.
+ * Each answer reads at most a page.
+ *
+ * @param newest newest siblings of a key, written or not
+ */
+public record RangeAnswers(
+    TableId table, RowStore store, KeyIndex keyIndex, Function<Key, Siblings> newest) {
+  private static final byte[] NONE = new byte[0];
+
+  /**
+   * Maximum bytes of siblings in one tombstone collection: every owner reads them at once, and
+   * requests wait meanwhile.
+   */
+  private static final long MAX_DEAD_READ_BYTES = 32L << 20;
+
+  /** Maximum bytes of keys in one tombstone collection, so that it fits into a message. */
+  private static final long MAX_DEAD_KEY_BYTES = Chunk.BYTES / 2;
+
+  /**
+   * @param at place behind all that is in the tree
+   */
+  RangeMessage.Compared compare(
+      RangeMessage.Compare compare, ReplicaStatus status, long keys, Place at) {
+    long[] branches = keyIndex.tree().branches();
+    boolean same = MerkleTree.rootOf(branches) == compare.root();
+    return new RangeMessage.Compared(compare.id(), status, keys, same ? new long[0] : branches, at);
+  }
+
+  /** Answers a request that needs only the tree and the rows. */
+  PeerMessage.Reply answer(RangeMessage.OfRange question) {
+    if (question instanceof RangeMessage.FetchLeaves fetch) {
+      return leaves(fetch);
+    } else if (question instanceof RangeMessage.ListKeys keys) {
+      return listKeys(keys);
+    } else if (question instanceof RangeMessage.FetchSiblings fetch) {
+      return siblings(fetch);
+    }
+    return new PeerMessage.Refused(
+        question.id(), PeerMessage.Reason.NOT_OWNER, "this is no question to a replica");
+  }
+
+  private PeerMessage.Reply leaves(RangeMessage.FetchLeaves fetch) {
+    MerkleTree tree = keyIndex.tree();
+    int branches = tree.leafCount() / MerkleTree.FAN_OUT;
+    if (IntStream.of(fetch.branches()).anyMatch(branch -> branch >= branches)) {
+      return new PeerMessage.Refused(
+          fetch.id(), PeerMessage.Reason.NOT_OWNER, "a tree here has " + branches + " branches");
+    }
+    return new RangeMessage.Leaves(
+        fetch.id(),
+        IntStream.of(fetch.branches())
+            .boxed()
+            .flatMapToLong(branch -> Arrays.stream(tree.leavesOf(branch)))
+            .toArray());
+  }
+
+  private PeerMessage.Reply listKeys(RangeMessage.ListKeys question) {
+    int leaves = keyIndex.tree().leafCount();
+    if (IntStream.of(question.leaves()).anyMatch(leaf -> leaf >= leaves)) {
+      return new PeerMessage.Refused(
+          question.id(), PeerMessage.Reason.NOT_OWNER, "a tree here has " + leaves + " leaves");
+    }
+    Page page = new Page(question.id());
+    int[] wanted = question.leaves();
+    byte[] after = question.after();
+    for (int i = 0; i < wanted.length && !page.more; ) {
+      int first = i;
+      do {
+        i++;
+      } while (i < wanted.length && wanted[i] == wanted[i - 1] + 1);
+      read(wanted[first], after, wanted[i - 1], page);
+      after = NONE;
+    }
+    return new RangeMessage.KeyList(page.id, page.keys, page.more);
+  }
+
+  private static final class Page {
+    private final long id;
+    private final List<RangeMessage.KeyHash> keys = new ArrayList<>();
+    private int read;
+    private boolean more;
+
+    private Page(long id) {
+      this.id = id;
+    }
+
+    private boolean isFull() {
+      return keys.size() == RangeMessage.MAX_KEYS || read >= RangeMessage.MAX_LISTED_BYTES;
+    }
+  }
+
+  /** Reads adjacent leaves with one scan, as a scan costs more than the keys of a leaf. */
+  private void read(int first, byte[] after, int last, Page page) {
+    byte[] from = RowNames.listed(first, after);
+    byte[] start = after.length == 0 ? from : Arrays.copyOf(from, from.length + 1);
+    try (RowScan scan = store.scan(table, start, RowNames.endOfListed(last))) {
+      while (scan.next()) {
+        if (page.isFull()) {
+          page.more = true;
+          return;
+        }
+        byte[] listed = scan.row();
+        byte[] row = RowNames.keyRowOfListed(listed);
+        byte[] value = store.get(table, row);
+        page.read += value == null ? 0 : value.length;
+        page.keys.add(
+            new RangeMessage.KeyHash(
+                RowNames.leafOf(listed), RowNames.keyOf(row), KeyIndex.hash(row, decode(value))));
+      }
+    }
+  }
+
+  private RangeMessage.SiblingsPage siblings(RangeMessage.FetchSiblings fetch) {
+    List<RangeMessage.KeySiblings> page = new ArrayList<>();
+    int bytes = 0;
+    for (Key key : fetch.keys()) {
+      Siblings siblings = stored(RowNames.of(key));
+      bytes += SiblingsFormat.sizeBound(siblings);
+      if (!page.isEmpty() && bytes > RangeMessage.MAX_PAGE_BYTES) {
+        break;
+      }
+      page.add(new RangeMessage.KeySiblings(key, siblings));
+    }
+    return new RangeMessage.SiblingsPage(fetch.id(), page);
+  }
+
+  private Siblings stored(byte[] keyRow) {
+    return decode(store.get(table, keyRow));
+  }
+
+  private static Siblings decode(byte[] value) {
+    return value == null ? Siblings.EMPTY : SiblingsFormat.decode(value);
+  }
+
+  /**
+   * Finds the keys that this replica has in exactly the same state, with nothing newer waiting for
+   * the disk.
+   *
+   * @param deadBefore time since which no version may have been live, by this node's clock
+   */
+  RangeMessage.Approved approve(
+      RangeMessage.ApproveCollection approve, long deadBefore, Predicate<Key> isPending) {
+    List<DeadKey> keys = approve.keys();
+    return new RangeMessage.Approved(
+        approve.id(),
+        IntStream.range(0, keys.size())
+            .filter(i -> !isPending.test(keys.get(i).key()) && isDead(keys.get(i), deadBefore))
+            .toArray());
+  }
+
+  private boolean isDead(DeadKey dead, long before) {
+    Siblings held = stored(RowNames.of(dead.key()));
+    long from = KeyIndex.deadFrom(held);
+    return from != KeyIndex.NEVER && from <= before && held.digest().equals(dead.digest());
+  }
+
+  /**
+   * Finds the keys to delete: those without newer versions than the collection names. Some may
+   * never have been here.
+   *
+   * @return null if a key is older here than the collection says: then this replica missed writes
+   */
+  List<DeadKey> toCollect(RangeMessage.ApplyCollection apply) {
+    List<DeadKey> gone = new ArrayList<>();
+    for (DeadKey dead : apply.keys()) {
+      Siblings held = newest.apply(dead.key());
+      if (!held.isEmpty() && !held.digest().includes(dead.digest())) {
+        return null;
+      }
+      if (held.isEmpty() || held.digest().equals(dead.digest())) {
+        gone.add(dead);
+      }
+    }
+    return gone;
+  }
+
+  /**
+   * Lists keys that have been dead since {@code before} or longer, longest first: at least one, and
+   * no more than fit into a message and can be read at once.
+   */
+  public List<DeadKey> deadKeys(long before, int max) {
+    if (before < 0) {
+      return List.of();
+    }
+    List<DeadKey> dead = new ArrayList<>();
+    long readBytes = 0;
+    long keyBytes = 0;
+    try (RowScan scan = store.scan(table, RowNames.deadKeys(), RowNames.dead(before, NONE))) {
+      while (dead.size() < max
+          && readBytes < MAX_DEAD_READ_BYTES
+          && keyBytes < MAX_DEAD_KEY_BYTES
+          && scan.next()) {
+        byte[] row = RowNames.keyRowOfDead(scan.row());
+        byte[] value = store.get(table, row);
+        Siblings held = decode(value);
+        dead.add(new DeadKey(RowNames.keyOf(row), held.digest()));
+        int bytes = value == null ? 0 : value.length;
+        readBytes += bytes;
+        keyBytes += row.length + bytes - held.valueBytes(); // a digest is shorter than its siblings
+      }
+    }
+    return dead;
+  }
+}

@@ -1,0 +1,90 @@
+package aitta.server.eventual.replica;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.merkle.MerkleTree;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.StorageException;
+import aitta.server.persistence.state.table.TableId;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads the readable keys of a damaged table, leaf by leaf and key by key, so that only damaged
+ * rows are lost. Waits for the disk.
+ */
+final class TableSalvage {
+  private static final int BATCH_KEYS = 64;
+  private static final int BATCH_BYTES = 4 << 20;
+
+  private final TableId table;
+  private final RowStore store;
+  private final int leaves;
+  private int leaf;
+  private byte[] resumeAt; // row of the leaf's list; null for its first
+  private long bytes; // of the present batch
+  private long saved;
+  private long unreadable;
+
+  TableSalvage(TableId table, RowStore store, int ranges) {
+    this.table = table;
+    this.store = store;
+    this.leaves = MerkleTree.leavesFor(ranges);
+  }
+
+  boolean isOver() {
+    return leaf >= leaves;
+  }
+
+  /** Reads the next keys. A batch may end within a leaf. */
+  List<KeySiblings> next() {
+    List<KeySiblings> found = new ArrayList<>();
+    bytes = 0;
+    while (!isFull(found) && !isOver()) {
+      readLeaf(found);
+    }
+    saved += found.size();
+    return found;
+  }
+
+  private boolean isFull(List<KeySiblings> found) {
+    return found.size() >= BATCH_KEYS || bytes >= BATCH_BYTES;
+  }
+
+  private void readLeaf(List<KeySiblings> found) {
+    byte[] from = resumeAt == null ? RowNames.listed(leaf, new byte[0]) : resumeAt;
+    resumeAt = null;
+    try (RowScan scan = store.scan(table, from, RowNames.endOfListed(leaf))) {
+      while (scan.next()) {
+        if (isFull(found)) {
+          resumeAt = scan.row();
+          return;
+        }
+        read(RowNames.keyRowOfListed(scan.row()), found);
+      }
+    } catch (StorageException | MalformedException e) {
+      unreadable++; // the rest of the leaf's list
+    }
+    leaf++;
+  }
+
+  private void read(byte[] row, List<KeySiblings> found) {
+    try {
+      byte[] value = store.get(table, row);
+      if (value != null) {
+        bytes += value.length;
+        found.add(new KeySiblings(RowNames.keyOf(row), SiblingsFormat.decode(value)));
+      }
+    } catch (StorageException | MalformedException e) {
+      unreadable++;
+    }
+  }
+
+  @Override
+  public String toString() {
+    return saved + " keys of " + table + " were readable, " + unreadable + " places were not";
+  }
+}

@@ -1,0 +1,105 @@
+package aitta.server.eventual.replica.table;
+
+import aitta.core.model.BoundedMap;
+import aitta.core.version.HybridTime;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Counts the keys and value bytes of each bucket. Keys with a time to live are counted in one row
+ * per rounded expiry time. Readers skip the rows whose time has passed, so an expired key stops
+ * counting before it is collected. Used by one thread.
+ */
+final class BucketSizes {
+  /** Rows in memory for all replicas of a node; some 5 MB. */
+  private static final int MAX_CACHED = 1 << 15;
+
+  /** An expiry is rounded by at most 1/32 of its time to live. */
+  private static final int PRECISION = 32;
+
+  private final TableId table;
+  private final RowStore store;
+  private final Map<String, RangeStatistics> sizes; // as in the last event
+
+  /**
+   * @param ranges Q
+   */
+  BucketSizes(TableId table, RowStore store, int ranges) {
+    this.table = table;
+    this.store = store;
+    this.sizes = BoundedMap.ofLastUsed(Math.max(1, MAX_CACHED / ranges));
+  }
+
+  /** Adds the changes that belong to a batch. The batch before it must be in the store. */
+  void addRows(ReplicaState.Batch batch, List<RowChange> rows) {
+    Map<String, RangeStatistics> growth = new HashMap<>();
+    batch
+        .after()
+        .forEach(
+            (key, after) -> {
+              // The earlier siblings of a collected key no longer hold their values.
+              long bytes = after.valueBytes() - batch.growth().get(key).bytes();
+              count(key.bucket(), batch.before().get(key), new RangeStatistics(-1, -bytes), growth);
+              count(key.bucket(), after, new RangeStatistics(1, after.valueBytes()), growth);
+            });
+    growth.forEach((name, change) -> addSize(name, change, rows));
+  }
+
+  /** Adds a change to the row of the value that expires last. Tombstones are not counted. */
+  private static void count(
+      String bucket,
+      Siblings siblings,
+      RangeStatistics change,
+      Map<String, RangeStatistics> growth) {
+    Version last = null;
+    for (Version version : siblings.versions()) {
+      if (!version.deleted() && (last == null || isLater(version, last))) {
+        last = version;
+      }
+    }
+    if (last != null) {
+      long expiry = rounded(last.expiresAtMillis(), last.timestamp());
+      growth.merge(RowNames.sizeUntil(bucket, expiry), change, RangeStatistics::plus);
+    }
+  }
+
+  private static boolean isLater(Version version, Version other) {
+    return other.expiresAtMillis() != 0
+        && (version.expiresAtMillis() == 0 || version.expiresAtMillis() > other.expiresAtMillis());
+  }
+
+  /**
+   * Rounds the expiry of an object, so that few rows are enough for all objects.
+   *
+   * @param end 0 for never
+   * @param timestamp of the write that has set it
+   */
+  private static long rounded(long end, long timestamp) {
+    long left = Math.max(1, end - HybridTime.millis(timestamp));
+    long step = Math.max(1, Long.highestOneBit(left) / PRECISION);
+    return end == 0 ? 0 : Math.max(1, (end + step / 2) / step * step);
+  }
+
+  private void addSize(String name, RangeStatistics change, List<RowChange> rows) {
+    if (change.equals(RangeStatistics.NONE)) {
+      return; // as for most overwrites
+    }
+    byte[] row = RowNames.size(name);
+    RangeStatistics before = sizes.get(name);
+    if (before == null) {
+      byte[] stored = store.get(table, row);
+      before = stored == null ? RangeStatistics.NONE : RangeStatistics.decode(stored);
+    }
+    RangeStatistics sum = before.plus(change);
+    RangeStatistics after = new RangeStatistics(Math.max(0, sum.keys()), Math.max(0, sum.bytes()));
+    sizes.put(name, after);
+    rows.add(new RowChange(row, after.equals(RangeStatistics.NONE) ? null : after.encode()));
+  }
+}

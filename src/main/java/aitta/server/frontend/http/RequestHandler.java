@@ -1,0 +1,272 @@
+package aitta.server.frontend.http;
+
+import aitta.api.Problem;
+import aitta.api.ProblemType;
+import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.cluster.settings.BucketNotEmptyException;
+import aitta.server.cluster.settings.TooManySettingsException;
+import aitta.server.frontend.backend.RequestKind;
+import aitta.server.frontend.backend.Telemetry;
+import aitta.server.frontend.connection.ClientConnection;
+import aitta.server.frontend.connection.RequestTurns;
+import aitta.server.frontend.connection.WaitingLine;
+import aitta.server.frontend.http.message.AccessGuard;
+import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.message.BodyReader;
+import aitta.server.frontend.http.message.EdgeSettings;
+import aitta.server.frontend.http.message.EventStreams;
+import aitta.server.frontend.http.message.InFlightRequests;
+import aitta.server.frontend.http.message.LargeAnswers;
+import aitta.server.frontend.http.message.Problems;
+import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.message.UnparsedRequest;
+import aitta.server.support.concurrent.Stages;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.Connection;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Entry point of every request: always answers, whatever goes wrong on the way. */
+final class RequestHandler implements RequestTurns.Heads {
+  private static final HttpHeader CLOSE = Connection.create("close");
+  private static final String API = "/v1/";
+
+  /** Time between its last byte and its turn that a request's timeout does not feel. */
+  private static final Duration SHORT = Duration.ofMillis(100);
+
+  /** Bytes that a head may have beside the longest URI and the longest context. */
+  private static final int OTHER_HEADERS = 48 << 10;
+
+  private static final Refusal OVERLOADED =
+      InFlightRequests.overloaded("this node is asked for more than it can do");
+
+  private final HttpResponse tooMany = Problems.answer(OVERLOADED);
+  private final UnparsedRequest.Prepared turnedAway = UnparsedRequest.Prepared.of(OVERLOADED);
+  private final UnparsedRequest.Prepared retry = UnparsedRequest.Prepared.of(EventStreams.retry());
+  private final Router router;
+  private final AccessGuard guard;
+  private final BodyReader bodies;
+  private final LargeAnswers large;
+  private final Telemetry telemetry;
+  private final SlowRequests slow;
+  private final WaitingLine line;
+  private final Duration defaultTimeout;
+  private final int maxHeadBytes;
+  private final Map<CompletableFuture<HttpResponse>, ApiCall> open = new ConcurrentHashMap<>();
+  private volatile boolean closing;
+
+  RequestHandler(
+      Router router,
+      AccessGuard guard,
+      BodyReader bodies,
+      LargeAnswers large,
+      Telemetry telemetry,
+      WaitingLine line,
+      EdgeSettings settings) {
+    this.router = router;
+    this.guard = guard;
+    this.bodies = bodies;
+    this.large = large;
+    this.telemetry = telemetry;
+    this.line = line;
+    this.defaultTimeout = settings.defaultTimeout();
+    this.maxHeadBytes = settings.maxUriLength() + settings.maxContextLength() + OTHER_HEADERS;
+    this.slow = new SlowRequests(telemetry.slowRequest());
+  }
+
+  /** Answers a request when its turn has come. Never throws, and the stage never fails. */
+  CompletionStage<HttpResponse> answer(HttpRequest request, ClientConnection client) {
+    WaitingLine.Turn turn = client.begun();
+    long begunNanos = System.nanoTime();
+    ApiCall call = new ApiCall(request, client);
+    CompletionStage<HttpResponse> answer =
+        turn != null || call.target().path().startsWith(API) ? inTurn(call, turn) : route(call);
+    if (!request.entity().isStrict()) {
+      answer =
+          answer.thenCompose(
+              made -> {
+                call.rests(); // the rest of its body may never come
+                return bodies.settle(call, made);
+              });
+    }
+    CompletableFuture<HttpResponse> made = answer.toCompletableFuture();
+    open.put(made, call);
+    return made.thenApply(
+        response -> {
+          open.remove(made);
+          client.answered();
+          call.rests();
+          return leave(call, response, begunNanos);
+        });
+  }
+
+  /**
+   * Health and metrics have to answer even where everything else waits.
+   *
+   * @param come turn for which it has waited already; null for none
+   */
+  private CompletionStage<HttpResponse> inTurn(ApiCall call, WaitingLine.Turn come) {
+    WaitingLine.Turn turn = come == null ? line.enter() : come;
+    if (turn.isDone()) {
+      return run(call, turn);
+    }
+    turn.refuseAfter(call.patience(defaultTimeout));
+    return turn.thenCompose(mayRun -> run(call, turn));
+  }
+
+  private CompletionStage<HttpResponse> run(ApiCall call, WaitingLine.Turn turn) {
+    Duration age = Duration.ofNanos(turn.ageNanos());
+    Duration waited = age.compareTo(SHORT) < 0 ? Duration.ZERO : age;
+    if (!turn.join() || waited.compareTo(call.patience(defaultTimeout)) > 0) {
+      turn.leave();
+      return CompletableFuture.completedFuture(tooMany);
+    }
+    call.runs(waited, turn::leave);
+    return route(call);
+  }
+
+  @Override
+  public Duration patience(String head) {
+    Duration patience = new UnparsedRequest(head).patience(defaultTimeout);
+    return patience.compareTo(SHORT) < 0 ? SHORT : patience;
+  }
+
+  @Override
+  public ByteString refusal(String head, Duration waited) {
+    telemetry.answered(RequestKind.OTHER, turnedAway.status(), waited.toNanos());
+    UnparsedRequest request = new UnparsedRequest(head);
+    return request.answer(request.isEventStream() ? retry : turnedAway);
+  }
+
+  private CompletionStage<HttpResponse> route(ApiCall call) {
+    try {
+      checkHead(call);
+      return router.answer(call).exceptionally(failure -> refused(call, failure));
+    } catch (Refusal refusal) {
+      return CompletableFuture.completedFuture(Problems.answer(refusal));
+    } catch (RuntimeException defect) {
+      return CompletableFuture.completedFuture(refused(call, defect));
+    }
+  }
+
+  /** The parser limits each header alone, and a head stays in memory as long as its request. */
+  private void checkHead(ApiCall call) throws Refusal {
+    if (call.headBytes() > maxHeadBytes) {
+      String detail = "URI and headers are longer than the limit of " + maxHeadBytes + " bytes";
+      throw new Refusal(ProblemType.HEADERS_TOO_LARGE, detail);
+    }
+  }
+
+  private HttpResponse leave(ApiCall call, HttpResponse made, long begunNanos) {
+    HttpResponse counted = large.counted(call, made);
+    int status = counted.status().intValue(); // logs and metrics show the real outcome
+    HttpResponse answer =
+        EventStreams.retryIfTemporary(call, counted).addHeader(call.id().header());
+    HttpHeader trace = call.id().traceHeader();
+    answer = trace == null ? answer : answer.addHeader(trace);
+    guard.answered(call, status);
+    long nanos = System.nanoTime() - begunNanos;
+    telemetry.answered(call.kind(), status, nanos);
+    slow.answered(call, status, nanos);
+    return closing ? answer.addHeader(CLOSE) : answer;
+  }
+
+  private static HttpResponse refused(ApiCall call, Throwable failure) {
+    Throwable cause = Stages.cause(failure);
+    if (cause instanceof TooManySettingsException) {
+      return Problems.answer(Refusal.invalid(cause.getMessage()));
+    }
+    if (cause instanceof BucketNotEmptyException) {
+      return Problems.answer(ProblemType.BUCKET_NOT_EMPTY, cause.getMessage());
+    }
+    Refusal refusal =
+        cause instanceof Refusal known
+            ? known
+            : Problems.internal(
+                call.id() + " " + call.method() + " " + call.target().path(), cause);
+    return Problems.answer(refusal);
+  }
+
+  /** Lets every answer from now on end its connection. */
+  void close() {
+    closing = true;
+  }
+
+  /** Answers all open requests with 503. Nobody knows whether their changes are done. */
+  void giveUp() {
+    Refusal ofRead = Problems.notReady("this node is stopping");
+    Refusal ofChange =
+        new Refusal(
+            Problem.quorumNotMet(1, 0, "this node is stopping; the change may still take effect"));
+    open.forEach(
+        (answer, call) -> answer.complete(Problems.answer(call.isRead() ? ofRead : ofChange)));
+  }
+
+  /** Number of unanswered requests. */
+  int open() {
+    return open.size();
+  }
+
+  /**
+   * Logs slow requests with their traces, a few lines a second at most, so that the log never adds
+   * to an overload.
+   */
+  private static final class SlowRequests {
+    private static final Logger LOG = LoggerFactory.getLogger("aitta.slow-request");
+    private static final int A_SECOND = 10;
+    private static final int LONGEST_PATH = 256;
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    private final long fromNanos;
+    private final AtomicLong second = new AtomicLong(System.nanoTime());
+    private final AtomicInteger logged = new AtomicInteger();
+    private final AtomicInteger leftOut = new AtomicInteger();
+
+    SlowRequests(Duration from) {
+      fromNanos = from.toNanos();
+    }
+
+    void answered(ApiCall call, int status, long nanos) {
+      if (nanos < fromNanos) {
+        return;
+      }
+      long begun = second.get();
+      long now = System.nanoTime();
+      if (now - begun >= SECOND && second.compareAndSet(begun, now)) {
+        logged.set(0);
+      }
+      if (logged.incrementAndGet() > A_SECOND) {
+        leftOut.incrementAndGet();
+        return;
+      }
+      int more = leftOut.getAndSet(0);
+      if (more > 0) {
+        LOG.warn("{} more slow requests were not logged", more);
+      }
+      RequestTrace trace = call.trace();
+      LOG.warn(
+          "request {} {} {} was answered {} after {} ms: {}",
+          call.id(),
+          call.method(),
+          bounded(call.target().path()),
+          status,
+          TimeUnit.NANOSECONDS.toMillis(nanos),
+          trace);
+    }
+
+    private static String bounded(String path) {
+      return path.length() <= LONGEST_PATH ? path : path.substring(0, LONGEST_PATH) + "...";
+    }
+  }
+}

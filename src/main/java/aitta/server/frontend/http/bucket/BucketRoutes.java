@@ -1,0 +1,132 @@
+package aitta.server.frontend.http.bucket;
+
+import aitta.api.BucketProperty;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.cluster.settings.BucketUpdate;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.http.message.AnswerBuilder;
+import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.message.BackendCall;
+import aitta.server.frontend.http.message.BodyReader;
+import aitta.server.frontend.http.message.EdgeSettings;
+import aitta.server.frontend.http.message.JsonBodies;
+import aitta.server.frontend.http.message.Refusal;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/buckets/{bucket}}: the properties of a bucket. */
+public record BucketRoutes(
+    Backend backend, EdgeSettings settings, BodyReader bodies, BackendCall backendCall) {
+  /** Longest accepted body, in bytes: some hundred times what is needed. */
+  private static final int MAX_BODY = 64 * 1024;
+
+  /** Time limit for a change to become durable in the cluster. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** Reads or changes the properties. */
+  public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
+    String bucket = call.bucket();
+    call.query(List.of());
+    if (call.isRead()) {
+      return CompletableFuture.completedFuture(shown(backend.properties(bucket)));
+    }
+    if (call.method().equals("DELETE")) {
+      return change(call, bucket, BucketUpdate.RESET, properties -> AnswerBuilder.empty(204));
+    }
+    JsonBodies.checkType(call);
+    return bodies.with(
+        call,
+        MAX_BODY,
+        bytes -> {
+          BucketUpdate wanted = BucketJson.parse(JsonBodies.object(bytes), settings.replicas());
+          BucketProperty fixed = wanted.fixedIn(bucket);
+          if (fixed != null) {
+            throw Refusal.invalid(
+                "'"
+                    + fixed.label()
+                    + "' of "
+                    + bucket
+                    + " cannot be changed: it is a database of Redis clients");
+          }
+          return change(call, bucket, wanted, BucketRoutes::shown);
+        });
+  }
+
+  private CompletionStage<HttpResponse> change(
+      ApiCall call,
+      String bucket,
+      BucketUpdate change,
+      Function<BucketProperties, HttpResponse> answer)
+      throws Refusal {
+    call.checkWaiting();
+    return backendCall.run(
+        TIMEOUT,
+        () -> backend.changeProperties(bucket, change),
+        reply -> AnswerBuilder.of(reply, answer));
+  }
+
+  private static HttpResponse shown(BucketProperties properties) {
+    return AnswerBuilder.ok(properties.json());
+  }
+
+  /** Reads changes of bucket properties from JSON. */
+  private static final class BucketJson {
+    private BucketJson() {}
+
+    /**
+     * Reads a change of properties.
+     *
+     * @param json an object with any subset of the properties
+     * @param replicas N
+     */
+    static BucketUpdate parse(JsonNode json, int replicas) throws Refusal {
+      BucketUpdate update = new BucketUpdate(Map.of());
+      for (Map.Entry<String, JsonNode> one : json.properties()) {
+        Optional<BucketProperty> property = BucketProperty.find(one.getKey());
+        if (property.isEmpty()) {
+          throw Refusal.invalid(
+              "property '" + one.getKey() + "' is unknown; known are " + BucketProperty.labels());
+        }
+        update = update.with(property.get(), value(property.get(), one.getValue(), replicas));
+      }
+      return update;
+    }
+
+    private static Object value(BucketProperty property, JsonNode json, int replicas)
+        throws Refusal {
+      Object value = scalar(json);
+      Optional<?> parsed =
+          property.takes(value) && value != null
+              ? property.parse(value.toString(), replicas)
+              : Optional.empty();
+      if (parsed.isEmpty() && !(value == null && property.takes(null))) {
+        throw Refusal.invalid(
+            "property '"
+                + property.label()
+                + "' is "
+                + Refusal.shown(json.toString())
+                + "; it must be "
+                + property.right(replicas));
+      }
+      return parsed.orElse(null);
+    }
+
+    /** Returns the Java value of a scalar; of all else the JSON itself, which no property takes. */
+    private static Object scalar(JsonNode json) {
+      if (json.isTextual()) {
+        return json.textValue();
+      }
+      if (json.isInt()) {
+        return json.intValue();
+      }
+      return json.isBoolean() ? (Object) json.booleanValue() : json.isNull() ? null : json;
+    }
+  }
+}

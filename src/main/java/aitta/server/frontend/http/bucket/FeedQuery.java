@@ -1,0 +1,120 @@
+package aitta.server.frontend.http.bucket;
+
+import aitta.api.ProblemType;
+import aitta.core.feed.FeedCursors;
+import aitta.core.feed.FeedCursors.FeedCursor;
+import aitta.core.feed.FeedCursors.InvalidCursorException;
+import aitta.core.feed.FeedCursors.OtherClusterException;
+import aitta.core.feed.FeedPart;
+import aitta.core.feed.Place;
+import aitta.core.model.Key;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.http.message.Query;
+import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.feed.FeedRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads what a client wants to follow.
+ *
+ * @param ranges number of ranges of the ring
+ * @param timeout for the first answers of the owners
+ */
+record FeedQuery(
+    String bucket, BucketProperties properties, int ranges, FeedCursors cursors, Duration timeout) {
+  static final List<String> PARAMETERS = List.of("prefix", "since", "values", "wait", "part");
+
+  private static final Duration LONGEST_WAIT = Duration.ofHours(1);
+  private static final Pattern PART = Pattern.compile("([1-9][0-9]{0,4})/([1-9][0-9]{0,4})");
+  private static final String NOW = "now";
+  private static final String ALL = "0";
+
+  /**
+   * Reads the parameters.
+   *
+   * @param lastEventId header of a browser that goes on; null if there is none
+   */
+  FeedRequest read(Query query, String lastEventId) throws Refusal {
+    String prefix = query.text("prefix") == null ? "" : query.text("prefix");
+    if (prefix.length() > Key.MAX_NAME_BYTES) {
+      throw Refusal.invalid("parameter 'prefix' is longer than a key can be, 1024 bytes");
+    }
+    List<Integer> all = properties.spread().rangesOf(bucket, ranges);
+    FeedPart part = part(query.text("part"), all.size());
+    List<Integer> mine = part.among(all);
+    boolean goesOn = lastEventId != null && !lastEventId.isEmpty();
+    return new FeedRequest(
+        bucket,
+        properties.strong(),
+        prefix.getBytes(StandardCharsets.ISO_8859_1),
+        part,
+        mine,
+        goesOn
+            ? places("header Last-Event-ID", lastEventId, part, mine.size())
+            : since(query.text("since"), part, mine.size()),
+        query.flag("values", false),
+        query.duration("wait", Duration.ZERO, LONGEST_WAIT, Duration.ZERO),
+        timeout);
+  }
+
+  private static FeedPart part(String text, int usable) throws Refusal {
+    int least = FeedPart.leastFor(usable);
+    Matcher form = PART.matcher(text == null ? FeedPart.WHOLE.toString() : text);
+    int number = form.matches() ? Integer.parseInt(form.group(1)) : 0;
+    int of = form.matches() ? Integer.parseInt(form.group(2)) : 0;
+    if (number > 0 && number <= of && of >= least && of <= usable) {
+      return new FeedPart(number, of);
+    }
+    String right =
+        usable == 1
+            ? "all keys of this bucket lie together, so that it has only part=1/1"
+            : String.format(
+                "this bucket can be followed in %d to %d parts, such as part=1/%d",
+                least, usable, Math.max(2, least));
+    throw Refusal.invalid(
+        text == null
+            ? "parameter 'part' is missing: " + right
+            : "parameter 'part' can't be right: " + right);
+  }
+
+  private List<Place> since(String text, FeedPart part, int count) throws Refusal {
+    if (text == null || text.equals(NOW)) {
+      return Collections.nCopies(count, Place.NOW);
+    }
+    return text.equals(ALL)
+        ? Collections.nCopies(count, Place.BEGINNING)
+        : places("parameter 'since'", text, part, count);
+  }
+
+  private List<Place> places(String what, String text, FeedPart part, int count) throws Refusal {
+    FeedCursor cursor;
+    try {
+      cursor = cursors.decode(bucket, text);
+    } catch (OtherClusterException e) {
+      throw expired(
+          "the cursor is from another cluster, such as the one that this was restored from");
+    } catch (InvalidCursorException e) {
+      throw Refusal.invalid(
+          what + " " + e.getMessage() + "; give a cursor of this feed, 'now', or '0' for all");
+    }
+    if (!cursor.part().equals(part)) {
+      throw Refusal.invalid(what + " is of another part; give it with part=" + cursor.part());
+    }
+    if (cursor.strong() != properties.strong() || cursor.places().size() != count) {
+      throw expired("the bucket has another consistency since");
+    }
+    return cursor.places();
+  }
+
+  /** Refuses a cursor with which something would be missed. */
+  static Refusal expired(String why) {
+    return new Refusal(
+        ProblemType.CURSOR_EXPIRED,
+        why + "; start over with since=0, and drop the keys that this does not return");
+  }
+}

@@ -1,0 +1,103 @@
+package aitta.server.frontend.http.cluster;
+
+import aitta.api.MetricsReport;
+import aitta.api.ProblemType;
+import aitta.core.model.Key;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.backend.NodeReply;
+import aitta.server.frontend.http.message.AnswerBuilder;
+import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.message.BackendCall;
+import aitta.server.frontend.http.message.PercentText;
+import aitta.server.frontend.http.message.Problems;
+import aitta.server.frontend.http.message.Query;
+import aitta.server.frontend.http.message.Refusal;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code /v1/cluster}, {@code /v1/cluster/ring}, {@code /v1/cluster/locate}, {@code
+ * /v1/cluster/metrics}, {@code /v1/cluster/repair}: reports about the cluster, and repair on
+ * demand.
+ */
+public record ClusterRoutes(Backend backend, BackendCall backendCall) {
+  private static final List<String> OF_REPAIR = List.of("range", "accept-loss", "dry-run");
+  private static final List<String> OF_METRICS = List.of("node", "last");
+  private static final List<String> OF_LOCATE = List.of("bucket", "key");
+  private static final int ALL_RANGES = -1;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  public CompletionStage<HttpResponse> cluster(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return report(backend::cluster);
+  }
+
+  public CompletionStage<HttpResponse> ring(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return report(backend::ring);
+  }
+
+  public CompletionStage<HttpResponse> locate(ApiCall call) throws Refusal {
+    Query query = call.query(OF_LOCATE);
+    String bucket = query.required("bucket");
+    Key key = PercentText.key(bucket, PercentText.bytes(query.required("key")));
+    return report(() -> backend.locate(key));
+  }
+
+  public CompletionStage<HttpResponse> metrics(ApiCall call) throws Refusal {
+    Query query = call.query(OF_METRICS);
+    int last = query.number("last", 1, MetricsReport.MOST, MetricsReport.MOST);
+    String node = query.text("node");
+    return backendCall.run(
+        TIMEOUT,
+        () -> backend.metrics(node, last),
+        reply -> AnswerBuilder.of(reply, report -> shown(node, report)));
+  }
+
+  private static HttpResponse shown(String node, MetricsReport report) {
+    return report == null
+        ? Problems.answer(ProblemType.NOT_FOUND, "there is no node '" + node + "'")
+        : AnswerBuilder.ok(report);
+  }
+
+  public CompletionStage<HttpResponse> repair(ApiCall call) throws Refusal {
+    if (call.isRead()) {
+      call.query(List.of());
+      return report(backend::repairs);
+    }
+    Query query = call.query(OF_REPAIR);
+    int range = query.number("range", 0, backend.ranges() - 1, ALL_RANGES);
+    boolean acceptLoss = query.flag("accept-loss", false);
+    if (query.flag("dry-run", false)) {
+      if (!acceptLoss) {
+        throw Refusal.invalid("parameter 'dry-run' goes with accept-loss=true alone");
+      }
+      return report(() -> backend.lostRanges(range));
+    }
+    if (acceptLoss) {
+      return report(202, () -> backend.acceptLoss(range));
+    }
+    return backendCall.run(
+        TIMEOUT,
+        () -> backend.repair(range),
+        reply -> AnswerBuilder.of(reply, begun -> AnswerBuilder.empty(202)));
+  }
+
+  private <T> CompletionStage<HttpResponse> report(
+      Supplier<CompletionStage<NodeReply<T>>> question) {
+    return report(200, question);
+  }
+
+  private <T> CompletionStage<HttpResponse> report(
+      int status, Supplier<CompletionStage<NodeReply<T>>> question) {
+    return backendCall.run(
+        TIMEOUT,
+        question,
+        reply ->
+            AnswerBuilder.of(
+                reply, report -> AnswerBuilder.json(status, AnswerBuilder.headers(), report)));
+  }
+}

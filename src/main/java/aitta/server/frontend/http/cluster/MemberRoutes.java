@@ -1,0 +1,70 @@
+package aitta.server.frontend.http.cluster;
+
+import aitta.api.ProblemType;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.backend.MemberOutcome;
+import aitta.server.frontend.backend.NodeReply;
+import aitta.server.frontend.http.message.AnswerBuilder;
+import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.message.BackendCall;
+import aitta.server.frontend.http.message.PercentText;
+import aitta.server.frontend.http.message.Problems;
+import aitta.server.frontend.http.message.Query;
+import aitta.server.frontend.http.message.Refusal;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code /v1/cluster/nodes/{id}/leave} and {@code /v1/cluster/nodes/{id}/remove}: membership
+ * changes.
+ */
+public record MemberRoutes(Backend backend, BackendCall backendCall) {
+  private static final List<String> PARAMETERS = List.of("force", "dry-run");
+
+  /**
+   * Time limit. The other nodes are told before the answer; an unreachable one is waited for
+   * briefly.
+   */
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+  /** Makes a node hand off its data and stop. */
+  public CompletionStage<HttpResponse> leave(ApiCall call) throws Refusal {
+    return change(call, backend::leave);
+  }
+
+  /** Removes a dead node. */
+  public CompletionStage<HttpResponse> remove(ApiCall call) throws Refusal {
+    return change(call, backend::remove);
+  }
+
+  private interface Change {
+    CompletionStage<NodeReply<MemberOutcome>> begin(String node, boolean force, boolean dryRun);
+  }
+
+  private CompletionStage<HttpResponse> change(ApiCall call, Change change) throws Refusal {
+    Query query = call.query(PARAMETERS);
+    boolean force = query.flag("force", false);
+    boolean dryRun = query.flag("dry-run", false);
+    String id = new String(PercentText.decodePath(call.lastName()), StandardCharsets.UTF_8);
+    return backendCall.run(
+        TIMEOUT,
+        () -> change.begin(id, force, dryRun),
+        reply -> AnswerBuilder.of(reply, MemberRoutes::answer));
+  }
+
+  private static HttpResponse answer(MemberOutcome outcome) {
+    if (outcome instanceof MemberOutcome.Planned planned) {
+      return AnswerBuilder.ok(planned.plan());
+    } else if (outcome instanceof MemberOutcome.Unknown unknown) {
+      return Problems.answer(ProblemType.NOT_FOUND, unknown.detail());
+    } else if (outcome instanceof MemberOutcome.Conflict conflict) {
+      return Problems.answer(ProblemType.MEMBERSHIP_CONFLICT, conflict.detail());
+    }
+    List<HttpHeader> headers = AnswerBuilder.headersWith("Location", "/v1/cluster");
+    return AnswerBuilder.empty(202, headers);
+  }
+}

@@ -1,0 +1,78 @@
+package aitta.server.frontend.http.cluster;
+
+import aitta.server.cluster.settings.RuntimeSetting;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.http.message.AnswerBuilder;
+import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.message.BackendCall;
+import aitta.server.frontend.http.message.BodyReader;
+import aitta.server.frontend.http.message.JsonBodies;
+import aitta.server.frontend.http.message.Refusal;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/cluster/settings}: runtime settings. */
+public record SettingsRoutes(Backend backend, BodyReader bodies, BackendCall backendCall) {
+  private static final int MAX_BODY = 16 * 1024;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
+    call.query(List.of());
+    if (call.isRead()) {
+      return CompletableFuture.completedFuture(shown(backend.administration().settings()));
+    }
+    JsonBodies.checkType(call);
+    return bodies.with(
+        call,
+        MAX_BODY,
+        bytes -> {
+          Map<String, String> changes = changes(JsonBodies.object(bytes));
+          return backendCall.run(
+              TIMEOUT,
+              () -> backend.administration().changeSettings(changes),
+              SettingsRoutes::shown);
+        });
+  }
+
+  private static HttpResponse shown(Map<String, String> values) {
+    Map<String, Object> document = new TreeMap<>();
+    values.forEach(
+        (key, value) ->
+            document.put(
+                key, RuntimeSetting.isNumber(key) ? (Object) Integer.valueOf(value) : value));
+    return AnswerBuilder.ok(document);
+  }
+
+  /**
+   * Reads changes. JSON null becomes an empty text, which returns a setting to each node's own
+   * configuration.
+   */
+  private static Map<String, String> changes(JsonNode body) throws Refusal {
+    Map<String, String> changes = new LinkedHashMap<>();
+    for (Map.Entry<String, JsonNode> field : body.properties()) {
+      String key = field.getKey();
+      JsonNode value = field.getValue();
+      if (!RuntimeSetting.isKnown(key)) {
+        throw Refusal.invalid(
+            "setting '"
+                + Refusal.shown(key)
+                + "' is unknown; known are "
+                + String.join(", ", RuntimeSetting.keys()));
+      }
+      boolean isForm = RuntimeSetting.isNumber(key) ? value.isIntegralNumber() : value.isTextual();
+      String wrong = RuntimeSetting.wrong(key, isForm ? value.asText() : "");
+      if (!value.isNull() && wrong != null) {
+        throw Refusal.invalid("setting '" + key + "' must be null or " + wrong);
+      }
+      changes.put(key, value.isNull() ? "" : value.asText());
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,112 @@
+package aitta.server.frontend.http.object;
+
+import aitta.api.BatchAnswer;
+import aitta.core.model.Key;
+import aitta.core.model.Spread;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.http.message.AccessGuard;
+import aitta.server.frontend.http.message.AnswerBuilder;
+import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.message.BackendCall;
+import aitta.server.frontend.http.message.BatchItem;
+import aitta.server.frontend.http.message.InFlightRequests;
+import aitta.server.frontend.http.message.Problems;
+import aitta.server.frontend.http.message.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * Runs a batch of which all is done, or nothing: at the leader of its keys, in one entry of the
+ * log. Whatever is wrong with one operation refuses the whole, and names it.
+ */
+record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall) {
+  CompletionStage<HttpResponse> run(List<BatchItem> operations, Duration timeout) throws Refusal {
+    if (operations.isEmpty()) {
+      return CompletableFuture.completedStage(AnswerBuilder.ok(new BatchAnswer(List.of())));
+    }
+    List<Request> all = new ArrayList<>(operations.size());
+    for (int i = 0; i < operations.size(); i++) {
+      try {
+        Key key = BatchRequests.key(operations.get(i));
+        AccessGuard.admitOperation(call, operations.get(i).kind(), key.bucket());
+        checkPlace(key, all.isEmpty() ? key : all.get(0).key());
+        all.add(requests.request(operations.get(i), key, timeout));
+      } catch (Refusal refusal) {
+        throw refusal.ofOperation(i);
+      }
+    }
+    Backend backend = requests.backend();
+    return backendCall.run(
+        timeout,
+        () -> backend.submit(new Request.Several(all, timeout), call.caller()),
+        outcome -> answer(operations, all, outcome));
+  }
+
+  /** Refuses a key that need not lie in the range of the first one. */
+  private void checkPlace(Key key, Key first) throws Refusal {
+    BucketProperties bucket = requests.backend().properties(key.bucket());
+    StrongBuckets.require(key, bucket);
+    if (!key.bucket().equals(first.bucket())) {
+      throw Refusal.invalid(
+          String.format(
+              "with atomic=true all keys lie in one bucket, not in '%s' and '%s'",
+              first.bucket(), key.bucket()));
+    }
+    if (bucket.spread() == Spread.BY_TAG
+        && Spread.slotOf(key.name()) != Spread.slotOf(first.name())) {
+      throw Refusal.invalid(
+          String.format(
+              "key %s may lie elsewhere than %s; with atomic=true the keys have a common part in"
+                  + " braces, such as cart{anna} and orders{anna}, or the bucket has"
+                  + " \"together\":true",
+              key.encodedName(), first.encodedName()));
+    }
+  }
+
+  private HttpResponse answer(List<BatchItem> operations, List<Request> all, Outcome outcome) {
+    if (outcome instanceof Outcome.OneRefused one) {
+      int index = one.index();
+      return refused(index, result(operations.get(index), all.get(index), one.outcome()));
+    }
+    if (!(outcome instanceof Outcome.AllDone done)) {
+      return Problems.answer(OutcomeAnswers.refusal(outcome));
+    }
+    InFlightRequests.Room room = backendCall.inFlight().room();
+    List<BatchAnswer.Result> results = new ArrayList<>(all.size());
+    for (int i = 0; i < all.size(); i++) {
+      results.add(result(operations.get(i), all.get(i), done.outcomes().get(i)));
+      room.hold(BatchRun.size(results.get(i)));
+    }
+    try {
+      return AnswerBuilder.ok(new BatchAnswer(results));
+    } finally {
+      room.giveBack();
+    }
+  }
+
+  private BatchAnswer.Result result(BatchItem operation, Request request, Outcome outcome) {
+    BucketProperties bucket = requests.backend().properties(request.key().bucket());
+    return new ObjectAnswers(request.key(), bucket, requests.backend().tokens(), requests.clock())
+        .toOperation(outcome, operation.kind());
+  }
+
+  private static HttpResponse refused(int index, BatchAnswer.Result result) {
+    List<HttpHeader> headers = new ArrayList<>();
+    if (result.context() != null) {
+      headers.add(RawHeader.create("Aitta-Context", result.context()));
+    }
+    if (result.etag() != null) {
+      headers.add(AnswerBuilder.etag(result.etag()));
+    }
+    return Problems.answer(result.problem().ofOperation(index), headers);
+  }
+}

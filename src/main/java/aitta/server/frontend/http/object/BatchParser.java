@@ -1,0 +1,142 @@
+package aitta.server.frontend.http.object;
+
+import aitta.api.Json;
+import aitta.core.model.PartKind;
+import aitta.server.frontend.http.message.BatchItem;
+import aitta.server.frontend.http.message.JsonBodies;
+import aitta.server.frontend.http.message.Refusal;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads the JSON of a batch token by token, without building a tree of up to 16 MiB. A malformed
+ * batch is refused as a whole; the fields of each operation are checked later, one operation at a
+ * time.
+ *
+ * <p>It does not bind to {@link aitta.api.BatchRequest}: that would read all operations before they
+ * can be counted, and 16 MiB hold millions of empty ones. It would also refuse the whole batch for
+ * one value that is no base64.
+ */
+final class BatchParser {
+  private static final int MAX_FIELDS = 32;
+
+  static final int MAX_OPERATIONS = 1000;
+
+  private final JsonParser json;
+
+  private BatchParser(JsonParser json) {
+    this.json = json;
+  }
+
+  static List<BatchItem> parse(byte[] body) throws Refusal {
+    try (JsonParser json = Json.MAPPER.getFactory().createParser(body)) {
+      json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+      return new BatchParser(json).document();
+    } catch (JsonProcessingException e) {
+      throw JsonBodies.malformed(e);
+    } catch (IOException e) {
+      throw Refusal.invalid("the JSON body is malformed: " + e.getMessage());
+    }
+  }
+
+  private List<BatchItem> document() throws IOException, Refusal {
+    if (json.nextToken() != JsonToken.START_OBJECT) {
+      throw Refusal.invalid("the JSON body must be an object");
+    }
+    List<BatchItem> operations = null;
+    while (json.nextToken() == JsonToken.FIELD_NAME) {
+      if (!json.currentName().equals("operations")) {
+        throw Refusal.invalid(
+            "field '" + json.currentName() + "' is unknown; a batch has operations alone");
+      }
+      operations = operations();
+    }
+    if (operations == null) {
+      throw Refusal.invalid("field 'operations' is missing");
+    }
+    if (json.nextToken() != null) {
+      throw Refusal.invalid("the JSON body goes on behind its object");
+    }
+    return operations;
+  }
+
+  private List<BatchItem> operations() throws IOException, Refusal {
+    if (json.nextToken() != JsonToken.START_ARRAY) {
+      throw Refusal.invalid("field 'operations' must be an array");
+    }
+    List<BatchItem> operations = new ArrayList<>();
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      if (operations.size() == MAX_OPERATIONS) {
+        throw Refusal.invalid(
+            "a batch has at most " + MAX_OPERATIONS + " operations; nothing was done");
+      }
+      operations.add(operation("operations[" + operations.size() + "]"));
+    }
+    return operations;
+  }
+
+  private BatchItem operation(String at) throws IOException, Refusal {
+    if (json.currentToken() != JsonToken.START_OBJECT) {
+      throw Refusal.invalid(at + " must be an object");
+    }
+    Map<String, String> fields = new HashMap<>();
+    while (json.nextToken() == JsonToken.FIELD_NAME) {
+      String name = json.currentName();
+      if (fields.size() == MAX_FIELDS) {
+        throw Refusal.invalid(at + " has more fields than any operation takes");
+      }
+      JsonToken value = json.nextToken();
+      if (value == JsonToken.VALUE_STRING) {
+        fields.put(name, json.getText());
+      } else if (value != JsonToken.VALUE_NULL) { // same as an absent field
+        throw Refusal.invalid(at + "." + name + " must be a string");
+      } else {
+        fields.putIfAbsent(name, null);
+      }
+    }
+    BatchItem.Kind kind =
+        Arrays.stream(BatchItem.Kind.values())
+            .filter(one -> one.label().equals(fields.get("op")))
+            .findFirst()
+            .orElseThrow(() -> Refusal.invalid(at + ".op must be get, put, delete or add"));
+    for (String name : fields.keySet()) {
+      if (!kind.fields().contains(name)) {
+        throw Refusal.invalid(
+            at + "." + name + " is unknown; known are " + String.join(", ", kind.fields()));
+      }
+    }
+    PartKind part = part(at, fields);
+    if (kind == BatchItem.Kind.PUT && part == PartKind.SET) {
+      fields.putIfAbsent("value", "");
+    }
+    for (String name : List.of("bucket", "key", "value", "number")) {
+      boolean isNeeded = kind.fields().contains(name);
+      if (isNeeded && fields.get(name) == null) {
+        throw Refusal.invalid(at + "." + name + " is missing");
+      }
+    }
+    return new BatchItem(kind, part, fields);
+  }
+
+  /** Kind of the field that an operation names; null for none. */
+  private static PartKind part(String at, Map<String, String> fields) throws Refusal {
+    PartKind found = null;
+    for (PartKind kind : PartKind.values()) {
+      if (fields.get(kind.label()) != null) {
+        if (found != null) {
+          throw Refusal.invalid(
+              at + " names a field by '" + found.label() + "' and '" + kind.label() + "'");
+        }
+        found = kind;
+      }
+    }
+    return found;
+  }
+}

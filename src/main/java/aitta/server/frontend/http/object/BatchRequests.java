@@ -1,0 +1,157 @@
+package aitta.server.frontend.http.object;
+
+import aitta.api.BucketProperty;
+import aitta.api.DurationText;
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.strong.Numbers;
+import aitta.core.version.Version;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.http.message.BatchItem;
+import aitta.server.frontend.http.message.BodySink;
+import aitta.server.frontend.http.message.ContentTypeText;
+import aitta.server.frontend.http.message.EdgeSettings;
+import aitta.server.frontend.http.message.PercentText;
+import aitta.server.frontend.http.message.Refusal;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Translates the operations of a batch to requests.
+ *
+ * @param clock wall clock, ms since 1970
+ */
+record BatchRequests(
+    Backend backend,
+    EdgeSettings settings,
+    RequestOptions options,
+    FieldRoutes fields,
+    LongSupplier clock) {
+  private static final int MAX_HEADER = 4096;
+  static final List<String> PARAMETERS = List.of("atomic", "r", "w", "strict", "timeout");
+
+  static Key key(BatchItem operation) throws Refusal {
+    Key object =
+        PercentText.key(operation.get("bucket"), PercentText.decodeJson(operation.get("key")));
+    PartKind part = operation.part();
+    return part == null
+        ? object
+        : PartText.part(object, part, PercentText.decodeJson(operation.get(part.label())));
+  }
+
+  /**
+   * Translates one operation.
+   *
+   * @param left time until the batch ends
+   * @return sends the request for a client
+   */
+  Function<Caller, CompletionStage<Outcome>> of(BatchItem operation, Key key, Duration left)
+      throws Refusal {
+    Request request = request(operation, key, left);
+    if (request instanceof Request.Read read) {
+      return caller -> fields.readObject(read, caller);
+    }
+    return caller -> backend.submit(request, caller);
+  }
+
+  /** Translates one operation to a read or a write. */
+  Request request(BatchItem operation, Key key, Duration left) throws Refusal {
+    BucketProperties bucket = backend.properties(key.bucket());
+    if (operation.kind() == BatchItem.Kind.GET) {
+      return options.read(key, bucket, left);
+    }
+    return options.write(
+        key,
+        bucket,
+        conditions(operation, key),
+        content(operation, key),
+        operation.get("idempotencyKey"),
+        left);
+  }
+
+  /** What an operation writes; null for a delete. */
+  private Request.Content content(BatchItem operation, Key key) throws Refusal {
+    if (operation.kind() == BatchItem.Kind.DELETE) {
+      return null;
+    }
+    Duration ttl = ttl(operation, key);
+    Request.Content content =
+        operation.kind() == BatchItem.Kind.ADD
+            ? FieldValues.addition(
+                "number", operation.get("number").getBytes(StandardCharsets.UTF_8))
+            : value(operation, key);
+    return content.lasting(ttl, clock.getAsLong());
+  }
+
+  private WriteConditions conditions(BatchItem operation, Key key) throws Refusal {
+    if (operation.kind() == BatchItem.Kind.ADD) {
+      return WriteConditions.ADDITION;
+    }
+    return WriteConditions.of(
+        operation.get("context"),
+        tags(operation.get("ifMatch")),
+        tags(operation.get("ifNoneMatch")),
+        key,
+        backend.tokens());
+  }
+
+  /** Adds the quotes to an entity tag that was sent without them, as JSON shows it. */
+  private static String tags(String sent) {
+    boolean bare = sent != null && !sent.equals("*") && sent.indexOf('"') < 0;
+    return bare ? '"' + sent + '"' : sent;
+  }
+
+  private Request.Content value(BatchItem operation, Key key) throws Refusal {
+    byte[] value;
+    try {
+      value = Base64.getDecoder().decode(operation.get("value"));
+    } catch (IllegalArgumentException e) {
+      throw Refusal.invalid("value is not base64: " + e.getMessage());
+    }
+    if (value.length > settings.maxValueBytes() * (key.kind() == PartKind.STREAM ? 4L : 1L)) {
+      throw BodySink.tooLarge(settings.maxValueBytes());
+    }
+    if (!FieldValues.isExportedScore(key, value)) {
+      FieldValues.check(key, value);
+    }
+    byte[] stored = PartText.stored(key, value);
+    String type =
+        operation.get("contentType") == null ? Version.DEFAULT_TYPE : operation.get("contentType");
+    ContentTypeText.checked("contentType", checkedLength("contentType", type));
+    String encoding =
+        ContentTypeText.checkedEncoding(
+            "contentEncoding", checkedLength("contentEncoding", operation.get("contentEncoding")));
+    return new Request.Content(
+        stored, key.kind() == PartKind.RANKING ? Numbers.TYPE : type, encoding, 0);
+  }
+
+  /** Refuses text that would be too long for the header in which it is sent back. */
+  private static String checkedLength(String name, String text) throws Refusal {
+    if (text != null && text.length() > MAX_HEADER) {
+      throw Refusal.invalid(name + " is longer than " + MAX_HEADER + " characters");
+    }
+    return text;
+  }
+
+  /** Time to live that is asked for, or that of the bucket; null for none. */
+  private Duration ttl(BatchItem operation, Key key) throws Refusal {
+    if (operation.get("ttl") == null) {
+      return backend.properties(key.bucket()).ttl();
+    }
+    Duration ttl =
+        DurationText.parse(operation.get("ttl"), BucketProperty.MIN_TTL, BucketProperty.MAX_TTL);
+    if (ttl == null) {
+      throw Refusal.invalid("ttl must be a duration from 1s to 3650d, such as 15m or 7d");
+    }
+    return ttl;
+  }
+}

@@ -1,0 +1,74 @@
+package aitta.server.frontend.http.object;
+
+import aitta.core.version.ClientView;
+import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.message.EntityTags;
+import aitta.server.frontend.http.message.HttpDates;
+import aitta.server.frontend.http.message.Refusal;
+
+/**
+ * Preconditions of a read. RFC 9110, sections 13.1 and 13.2.2. Malformed dates are ignored, and so
+ * are dates where there are siblings.
+ */
+record ReadConditions(
+    EntityTags ifMatch, EntityTags ifNoneMatch, Long ifModifiedSince, Long ifUnmodifiedSince) {
+  private static final ReadConditions NONE = new ReadConditions(null, null, null, null);
+
+  enum Verdict {
+    SEND,
+    NOT_MODIFIED,
+    FAILED
+  }
+
+  static ReadConditions of(ApiCall call) throws Refusal {
+    if (call.ifMatch() == null
+        && call.ifNoneMatch() == null
+        && call.ifModifiedSince() == null
+        && call.ifUnmodifiedSince() == null) {
+      return NONE;
+    }
+    return new ReadConditions(
+        tags("If-Match", call.ifMatch()),
+        tags("If-None-Match", call.ifNoneMatch()),
+        call.ifModifiedSince() == null ? null : HttpDates.parse(call.ifModifiedSince()),
+        call.ifUnmodifiedSince() == null ? null : HttpDates.parse(call.ifUnmodifiedSince()));
+  }
+
+  private static EntityTags tags(String header, String value) throws Refusal {
+    return value == null ? null : EntityTags.parse(header, value);
+  }
+
+  /** Evaluates the preconditions for the versions that the client would see. */
+  Verdict judge(ClientView view, long nowMillis) {
+    if (this == NONE) {
+      return Verdict.SEND;
+    }
+    long modified = view instanceof ClientView.One one ? lastModified(one, nowMillis) : -1;
+    return judge(view.currentEtag(), modified);
+  }
+
+  /** Evaluates them for an object with fields, which has neither an entity tag nor a date. */
+  Verdict judgeFields() {
+    return judge("", -1);
+  }
+
+  private Verdict judge(String etag, long modified) {
+    if (ifMatch != null) {
+      if (!ifMatch.hasStrongly(etag)) {
+        return Verdict.FAILED;
+      }
+    } else if (ifUnmodifiedSince != null && modified > ifUnmodifiedSince) {
+      return Verdict.FAILED;
+    }
+    if (ifNoneMatch != null) {
+      return ifNoneMatch.hasWeakly(etag) ? Verdict.NOT_MODIFIED : Verdict.SEND;
+    }
+    boolean unchanged = ifModifiedSince != null && modified >= 0 && modified <= ifModifiedSince;
+    return unchanged ? Verdict.NOT_MODIFIED : Verdict.SEND;
+  }
+
+  /** Time as the header shows it: in whole seconds, and never in the future. */
+  private static long lastModified(ClientView.One one, long nowMillis) {
+    return Math.min(one.version().lastModifiedMillis(), nowMillis) / 1000 * 1000;
+  }
+}

@@ -1,0 +1,59 @@
+package aitta.server.frontend.http.object;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.http.message.Query;
+import aitta.server.frontend.http.message.Refusal;
+import java.time.Duration;
+
+/** Quorum parameters of a request or of a whole batch; null for the bucket's own. */
+record RequestOptions(ConsistencyLevel r, ConsistencyLevel w, Boolean strict) {
+  static RequestOptions of(Query query, int replicas) throws Refusal {
+    return new RequestOptions(
+        query.level("r", replicas, null),
+        query.level("w", replicas, null),
+        query.text("strict") == null ? null : query.flag("strict", false));
+  }
+
+  /** Builds a read request, or refuses one that the bucket does not support. */
+  Request.Read read(Key key, BucketProperties bucket, Duration timeout) throws Refusal {
+    Request.Read read =
+        new Request.Read(key, r == null ? bucket.r() : r, isStrict(bucket), timeout);
+    StrongBuckets.check(read, bucket);
+    return read;
+  }
+
+  /**
+   * Builds a write request, or refuses one that the bucket does not support.
+   *
+   * @param content null for a delete
+   * @param idempotencyKey as the client sent it; null for none
+   */
+  Request.Write write(
+      Key key,
+      BucketProperties bucket,
+      WriteConditions conditions,
+      Request.Content content,
+      String idempotencyKey,
+      Duration timeout)
+      throws Refusal {
+    Request.Write write =
+        new Request.Write(
+            key,
+            content,
+            conditions.supersedes(),
+            conditions.precondition(),
+            w == null ? bucket.w() : w,
+            isStrict(bucket),
+            bucket.latest(),
+            timeout);
+    StrongBuckets.check(write, bucket);
+    return write.withId(IdempotencyKey.of(idempotencyKey, bucket));
+  }
+
+  private boolean isStrict(BucketProperties bucket) {
+    return strict == null ? bucket.strict() : strict;
+  }
+}

@@ -1,0 +1,26 @@
+package aitta.server.frontend.http.object;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.http.message.Refusal;
+
+/** Refuses operations that an eventual bucket does not support, before they are submitted. */
+final class StrongBuckets {
+  private StrongBuckets() {}
+
+  /** Refuses the request if it needs a strong bucket and its bucket is eventual. */
+  static void check(Request request, BucketProperties bucket) throws Refusal {
+    if (request.needsStrongBucket()) {
+      require(request.key(), bucket);
+    }
+  }
+
+  /** Refuses an operation on the key unless its bucket is strong. */
+  static void require(Key key, BucketProperties bucket) throws Refusal {
+    if (!bucket.strong()) {
+      throw OutcomeAnswers.refusal(new Outcome.StrongBucketRequired(key.bucket()));
+    }
+  }
+}

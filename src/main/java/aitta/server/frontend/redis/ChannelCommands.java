@@ -1,0 +1,183 @@
+package aitta.server.frontend.redis;
+
+import static aitta.server.frontend.redis.DataRequests.ascii;
+
+import aitta.core.model.Key;
+import aitta.core.strong.row.Notice;
+import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.Command.Handler;
+import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.frontend.redis.channel.Topic;
+import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.command.CommandFamily;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.frontend.redis.protocol.RespWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Commands of those who publish to channels, and listen to them. */
+final class ChannelCommands {
+  private static final List<String> HELP =
+      List.of(
+          "PUBSUB <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
+          "CHANNELS [<pattern>]",
+          "    Return the channels with subscribers that match a pattern (default: '*').",
+          "NUMPAT",
+          "    Return number of patterns with subscribers.",
+          "NUMSUB [<channel> ...]",
+          "    Return the number of subscribers of these channels, without those of patterns.",
+          "SHARDCHANNELS [<pattern>]",
+          "    Return the sharded channels with subscribers that match a pattern.",
+          "SHARDNUMSUB [<shardchannel> ...]",
+          "    Return the number of subscribers of these sharded channels.",
+          "HELP",
+          "    Print this help.");
+
+  private ChannelCommands() {}
+
+  static void addTo(CommandTable table) {
+    for (Kind kind : Kind.values()) {
+      String letter = kind == Kind.PATTERN ? "P" : kind == Kind.SHARDED ? "S" : "";
+      Keys keys = kind == Kind.SHARDED ? Keys.ALL : Keys.NONE;
+      add(table, letter + "SUBSCRIBE", -2, Access.LISTEN, keys, call -> subscribe(call, kind));
+      add(
+          table,
+          letter + "UNSUBSCRIBE",
+          -1,
+          Access.ANY_TOKEN,
+          keys,
+          call -> unsubscribe(call, kind));
+    }
+    add(table, "PUBSUB", -2, Access.READ, Keys.NONE, ChannelCommands::describe);
+    table.add(table.find(ascii("PUBLISH")).with(call -> publish(call, false)));
+    table.add(table.find(ascii("SPUBLISH")).with(call -> publish(call, true)));
+  }
+
+  private static void add(
+      CommandTable table, String name, int arity, Access access, Keys keys, Handler handler) {
+    table.add(new Command(name, arity, access, keys, CommandFamily.CHANNEL, handler));
+  }
+
+  /** Whether a client of version 2 of the protocol can send a command while it listens. */
+  static boolean isForListeners(Command command) {
+    return command.name().endsWith("SUBSCRIBE")
+        || List.of("PING", "QUIT", "RESET").contains(command.name());
+  }
+
+  private static CompletionStage<Reply> publish(Invocation call, boolean isSharded) {
+    call.arguments().forEach(call::checkSize);
+    Notice.Published message =
+        new Notice.Published(call.session().bucket(), isSharded, call.bytes(1), call.bytes(2));
+    return call.backend().channels().publish(message).thenApply(Reply::of);
+  }
+
+  /** The client listens from the moment on in which it is told so. */
+  private static CompletionStage<Reply> subscribe(Invocation call, Kind kind) {
+    Session session = call.session();
+    Channels channels = call.backend().channels();
+    List<byte[]> names = call.from(1);
+    if (kind == Kind.SHARDED) {
+      call.placeOf(names);
+    }
+    if (kind == Kind.PATTERN && names.stream().anyMatch(one -> one.length > Key.MAX_NAME_BYTES)) {
+      throw new RedisError("ERR a pattern has up to " + Key.MAX_NAME_BYTES + " bytes");
+    }
+    List<Topic> topics =
+        names.stream().map(name -> channels.topic(session.bucket(), kind, name)).toList();
+    Subscriptions mine = session.subscriptions();
+    mine.reserve(topics);
+    return channels
+        .expect(topics)
+        .thenApply(
+            done ->
+                out -> {
+                  for (Topic topic : topics) {
+                    mine.add(channels, topic);
+                    confirm(call, mine, kind, topic.bytes(), out);
+                  }
+                });
+  }
+
+  private static CompletionStage<Reply> unsubscribe(Invocation call, Kind kind) {
+    Subscriptions mine = call.session().subscriptions();
+    List<byte[]> names =
+        call.size() > 1 ? call.from(1) : mine.of(Set.of(kind)).stream().map(Topic::bytes).toList();
+    Reply confirmations =
+        out -> {
+          for (byte[] name : names) {
+            mine.remove(kind, name);
+            confirm(call, mine, kind, name, out);
+          }
+          if (names.isEmpty()) {
+            confirm(call, mine, kind, null, out);
+          }
+        };
+    return confirmations.now();
+  }
+
+  /** Says to how many topics the client listens now; those of slots are counted by themselves. */
+  private static void confirm(
+      Invocation call, Subscriptions mine, Kind kind, byte[] name, RespWriter out) {
+    out.push(3);
+    out.bulk(call.word(0).toLowerCase(Locale.ROOT));
+    out.bulk(name);
+    out.integer(mine.count(kind == Kind.SHARDED));
+  }
+
+  /** Clients of a cluster add up what its nodes say; others are told of all nodes. */
+  private static CompletionStage<Reply> describe(Invocation call) {
+    String what =
+        call.subcommand("CHANNELS:-2 NUMPAT:2 NUMSUB:-2 SHARDCHANNELS:-2 SHARDNUMSUB:-2 HELP:2");
+    Kind kind =
+        what.equals("NUMPAT")
+            ? Kind.PATTERN
+            : what.startsWith("SHARD") ? Kind.SHARDED : Kind.CHANNEL;
+    if (what.equals("HELP")) {
+      return Reply.all(HELP.stream().map(Reply::simple).toList()).now();
+    }
+    boolean isOfNames = what.endsWith("NUMSUB");
+    if (isOfNames && call.size() == 2) {
+      return Reply.array().now();
+    }
+    if (!isOfNames && call.size() > 3) {
+      throw call.wrongNumber();
+    }
+    List<String> names =
+        isOfNames ? call.from(2).stream().map(ChannelCommands::text).toList() : List.of();
+    byte[] pattern = !isOfNames && call.size() == 3 ? call.bytes(2) : ascii("*");
+    boolean isEverywhere = !call.session().isOfCluster();
+    return call.backend()
+        .channels()
+        .find(call.session().bucket(), kind, names, pattern, isEverywhere)
+        .thenApply(
+            found ->
+                kind == Kind.PATTERN
+                    ? Reply.of(found.size())
+                    : Reply.all(isOfNames ? counts(names, found) : names(found)));
+  }
+
+  private static String text(byte[] name) {
+    return new String(name, StandardCharsets.ISO_8859_1);
+  }
+
+  private static Reply name(String text) {
+    return Reply.of(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private static List<Reply> names(Map<String, Long> found) {
+    return found.keySet().stream().map(ChannelCommands::name).toList();
+  }
+
+  private static List<Reply> counts(List<String> names, Map<String, Long> found) {
+    return names.stream()
+        .flatMap(name -> Stream.of(name(name), Reply.of(found.get(name))))
+        .toList();
+  }
+}

@@ -1,0 +1,273 @@
+package aitta.server.frontend.redis;
+
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.connection.WaitingLine;
+import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.command.CommandFamily;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.support.concurrent.Stages;
+import aitta.server.support.security.Principal;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the commands of all connections: checks them against the table, and makes a reply of
+ * whatever happens.
+ *
+ * @param line in which commands on data wait while the processor is behind
+ * @param timeout of each request that a command needs, and of all attempts at one together
+ * @param nodes that clients of a Redis cluster see; null on the port for other clients
+ * @param executor on which commands are tried again
+ */
+record CommandRunner(
+    CommandTable table,
+    Backend backend,
+    WaitingLine line,
+    Duration timeout,
+    int maxValueBytes,
+    Supplier<ClusterNodes> nodes,
+    Executor executor) {
+  private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
+  private static final int SHOWN = 128;
+
+  /** Before the second attempt; twice as long before each further one. */
+  private static final long PAUSE_MILLIS = 25;
+
+  /** Errors on which some clients repeat the command. */
+  private static final Set<String> NOTHING_DONE =
+      Set.of("TRYAGAIN", "CLUSTERDOWN", "LOADING", "BUSY");
+
+  /** Whether a command may run beside others of its kind: it changes nothing. */
+  boolean mayOverlap(List<byte[]> arguments) {
+    Command command = table.find(arguments.get(0));
+    return command != null && command.mayOverlap();
+  }
+
+  /** Runs a command; the stage never fails. */
+  CompletionStage<Reply> run(Session session, List<byte[]> arguments, HeldMemory.Loan loan) {
+    Command command = table.find(arguments.get(0));
+    CommandFamily family = command == null ? CommandFamily.OTHER : command.family();
+    long begunNanos = System.nanoTime();
+    session.begins(command, begunNanos);
+    Invocation call = new Invocation(session, this, loan, arguments);
+    return run(call, command, loan)
+        .thenApply(
+            reply -> {
+              long nanos = call.hasWaited() ? -1 : System.nanoTime() - begunNanos;
+              session.traffic().ended(family, reply, nanos);
+              return reply;
+            });
+  }
+
+  private CompletionStage<Reply> run(Invocation call, Command command, HeldMemory.Loan loan) {
+    Session session = call.session();
+    List<byte[]> arguments = call.arguments();
+    String refusal = refusal(session, command, arguments);
+    if (refusal != null) {
+      session.failTransaction();
+      return new Reply.Error(refusal, refusal.startsWith("LOADING ")).now();
+    }
+    try {
+      loan.takeCommand(arguments); // which may have to wait in the line
+    } catch (RedisError e) {
+      session.failTransaction();
+      return Reply.error(e.getMessage()).now();
+    }
+    if (session.waiting() != null && !Transactions.isOfTransaction(command)) {
+      return Transactions.queue(session, table.scripts(), arguments).now();
+    }
+    long untilNanos = System.nanoTime() + timeout.toNanos();
+    Supplier<CompletionStage<Reply>> handler =
+        () -> attempt(command, call, untilNanos, PAUSE_MILLIS);
+    return command.access().role() == null ? handler.get() : inTurn(call, handler);
+  }
+
+  /** Runs a command that is a part of another one; the stage never fails. */
+  CompletionStage<Reply> runWithin(Invocation call) {
+    return attempt(table.find(call.bytes(0)), call, System.nanoTime(), PAUSE_MILLIS);
+  }
+
+  private CompletionStage<Reply> attempt(
+      Command command, Invocation call, long untilNanos, long pauseMillis) {
+    CompletionStage<Reply> reply;
+    try {
+      reply = command.handler().run(call);
+    } catch (RuntimeException e) {
+      reply = CompletableFuture.failedStage(e);
+    }
+    return reply.exceptionallyCompose(
+        failure -> {
+          Throwable cause = Stages.cause(failure);
+          long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+          return next - untilNanos < 0 && isUndone(call, cause)
+              ? CompletableFuture.supplyAsync(
+                      () -> {
+                        call.endBy(untilNanos);
+                        return attempt(command, call, untilNanos, 2 * pauseMillis);
+                      },
+                      CompletableFuture.delayedExecutor(
+                          pauseMillis, TimeUnit.MILLISECONDS, executor))
+                  .thenCompose(again -> again)
+              : failed(command, call, cause).now();
+        });
+  }
+
+  /** Whether a command has failed, may succeed a moment later, and has changed nothing. */
+  private static boolean isUndone(Invocation call, Throwable cause) {
+    return cause instanceof RedisError
+        && (cause.getMessage().startsWith("TRYAGAIN ")
+            || cause.getMessage().startsWith("CLUSTERDOWN "))
+        && !call.hasWritten();
+  }
+
+  private static Reply failed(Command command, Invocation call, Throwable cause) {
+    if (cause instanceof RedisError) {
+      String text = cause.getMessage();
+      int space = text.indexOf(' ');
+      boolean saysNothingDone = NOTHING_DONE.contains(text.substring(0, space));
+      return new Reply.Error(
+          saysNothingDone && call.hasWritten()
+              ? "ERR only a part was done: "
+                  + text.substring(space + 1).replace("; nothing was done", "")
+              : text,
+          ((RedisError) cause).isFailure());
+    }
+    LOG.error("{} failed by a defect", command.name(), cause);
+    return new Reply.Error("ERR internal error; the log of this node says more", true);
+  }
+
+  private CompletionStage<Reply> inTurn(Invocation call, Supplier<CompletionStage<Reply>> handler) {
+    WaitingLine.Turn turn = line.enter();
+    long patienceNanos = timeout.toNanos() / 4 * 3;
+    if (!turn.isDone()) {
+      turn.refuseAfter(Duration.ofNanos(patienceNanos));
+    }
+    return turn.thenCompose(
+        mayRun -> {
+          call.takeTurn(turn);
+          CompletionStage<Reply> reply =
+              mayRun && turn.ageNanos() < patienceNanos
+                  ? handler.get()
+                  : new Reply.Error(
+                          "TRYAGAIN this node is asked for more than it can do; nothing was done",
+                          true)
+                      .now();
+          return reply.whenComplete((done, failure) -> call.endTurn());
+        });
+  }
+
+  /** Returns the error of a command that may not run; null if it may. */
+  private String refusal(Session session, Command command, List<byte[]> arguments) {
+    String name = Arguments.word(arguments.get(0));
+    if (command == null) {
+      return unknown(name, arguments);
+    }
+    if (!command.takes(arguments)) {
+      return new Arguments(arguments).wrongNumber().getMessage();
+    }
+    if (command.access() == Access.OPEN) {
+      return null;
+    }
+    Principal principal = session.principal();
+    if (principal == null) {
+      return "NOAUTH Authentication required.";
+    }
+    if (session.onlyListens() && !ChannelCommands.isForListeners(command)) {
+      return String.format(
+          "ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are"
+              + " allowed in this context",
+          name.toLowerCase(Locale.ROOT));
+    }
+    if (command.access().role() == null) {
+      return null;
+    }
+    if (!principal.may(command.access().role(), session.bucket())) {
+      session.refused(name, 403);
+      return String.format(
+          "NOPERM User %s has no permissions to run the '%s' command",
+          principal.id(), name.toLowerCase(Locale.ROOT));
+    }
+    String reason = backend.notReadyBecause();
+    return reason == null ? null : "LOADING " + reason;
+  }
+
+  private static String unknown(String name, List<byte[]> arguments) {
+    String instead = RefusedCommands.instead(name);
+    if (instead != null) {
+      return "ERR " + name + " is not supported: " + instead;
+    }
+    StringBuilder shown = new StringBuilder();
+    for (byte[] argument : arguments.subList(1, arguments.size())) {
+      if (shown.length() < SHOWN) {
+        shown.append('\'').append(cut(argument, SHOWN - shown.length())).append("' ");
+      }
+    }
+    return String.format(
+        "ERR unknown command '%s', with args beginning with: %s",
+        cut(arguments.get(0), SHOWN), shown);
+  }
+
+  private static String cut(byte[] text, int length) {
+    return new String(text, 0, Math.min(text.length, length), StandardCharsets.UTF_8);
+  }
+
+  /** Commands of Redis that are not here, with a word on what to use instead. */
+  static final class RefusedCommands {
+    private static final Map<String, String> INSTEAD = new HashMap<>();
+
+    static {
+      add("send it as a script, with EVAL", "FCALL FCALL_RO FUNCTION");
+      add(
+          "streams have no consumer groups; XREAD goes on behind the id that a client has read"
+              + " last",
+          "XGROUP XREADGROUP XACK XCLAIM XAUTOCLAIM XPENDING");
+      add("CONFIG SET notify-keyspace-events has changes of keys told to channels", "MONITOR");
+      add("read the values, and compare them in the program", "LCS");
+      add("a set counts exactly: SADD and SCARD", "PFADD PFCOUNT PFMERGE PFDEBUG PFSELFTEST");
+      add(
+          "a sorted set can have geohashes as scores, which the program makes",
+          "GEOADD GEODIST GEOHASH GEOPOS GEORADIUS GEORADIUS_RO GEORADIUSBYMEMBER"
+              + " GEORADIUSBYMEMBER_RO GEOSEARCH GEOSEARCHSTORE");
+      add("different nodes may lead two databases; COPY with DB, and then DEL, does it", "MOVE");
+      add("different nodes may lead two databases; SELECT chooses the other one", "SWAPDB");
+      add("read the values, and write them to the other server", "MIGRATE");
+      add(
+          "what was acknowledged is on disk; 'aitta backup' makes a copy",
+          "SAVE BGSAVE BGREWRITEAOF LASTSAVE");
+      add(
+          "there is no master, and the nodes replicate by themselves",
+          "REPLICAOF SLAVEOF REPLCONF PSYNC SYNC FAILOVER");
+      add(
+          "it is about a Redis server; 'aitta' on the command line shows and changes nodes and"
+              + " tokens",
+          "ACL DEBUG LATENCY LOLWUT MEMORY MODULE SHUTDOWN SLOWLOG");
+    }
+
+    private RefusedCommands() {}
+
+    private static void add(String instead, String names) {
+      for (String name : names.split(" ")) {
+        INSTEAD.put(name, instead);
+      }
+    }
+
+    /** Returns what to use instead of a command; null if Redis has none of this name. */
+    static String instead(String name) {
+      return INSTEAD.get(name);
+    }
+  }
+}

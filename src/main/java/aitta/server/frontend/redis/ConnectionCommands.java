@@ -1,0 +1,146 @@
+package aitta.server.frontend.redis;
+
+import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.concurrent.CompletionStage;
+
+/** Commands on the connection itself. */
+final class ConnectionCommands {
+  static final int DATABASES = 16;
+
+  private ConnectionCommands() {}
+
+  static void addTo(CommandTable table) {
+    table.add("AUTH", -2, Access.OPEN, Keys.NONE, ConnectionCommands::authenticate);
+    table.add("HELLO", -1, Access.OPEN, Keys.NONE, ConnectionCommands::hello);
+    table.add("QUIT", -1, Access.OPEN, Keys.NONE, ConnectionCommands::quit);
+    table.add("RESET", 1, Access.OPEN, Keys.NONE, ConnectionCommands::reset);
+    table.add("PING", -1, Access.ANY_TOKEN, Keys.NONE, ConnectionCommands::ping);
+    table.add("ECHO", 2, Access.ANY_TOKEN, Keys.NONE, call -> Reply.of(call.bytes(1)).now());
+    table.add("SELECT", 2, Access.ANY_TOKEN, Keys.NONE, ConnectionCommands::select);
+  }
+
+  private static CompletionStage<Reply> ping(Invocation call) {
+    if (call.size() > 2) {
+      throw call.wrongNumber();
+    }
+    if (call.session().onlyListens()) {
+      byte[] sent = call.size() == 1 ? new byte[0] : call.bytes(1);
+      return Reply.array(Reply.of("pong"), Reply.of(sent)).now();
+    }
+    return (call.size() == 1 ? Reply.simple("PONG") : Reply.of(call.bytes(1))).now();
+  }
+
+  private static CompletionStage<Reply> quit(Invocation call) {
+    call.session().end();
+    return Reply.OK.now();
+  }
+
+  private static CompletionStage<Reply> reset(Invocation call) {
+    call.session().reset();
+    return Reply.simple("RESET").now();
+  }
+
+  private static CompletionStage<Reply> select(Invocation call) {
+    select(call.session(), call);
+    return Reply.OK.now();
+  }
+
+  static void select(Session session, Arguments call) {
+    session.select(database(session, call, 1, "ERR SELECT is not allowed in cluster mode"));
+  }
+
+  /**
+   * Reads the number of a database.
+   *
+   * @param notTheFirst error for clients of a Redis cluster, which has one alone
+   */
+  static int database(Session session, Arguments call, int at, String notTheFirst) {
+    long number = call.integer(at);
+    if (number < 0 || number >= DATABASES) {
+      throw new RedisError("ERR DB index is out of range");
+    }
+    if (number > 0 && session.isOfCluster()) {
+      throw new RedisError(notTheFirst);
+    }
+    return (int) number;
+  }
+
+  private static CompletionStage<Reply> authenticate(Invocation call) {
+    if (call.size() > 3) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    boolean hasUser = call.size() == 3;
+    authenticate(call, hasUser ? call.text(1) : "default", call.text(hasUser ? 2 : 1));
+    return Reply.OK.now();
+  }
+
+  private static void authenticate(Invocation call, String user, String token) {
+    boolean asks = call.session().asksForTokens();
+    if (!asks && call.size() == 2) {
+      throw new RedisError(
+          "ERR AUTH <password> called without any password configured for the default user. Are you"
+              + " sure your configuration is correct?");
+    }
+    // Without tokens, any password is right for this user.
+    if (asks ? !call.session().authenticate(user, token) : !user.equals("default")) {
+      throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
+    }
+  }
+
+  private static CompletionStage<Reply> hello(Invocation call) {
+    Session session = call.session();
+    int protocol = session.protocol();
+    if (call.size() > 1) {
+      String version = call.text(1);
+      call.atLeast(Long.MIN_VALUE, 1, "ERR Protocol version is not an integer or out of range");
+      if (!version.equals("2") && !version.equals("3")) {
+        throw new RedisError("NOPROTO unsupported protocol version");
+      }
+      protocol = Integer.parseInt(version);
+    }
+    String name = null;
+    for (int i = 2; i < call.size(); i++) {
+      String option = call.word(i);
+      if (option.equals("AUTH") && i + 2 < call.size()) {
+        authenticate(call, call.text(++i), call.text(++i));
+      } else if (option.equals("SETNAME") && i + 1 < call.size()) {
+        name = ClientCommands.name(call, ++i);
+      } else {
+        throw new RedisError("ERR Syntax error in HELLO option '" + call.text(i) + "'");
+      }
+    }
+    if (session.principal() == null) {
+      throw new RedisError(
+          "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
+              + " <proto> AUTH <user> <pass> option can be used to authenticate the client and"
+              + " select the RESP protocol version at the same time");
+    }
+    session.protocol(protocol);
+    session.name(name == null ? session.name() : name);
+    return greeting(session).now();
+  }
+
+  private static Reply greeting(Session session) {
+    return out -> {
+      out.map(7);
+      out.bulk("server");
+      out.bulk("redis");
+      out.bulk("version");
+      out.bulk(ServerCommands.VERSION);
+      out.bulk("proto");
+      out.integer(session.protocol());
+      out.bulk("id");
+      out.integer(session.id());
+      out.bulk("mode");
+      out.bulk(ServerCommands.mode(session));
+      out.bulk("role");
+      out.bulk("master");
+      out.bulk("modules");
+      out.array(0);
+    };
+  }
+}

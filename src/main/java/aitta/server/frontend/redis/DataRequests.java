@@ -1,0 +1,115 @@
+package aitta.server.frontend.redis;
+
+import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.DataCommand;
+import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.datatype.DataCommands;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.support.security.Role;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Sends commands on data to where their keys are led. */
+final class DataRequests {
+  private static final String OTHER =
+      "ERR Copying to another database is not allowed in cluster mode";
+
+  private DataRequests() {}
+
+  static void addTo(CommandTable table) {
+    for (DataCommand data : DataCommands.all()) {
+      table.add(
+          new Command(
+              data.name(),
+              data.arity(),
+              data.isRead() ? Access.READ : Access.WRITE,
+              data.keys(),
+              data.family(),
+              call -> run(call, data)));
+    }
+    Command copy = table.find(ascii("COPY"));
+    table.add(copy.with(call -> copy(call, copy)));
+  }
+
+  static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private static CompletionStage<Reply> run(Invocation call, DataCommand data) {
+    byte[] place = call.placeOf(data.keysOf(call.arguments()));
+    if (!data.name().startsWith("RESTORE")) {
+      call.arguments().forEach(call::checkSize);
+    }
+    boolean looks = data.isRead() && data.keys().first() > 0;
+    CommandRequest request = call.request(List.of(call.arguments()));
+    long patience = data.patience().millis(call);
+    if (patience > 0) {
+      return call.await(place, data.isRead(), request, patience);
+    }
+    return call.ask(call.session().bucket(), place, data.isRead(), request)
+        .thenApply(
+            reply -> {
+              if (looks && reply[0] != '-') {
+                boolean isNil = reply[0] == '_' || reply[0] == '$' && reply[1] == '-';
+                call.session().traffic().looked(!isNil);
+              }
+              return Reply.encoded(reply);
+            });
+  }
+
+  /** Copies an object, into another database as servers of Redis hand objects to each other. */
+  private static CompletionStage<Reply> copy(Invocation call, Command within) {
+    Options options = Options.of(call, 3, "DB:1 REPLACE");
+    if (!options.has("DB")) {
+      return within.handler().run(call);
+    }
+    Session session = call.session();
+    String bucket =
+        session.bucketOf(ConnectionCommands.database(session, call, options.at("DB"), OTHER));
+    if (!session.principal().may(Role.WRITER, bucket)) {
+      throw new RedisError("NOPERM COPY needs the role writer on both databases");
+    }
+    List<byte[]> copy = new ArrayList<>(List.of(ascii("COPY"), call.bytes(1), call.bytes(2)));
+    if (options.has("REPLACE")) {
+      copy.add(ascii("REPLACE"));
+    }
+    if (bucket.equals(session.bucket())) {
+      byte[] place = call.placeOf(call.arguments().subList(1, 3));
+      return call.ask(bucket, place, false, call.request(List.of(copy))).thenApply(Reply::encoded);
+    }
+    byte[] from = call.bytes(1);
+    return call.ask(session.bucket(), from, true, List.of(ascii("DUMP"), from))
+        .thenCompose(
+            dump -> {
+              byte[] object = dump.bulk();
+              return object == null
+                  ? Reply.of(0).now()
+                  : call.ask(session.bucket(), from, true, List.of(ascii("PEXPIRETIME"), from))
+                      .thenCompose(ends -> restore(call, bucket, object, ends.number(), options));
+            });
+  }
+
+  private static CompletionStage<Reply> restore(
+      Invocation call, String bucket, byte[] object, long expires, Options options) {
+    if (expires < -1) { // it has ended since it was read
+      return Reply.of(0).now();
+    }
+    byte[] to = call.bytes(2);
+    byte[] end = ascii(Long.toString(Math.max(0, expires)));
+    List<byte[]> restore =
+        new ArrayList<>(List.of(ascii("RESTORE"), to, end, object, ascii("ABSTTL")));
+    if (options.has("REPLACE")) {
+      restore.add(ascii("REPLACE"));
+    }
+    return call.ask(bucket, to, false, call.request(List.of(restore)))
+        .thenApply(
+            reply -> {
+              boolean isThere = new String(reply, StandardCharsets.UTF_8).startsWith("-BUSYKEY");
+              return isThere ? Reply.of(0) : reply[0] == '-' ? Reply.encoded(reply) : Reply.of(1);
+            });
+  }
+}

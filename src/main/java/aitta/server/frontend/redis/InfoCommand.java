@@ -1,0 +1,231 @@
+package aitta.server.frontend.redis;
+
+import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.support.security.Role;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The command INFO: what monitoring of Redis reads, as far as there is such a thing here. A field
+ * that would have to be made up is left out.
+ */
+final class InfoCommand {
+  /** Names this start of the process. */
+  private static final String RUN_ID =
+      (UUID.randomUUID().toString() + UUID.randomUUID()).replace("-", "").substring(0, 40);
+
+  private static final Map<String, Function<Invocation, CompletionStage<List<String>>>> SECTIONS =
+      new LinkedHashMap<>();
+
+  static {
+    SECTIONS.put("Server", call -> now(server(call)));
+    SECTIONS.put("Clients", call -> now(clients(call)));
+    SECTIONS.put("Memory", call -> now(memory(call)));
+    SECTIONS.put("Persistence", call -> now(persistence(call)));
+    SECTIONS.put("Stats", call -> now(statistics(call)));
+    SECTIONS.put("Replication", call -> now(List.of("role:master", "connected_slaves:0")));
+    SECTIONS.put("CPU", call -> now(processor()));
+    SECTIONS.put(
+        "Cluster",
+        call -> now(List.of("cluster_enabled:" + (call.session().isOfCluster() ? 1 : 0))));
+    SECTIONS.put("Keyspace", InfoCommand::keyspace);
+  }
+
+  private InfoCommand() {}
+
+  static void addTo(CommandTable table) {
+    table.add("INFO", -1, Access.ANY_TOKEN, Keys.NONE, InfoCommand::info);
+  }
+
+  private static CompletionStage<List<String>> now(List<String> lines) {
+    return CompletableFuture.completedStage(lines);
+  }
+
+  private static CompletionStage<Reply> info(Invocation call) {
+    List<String> wanted = new ArrayList<>();
+    for (int i = 1; i < call.size(); i++) {
+      wanted.add(call.text(i).toLowerCase(Locale.ROOT));
+    }
+    boolean isAll =
+        wanted.isEmpty()
+            || wanted.stream().anyMatch(List.of("all", "default", "everything")::contains);
+    List<String> names =
+        SECTIONS.keySet().stream()
+            .filter(name -> isAll || wanted.contains(name.toLowerCase(Locale.ROOT)))
+            .toList();
+    return InParallel.each(names, name -> SECTIONS.get(name).apply(call))
+        .thenApply(
+            found -> {
+              List<String> sections = new ArrayList<>();
+              for (int i = 0; i < names.size(); i++) {
+                sections.add(
+                    "# " + names.get(i) + "\r\n" + String.join("\r\n", found.get(i)) + "\r\n");
+              }
+              return out -> out.verbatim(String.join("\r\n", sections));
+            });
+  }
+
+  private static List<String> server(Invocation call) {
+    long seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1000;
+    return List.of(
+        "redis_version:" + ServerCommands.VERSION,
+        "redis_mode:" + ServerCommands.mode(call.session()),
+        "os:"
+            + String.join(
+                " ",
+                System.getProperty("os.name"),
+                System.getProperty("os.version"),
+                System.getProperty("os.arch")),
+        "arch_bits:" + (System.getProperty("os.arch").contains("64") ? 64 : 32),
+        "process_id:" + ProcessHandle.current().pid(),
+        "run_id:" + RUN_ID,
+        "tcp_port:" + call.session().port(),
+        "server_time_usec:" + System.currentTimeMillis() * 1000,
+        "uptime_in_seconds:" + seconds,
+        "uptime_in_days:" + seconds / 86_400);
+  }
+
+  private static List<String> clients(Invocation call) {
+    RedisTraffic traffic = call.session().traffic();
+    return List.of(
+        "connected_clients:" + traffic.connections(),
+        "maxclients:" + traffic.maxConnections(),
+        "blocked_clients:" + traffic.waiting());
+  }
+
+  /** Memory of the process: data lies on disk, and has no limit there. */
+  private static List<String> memory(Invocation call) {
+    long used = RedisTraffic.heapBytes();
+    long peak = call.session().traffic().memoryPeak();
+    List<String> lines = new ArrayList<>();
+    lines.add("used_memory:" + used);
+    lines.add("used_memory_human:" + human(used));
+    lines.add("used_memory_peak:" + peak);
+    lines.add("used_memory_peak_human:" + human(peak));
+    ProcessFigures process = ProcessFigures.now();
+    if (process != null) {
+      lines.add("used_memory_rss:" + process.residentBytes());
+      lines.add("used_memory_rss_human:" + human(process.residentBytes()));
+      lines.add("mem_fragmentation_ratio:" + decimal((double) process.residentBytes() / used));
+    }
+    lines.add("maxmemory:0");
+    lines.add("maxmemory_human:0B");
+    lines.add("maxmemory_policy:noeviction");
+    return lines;
+  }
+
+  private static String human(long bytes) {
+    return decimal(bytes / (double) (1 << 20)) + "M";
+  }
+
+  private static String decimal(double number) {
+    return String.format(Locale.ROOT, "%.2f", number);
+  }
+
+  /** What was acknowledged is in the journal, and nothing else waits to be saved. */
+  private static List<String> persistence(Invocation call) {
+    return List.of(
+        "loading:" + (call.backend().notReadyBecause() == null ? 0 : 1),
+        "rdb_changes_since_last_save:0",
+        "rdb_bgsave_in_progress:0",
+        "aof_enabled:1",
+        "aof_rewrite_in_progress:0");
+  }
+
+  private static List<String> statistics(Invocation call) {
+    RedisTraffic traffic = call.session().traffic();
+    Channels channels = call.backend().notReadyBecause() == null ? call.backend().channels() : null;
+    return List.of(
+        "total_connections_received:" + traffic.opened(),
+        "total_commands_processed:" + traffic.commands(),
+        "instantaneous_ops_per_sec:" + traffic.commandsPerSecond(),
+        "total_net_input_bytes:" + traffic.receivedBytes(),
+        "total_net_output_bytes:" + traffic.sentBytes(),
+        "rejected_connections:0", // newcomers take the place of idle ones
+        "evicted_keys:0",
+        "keyspace_hits:" + traffic.found(),
+        "keyspace_misses:" + traffic.missed(),
+        "pubsub_channels:" + (channels == null ? 0 : channels.count(Kind.CHANNEL)),
+        "pubsub_patterns:" + (channels == null ? 0 : channels.count(Kind.PATTERN)),
+        "pubsubshard_channels:" + (channels == null ? 0 : channels.count(Kind.SHARDED)),
+        "total_error_replies:" + traffic.errors());
+  }
+
+  private static List<String> processor() {
+    ProcessFigures process = ProcessFigures.now();
+    return process == null
+        ? List.of()
+        : List.of(
+            "used_cpu_sys:" + decimal(process.systemSeconds()),
+            "used_cpu_user:" + decimal(process.userSeconds()));
+  }
+
+  /** Databases that have keys; none while the node cannot count them. */
+  private static CompletionStage<List<String>> keyspace(Invocation call) {
+    Session session = call.session();
+    return KeyspaceRequests.used(call)
+        .thenCompose(
+            used ->
+                InParallel.each(
+                    used.stream()
+                        .filter(bucket -> session.principal().may(Role.READER, bucket))
+                        .toList(),
+                    bucket ->
+                        KeyspaceRequests.size(call, bucket)
+                            .thenApply(keys -> described(session, bucket, keys))))
+        .thenApply(all -> all.stream().filter(line -> !line.isEmpty()).toList())
+        .exceptionally(failure -> List.of());
+  }
+
+  private static String described(Session session, String bucket, long keys) {
+    int number = KeyspaceRequests.databases(session).indexOf(bucket);
+    return keys == 0 ? "" : "db" + number + ":keys=" + keys + ",expires=0,avg_ttl=0";
+  }
+
+  /**
+   * What the operating system counts for this process.
+   *
+   * @param residentBytes memory in use
+   * @param systemSeconds time of the processor in the kernel
+   * @param userSeconds time of the processor outside of it
+   */
+  private record ProcessFigures(long residentBytes, double systemSeconds, double userSeconds) {
+    /** Unit of the times, the same on all machines with Linux. */
+    private static final double TICKS_PER_SECOND = 100;
+
+    /** Reads them; null where there is no Linux. */
+    static ProcessFigures now() {
+      try {
+        String all = Files.readString(Path.of("/proc/self/stat"));
+        // Behind the name of the process, which may have spaces: the state, and numbers.
+        String[] numbers = all.substring(all.lastIndexOf(')') + 2).split(" ");
+        String memory =
+            Files.readAllLines(Path.of("/proc/self/status")).stream()
+                .filter(line -> line.startsWith("VmRSS:"))
+                .findFirst()
+                .orElseThrow();
+        return new ProcessFigures(
+            Long.parseLong(memory.replaceAll("[^0-9]", "")) << 10,
+            Long.parseLong(numbers[12]) / TICKS_PER_SECOND,
+            Long.parseLong(numbers[11]) / TICKS_PER_SECOND);
+      } catch (IOException | RuntimeException e) {
+        return null;
+      }
+    }
+  }
+}

@@ -1,0 +1,241 @@
+package aitta.server.frontend.redis;
+
+import static aitta.server.frontend.redis.DataRequests.ascii;
+
+import aitta.core.model.Spread;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.command.Cursors;
+import aitta.server.frontend.redis.command.Glob;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.EncodedReply;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.support.security.Role;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * Commands on all keys. Those of a database are together; those of a cluster are in many ranges, of
+ * which each node tells its own, as clients add up what the nodes say.
+ */
+final class KeyspaceRequests {
+  private static final int MAX_LISTED = 1_000;
+  private static final int MAX_LISTED_BYTES = 1 << 20;
+  private static final byte[] EMPTY = ascii("*0\r\n");
+
+  private KeyspaceRequests() {}
+
+  static void addTo(CommandTable table) {
+    replace(table, "DBSIZE", call -> size(call, call.session().bucket()).thenApply(Reply::of));
+    replace(table, "KEYS", KeyspaceRequests::keys);
+    replace(table, "RANDOMKEY", KeyspaceRequests::any);
+    replace(table, "SCAN", KeyspaceRequests::scan);
+    replace(
+        table,
+        "FLUSHDB",
+        call -> flush(call, List.of(call.session().bucket())).thenApply(done -> Reply.OK));
+    table.add("FLUSHALL", -1, Access.WRITE, Keys.NONE, KeyspaceRequests::flushAll);
+  }
+
+  private static void replace(CommandTable table, String name, Command.Handler handler) {
+    table.add(table.find(ascii(name)).with(handler));
+  }
+
+  /** Names a key in each range of which this node tells. */
+  static List<byte[]> places(Session session) {
+    return session.isOfCluster()
+        ? session.nodes().ownRanges().stream().map(SlotNames::of).toList()
+        : List.of(ascii("0"));
+  }
+
+  /**
+   * First slots of the ranges that are searched for a pattern. With a tag in it, clients ask the
+   * node that they take for that of its slot, and no other: so each node answers for that.
+   */
+  private static List<Integer> searched(Invocation call, byte[] pattern) {
+    if (!call.session().isOfCluster()) {
+      return List.of(0);
+    }
+    byte[] prefix = new Glob(pattern).prefix();
+    return Spread.hasTag(prefix)
+        ? List.of(Spread.slotOf(prefix))
+        : call.session().nodes().ownRanges();
+  }
+
+  private static byte[] place(Session session, int slot) {
+    return session.isOfCluster() ? SlotNames.of(slot) : ascii("0");
+  }
+
+  /** Pattern of a scan; empty for none. */
+  private static byte[] patternOf(Invocation call) {
+    byte[] pattern = new byte[0];
+    for (int i = 2; i + 1 < call.size(); i += 2) {
+      pattern = call.word(i).equals("MATCH") ? call.bytes(i + 1) : pattern;
+    }
+    return pattern;
+  }
+
+  /** Counts the keys of a database. */
+  static CompletionStage<Long> size(Invocation call, String bucket) {
+    return InParallel.each(
+            places(call.session()),
+            place -> call.ask(bucket, place, true, List.of(ascii("DBSIZE"))))
+        .thenApply(all -> all.stream().mapToLong(EncodedReply::number).sum());
+  }
+
+  private static CompletionStage<Reply> keys(Invocation call) {
+    String bucket = call.session().bucket();
+    return InParallel.each(
+            searched(call, call.bytes(1)),
+            slot -> call.ask(bucket, place(call.session(), slot), true, call.arguments()))
+        .thenApply(
+            all -> {
+              int count = all.stream().mapToInt(some -> (int) some.number()).sum();
+              return out -> {
+                out.array(count);
+                all.forEach(some -> out.encoded(some.rest()));
+              };
+            });
+  }
+
+  /** Asks range after range, in an order of chance, for any key. */
+  private static CompletionStage<Reply> any(Invocation call) {
+    List<byte[]> places = new ArrayList<>(places(call.session()));
+    Collections.shuffle(places);
+    return any(call, places);
+  }
+
+  private static CompletionStage<Reply> any(Invocation call, List<byte[]> places) {
+    if (places.isEmpty()) {
+      return Reply.NIL.now();
+    }
+    return call.ask(call.session().bucket(), places.get(0), true, call.arguments())
+        .thenCompose(
+            reply -> {
+              byte[] name = reply.bulk();
+              return name == null
+                  ? any(call, places.subList(1, places.size()))
+                  : Reply.of(name).now();
+            });
+  }
+
+  /** A cursor of a cluster begins with the first slot of the range in which it is. */
+  private static CompletionStage<Reply> scan(Invocation call) {
+    Session session = call.session();
+    List<Integer> ranges = searched(call, patternOf(call));
+    long cursor = call.cursor(1);
+    // A range that another node has got meanwhile is told by that one.
+    int next = (int) Math.min(Integer.MAX_VALUE, cursor >>> Cursors.BITS);
+    int range = ranges.stream().filter(one -> one >= next).findFirst().orElse(-1);
+    if (range < 0) {
+      return step(0, EMPTY);
+    }
+    List<byte[]> command = new ArrayList<>(call.arguments());
+    long within = range == next ? cursor & (1L << Cursors.BITS) - 1 : 0;
+    command.set(1, ascii(Long.toString(within)));
+    int after = ranges.stream().filter(one -> one > range).findFirst().orElse(0);
+    return call.ask(session.bucket(), place(session, range), true, command)
+        .thenCompose(
+            reply -> {
+              reply.number();
+              long left = Long.parseLong(new String(reply.bulk(), StandardCharsets.US_ASCII));
+              return step((long) (left == 0 ? after : range) << Cursors.BITS | left, reply.rest());
+            });
+  }
+
+  private static CompletionStage<Reply> step(long cursor, byte[] names) {
+    return Reply.array(Reply.of(Long.toString(cursor)), out -> out.encoded(names)).now();
+  }
+
+  private static CompletionStage<Reply> flushAll(Invocation call) {
+    List<String> buckets = databases(call.session());
+    if (!buckets.stream().allMatch(one -> call.session().principal().may(Role.WRITER, one))) {
+      throw new RedisError("NOPERM FLUSHALL needs the role writer on all databases");
+    }
+    return flush(call, buckets).thenApply(done -> Reply.OK);
+  }
+
+  /** Buckets of all databases. */
+  static List<String> databases(Session session) {
+    int count = session.isOfCluster() ? 1 : ConnectionCommands.DATABASES;
+    return IntStream.range(0, count).mapToObj(session::bucketOf).toList();
+  }
+
+  /**
+   * Buckets of databases that have something, or had a moment ago. Who asked the leader of an empty
+   * one would make its owners begin a log.
+   */
+  static CompletionStage<List<String>> used(Invocation call) {
+    List<String> all = databases(call.session());
+    if (call.session().isOfCluster()) {
+      return CompletableFuture.completedStage(all);
+    }
+    ListRequest request =
+        new ListRequest(
+            ListRequest.Show.BUCKETS,
+            "redis-",
+            ListRequest.behind("redis-"),
+            MAX_LISTED,
+            MAX_LISTED_BYTES,
+            false,
+            call.timeout());
+    return call.backend()
+        .list(request)
+        .thenApply(
+            outcome -> {
+              if (!(outcome instanceof ListOutcome.Page page)) {
+                throw new RedisError("ERR the databases could not be listed: " + outcome);
+              }
+              List<String> found = page.entries().stream().map(ListEntry::name).toList();
+              return all.stream().filter(found::contains).toList();
+            });
+  }
+
+  private static CompletionStage<?> flush(Invocation call, List<String> buckets) {
+    List<byte[]> command = new ArrayList<>(call.arguments());
+    command.set(0, ascii("FLUSHDB"));
+    return InParallel.each(
+        buckets,
+        bucket ->
+            InParallel.each(places(call.session()), place -> flush(call, bucket, place, command)));
+  }
+
+  private static CompletionStage<Boolean> flush(
+      Invocation call, String bucket, byte[] place, List<byte[]> command) {
+    return call.ask(bucket, place, false, command)
+        .thenCompose(
+            reply ->
+                reply.line().equals("MORE")
+                    ? flush(call, bucket, place, command)
+                    : CompletableFuture.completedStage(true));
+  }
+
+  /** Names a key for each slot of a Redis cluster. */
+  private static final class SlotNames {
+    private static final byte[][] NAMES = new byte[Spread.SLOTS][];
+
+    static {
+      int left = Spread.SLOTS;
+      for (int i = 0; left > 0; i++) {
+        byte[] name = Integer.toString(i).getBytes(StandardCharsets.US_ASCII);
+        int slot = Spread.slotOf(name);
+        left -= NAMES[slot] == null ? 1 : 0;
+        NAMES[slot] = NAMES[slot] == null ? name : NAMES[slot];
+      }
+    }
+
+    private SlotNames() {}
+
+    static byte[] of(int slot) {
+      return NAMES[slot];
+    }
+  }
+}

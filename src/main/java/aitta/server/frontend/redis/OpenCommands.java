@@ -1,0 +1,33 @@
+package aitta.server.frontend.redis;
+
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Number of commands under way on a port. Safe for use by many threads. */
+final class OpenCommands {
+  private final AtomicInteger running = new AtomicInteger();
+  private volatile boolean isClosing;
+
+  /** Counts a command until its reply is made. */
+  CompletableFuture<Reply> count(CompletionStage<Reply> command) {
+    running.incrementAndGet();
+    return command
+        .whenComplete((reply, failure) -> running.decrementAndGet())
+        .toCompletableFuture();
+  }
+
+  int running() {
+    return running.get();
+  }
+
+  /** Lets no further command begin. */
+  void close() {
+    isClosing = true;
+  }
+
+  boolean isClosing() {
+    return isClosing;
+  }
+}

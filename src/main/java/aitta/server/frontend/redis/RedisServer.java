@@ -1,0 +1,179 @@
+package aitta.server.frontend.redis;
+
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.backend.Protection;
+import aitta.server.frontend.connection.ConnectionServer;
+import aitta.server.frontend.connection.WaitingLine;
+import aitta.server.support.config.Settings;
+import aitta.server.support.security.TokenTable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.stream.TLSClosing;
+import org.apache.pekko.stream.TLSProtocol.SendBytes;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.TLS;
+import org.apache.pekko.util.ByteString;
+
+/** The node's server for clients of Redis: binds it, and stops it in order. */
+public final class RedisServer {
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /** Time for the last replies to reach their connections. */
+  private static final Duration FLUSH = Duration.ofMillis(100);
+
+  private static final Duration SAMPLED = Duration.ofMillis(500);
+
+  private final ActorSystem system;
+  private final ConnectionServer server;
+  private final OpenCommands open;
+  private final RedisTraffic traffic;
+  private final Cancellable sampling;
+
+  private RedisServer(
+      ActorSystem system,
+      ConnectionServer server,
+      OpenCommands open,
+      RedisTraffic traffic,
+      Cancellable sampling) {
+    this.system = system;
+    this.server = server;
+    this.open = open;
+    this.traffic = traffic;
+    this.sampling = sampling;
+  }
+
+  /**
+   * Starts to serve. A node may bind before it is ready: commands on data then fail.
+   *
+   * @param nodes that clients of a Redis cluster see; null where the port is for other clients
+   * @param traffic of all ports of the node
+   * @throws IOException if the address cannot be listened on
+   */
+  public static RedisServer bind(
+      ClassicActorSystemProvider provider,
+      InetSocketAddress address,
+      Settings settings,
+      Backend backend,
+      Protection protection,
+      Supplier<ClusterNodes> nodes,
+      RedisTraffic traffic)
+      throws IOException {
+    ActorSystem system = provider.classicSystem();
+    Materializer materializer = SystemMaterializer.get(system).materializer();
+    Duration timeout = settings.request().timeout();
+    CommandRunner runner =
+        new CommandRunner(
+            CommandTable.all(),
+            backend,
+            new WaitingLine(system.dispatcher(), System::nanoTime, timeout.toNanos() / 2),
+            timeout,
+            settings.limits().maxValueBytes(),
+            nodes,
+            system.dispatcher());
+    OpenCommands open = new OpenCommands();
+    ConnectionServer server =
+        ConnectionServer.bind(
+            address,
+            new ConnectionServer.Limits(
+                settings.http().maxConnections(),
+                settings.http().idleTimeout(),
+                settings.http().idleTimeout()),
+            (client, bytes) -> {
+              client.last(); // as pools keep idle connections
+              system
+                  .dispatcher()
+                  .execute(
+                      () ->
+                          commands(
+                                  new CommandStage(runner, open, traffic, client, protection),
+                                  protection)
+                              .join(bytes)
+                              .run(materializer));
+            });
+    Supplier<TokenTable> tokens = protection.tokens();
+    AtomicReference<TokenTable> known = new AtomicReference<>();
+    Runnable sample =
+        () -> {
+          traffic.sample();
+          if (tokens != null && known.getAndSet(tokens.get()) != known.get()) {
+            traffic.sessions().forEach(Session::lookAgain); // some may listen without a right
+          }
+        };
+    Cancellable sampling =
+        system.scheduler().scheduleWithFixedDelay(SAMPLED, SAMPLED, sample, system.dispatcher());
+    system.registerOnTermination(server::close);
+    return new RedisServer(system, server, open, traffic, sampling);
+  }
+
+  private static Flow<ByteString, ByteString, NotUsed> commands(
+      CommandStage stage, Protection protection) {
+    Flow<ByteString, ByteString, NotUsed> plain = Flow.fromGraph(stage);
+    if (protection.tls() == null) {
+      return plain;
+    }
+    Flow<SslTlsInbound, SslTlsOutbound, NotUsed> inside =
+        Flow.of(SslTlsInbound.class)
+            .collectType(SessionBytes.class)
+            .map(SessionBytes::bytes)
+            .via(plain)
+            .map(SendBytes::new);
+    return TLS.create(protection.tls()::get, TLSClosing.eagerClose()).reversed().join(inside);
+  }
+
+  /** Address and port that the server listens on. */
+  public InetSocketAddress address() {
+    return server.address();
+  }
+
+  /**
+   * Takes no more connections and commands, lets those under way be answered, then ends all
+   * connections.
+   *
+   * @param within after this time connections end even if commands are under way
+   */
+  public CompletionStage<Done> stop(Duration within) {
+    long deadlineNanos = System.nanoTime() + within.toNanos();
+    open.close();
+    traffic.sessions().forEach(session -> session.rest().end(Waiting.Reason.STOP));
+    sampling.cancel();
+    try {
+      server.unbind();
+    } catch (IOException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    return answered(deadlineNanos)
+        .thenCompose(done -> after(FLUSH))
+        .thenApply(
+            done -> {
+              server.close();
+              return done;
+            });
+  }
+
+  private CompletionStage<Done> answered(long deadlineNanos) {
+    return open.running() == 0 || System.nanoTime() - deadlineNanos >= 0
+        ? after(Duration.ZERO)
+        : after(POLL).thenCompose(done -> answered(deadlineNanos));
+  }
+
+  private CompletionStage<Done> after(Duration time) {
+    return Patterns.after(
+        time, system, () -> CompletableFuture.completedFuture(Done.getInstance()));
+  }
+}

@@ -1,0 +1,155 @@
+package aitta.server.frontend.redis;
+
+import aitta.api.LocateReport;
+import aitta.core.model.Key;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.backend.NodeReply;
+import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.command.CommandFamily;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+
+/** Commands on the server: what clients ask for to find out what they speak to. */
+final class ServerCommands {
+  /** Version of Redis whose commands and errors these are. */
+  static final String VERSION = "7.2.0";
+
+  private ServerCommands() {}
+
+  static void addTo(CommandTable table) {
+    table.add(
+        "ROLE",
+        1,
+        Access.ANY_TOKEN,
+        Keys.NONE,
+        call -> Reply.array(Reply.of("master"), Reply.of(0), Reply.array()).now());
+    table.add("TIME", 1, Access.ANY_TOKEN, Keys.NONE, call -> time().now());
+    table.add("WAIT", 3, Access.ANY_TOKEN, Keys.NONE, ServerCommands::await);
+    table.add("WAITAOF", 4, Access.ANY_TOKEN, Keys.NONE, ServerCommands::awaitDisks);
+    table.add("CONFIG", -2, Access.ANY_TOKEN, Keys.NONE, ConfigCommand::run);
+    table.add("COMMAND", -1, Access.ANY_TOKEN, Keys.NONE, call -> commands(call, table));
+  }
+
+  /** Says what kind of Redis a client takes this node for. */
+  static String mode(Session session) {
+    return session.isOfCluster() ? "cluster" : "standalone";
+  }
+
+  private static Reply time() {
+    long now = System.currentTimeMillis();
+    return Reply.array(
+        Reply.of(Long.toString(now / 1000)), Reply.of(Long.toString(now % 1000 * 1000)));
+  }
+
+  /** Each write was on the disks of so many others before it was answered. */
+  private static CompletionStage<Reply> await(Invocation call) {
+    call.integer(1);
+    checkTimeout(call, 2);
+    return others(call).thenApply(Reply::of);
+  }
+
+  private static CompletionStage<Reply> awaitDisks(Invocation call) {
+    long local = call.integer(1);
+    if (local < 0 || local > 1) {
+      throw new RedisError("ERR value is out of range, value must between 0 and 1");
+    }
+    if (call.integer(2) < 0) {
+      throw new RedisError("ERR value is out of range, must be positive");
+    }
+    checkTimeout(call, 3);
+    return others(call).thenApply(count -> Reply.array(Reply.of(1), Reply.of(count)));
+  }
+
+  private static void checkTimeout(Invocation call, int at) {
+    if (!call.text(at).matches("-?[0-9]{1,18}")) {
+      throw new RedisError("ERR timeout is not an integer or out of range");
+    }
+    if (call.integer(at) < 0) {
+      throw new RedisError("ERR timeout is negative");
+    }
+  }
+
+  /** Number of other nodes that surely have each write. */
+  private static CompletionStage<Integer> others(Invocation call) {
+    Backend backend = call.backend();
+    String bucket = call.session().bucket();
+    return backend
+        .locate(Key.of(bucket, bucket))
+        .thenApply(
+            reply -> {
+              if (reply instanceof NodeReply.Given<LocateReport> given) {
+                int owners = given.value().owners().size();
+                return backend.properties(bucket).w().of(owners) - 1;
+              }
+              throw new RedisError(
+                  "LOADING " + ((NodeReply.NotReady<LocateReport>) reply).detail());
+            });
+  }
+
+  private static CompletionStage<Reply> commands(Invocation call, CommandTable table) {
+    Collection<Command> all = table.commands();
+    // Without DOCS, as in Redis 6: redis-cli then shows hints of its own, which tell more.
+    String what = call.size() == 1 ? "" : call.subcommand("COUNT:2 LIST:2 INFO:-2 GETKEYS:-3");
+    return switch (what) {
+      case "" -> Reply.all(all.stream().map(ServerCommands::described).toList()).now();
+      case "COUNT" -> Reply.of(all.size()).now();
+      case "LIST" -> Reply.all(all.stream().map(one -> Reply.of(nameOf(one))).toList()).now();
+      case "GETKEYS" -> Reply.values(keysOf(table, call.from(2))).now();
+      default ->
+          Reply.all(
+                  call.arguments().stream()
+                      .skip(2)
+                      .map(table::find)
+                      .map(one -> one == null ? Reply.NIL : described(one))
+                      .toList())
+              .now();
+    };
+  }
+
+  private static List<byte[]> keysOf(CommandTable table, List<byte[]> arguments) {
+    Command command = table.find(arguments.get(0));
+    if (command == null) {
+      throw new RedisError("ERR Invalid command specified");
+    }
+    if (!command.takes(arguments)) {
+      throw new RedisError("ERR Invalid number of arguments specified for command");
+    }
+    List<byte[]> keys = command.keys().of(arguments);
+    if (keys.isEmpty()) {
+      throw new RedisError("ERR The command has no key arguments");
+    }
+    return keys;
+  }
+
+  private static String nameOf(Command command) {
+    return command.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static Reply described(Command command) {
+    return out -> {
+      out.array(6);
+      out.bulk(nameOf(command));
+      out.integer(command.arity());
+      out.set(command.keys().haveFixedPositions() ? 1 : 2);
+      out.simple(
+          command.family() == CommandFamily.CHANNEL
+              ? "pubsub"
+              : switch (command.access()) {
+                case WRITE -> "write";
+                case SCRIPT -> "noscript";
+                default -> "readonly";
+              });
+      if (!command.keys().haveFixedPositions()) {
+        out.simple("movablekeys");
+      }
+      out.integer(command.keys().first());
+      out.integer(command.keys().last());
+      out.integer(command.keys().step());
+    };
+  }
+}

@@ -1,0 +1,227 @@
+package aitta.server.frontend.redis;
+
+import static aitta.server.frontend.redis.DataRequests.ascii;
+
+import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.command.CommandRequest.Watched;
+import aitta.server.frontend.redis.command.DataCommand;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.datatype.DataCommands;
+import aitta.server.frontend.redis.protocol.EncodedReply;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Commands that run several others as one: these wait at the connection until then. */
+final class Transactions {
+  private static final Reply QUEUED = Reply.simple("QUEUED");
+
+  /** Commands on the connection and the server that run when the transaction has. */
+  private static final Set<String> OF_CONNECTION =
+      Set.of(
+          ("PING ECHO SELECT TIME CLIENT CONFIG COMMAND INFO ROLE WAIT WAITAOF CLUSTER ASKING"
+                  + " READONLY READWRITE UNWATCH")
+              .split(" "));
+
+  private Transactions() {}
+
+  static void addTo(CommandTable table) {
+    table.add("MULTI", 1, Access.ANY_TOKEN, Keys.NONE, Transactions::begin);
+    table.add("EXEC", 1, Access.ANY_TOKEN, Keys.NONE, Transactions::end);
+    table.add("DISCARD", 1, Access.ANY_TOKEN, Keys.NONE, Transactions::discard);
+    table.add("UNWATCH", 1, Access.ANY_TOKEN, Keys.NONE, Transactions::unwatch);
+    table.add(table.find(ascii("WATCH")).with(Transactions::watch));
+  }
+
+  /** What waits at a connection, with the memory that it takes. */
+  static final class Waiting {
+    private final HeldMemory.Loan loan;
+    private final int databaseBefore;
+    private final List<List<byte[]>> commands = new ArrayList<>();
+    private String bucket; // of all keys, watched ones too; null before the first
+    private boolean isBroken;
+    private List<Watched> watched = List.of(); // since it runs
+
+    /**
+     * @param database the one that is chosen again if nothing is done
+     * @param bucket of the watched keys; null if there are none
+     */
+    Waiting(HeldMemory.Loan loan, int database, String bucket) {
+      this.loan = loan;
+      this.databaseBefore = database;
+      this.bucket = bucket;
+    }
+
+    int databaseBefore() {
+      return databaseBefore;
+    }
+
+    /** Notes that a command was refused, so that none will run. */
+    void fail() {
+      isBroken = true;
+    }
+
+    /** Gives back the memory. */
+    void giveBack() {
+      loan.giveBack();
+    }
+
+    int size() {
+      return commands.size();
+    }
+  }
+
+  /** Whether a command is for the connection also while others wait. */
+  static boolean isOfTransaction(Command command) {
+    return List.of("MULTI", "EXEC", "DISCARD", "WATCH", "QUIT", "RESET").contains(command.name());
+  }
+
+  /** Lets a command wait. */
+  static Reply queue(Session session, ScriptRequests scripts, List<byte[]> arguments) {
+    Waiting waiting = session.waiting();
+    try {
+      List<byte[]> command = scripts.prepared(session, arguments);
+      String name = Arguments.word(command.get(0));
+      if (isOnData(command)) {
+        String bucket = session.bucket();
+        if (waiting.bucket != null && !waiting.bucket.equals(bucket)) {
+          throw new RedisError("ERR a transaction watches, reads and changes one database alone");
+        }
+        waiting.bucket = bucket;
+      } else if (!OF_CONNECTION.contains(name)) {
+        throw new RedisError("ERR " + name + " is not possible in a transaction");
+      } else if (name.equals("SELECT")) {
+        ConnectionCommands.select(session, new Arguments(command)); // for those that follow
+      }
+      waiting.loan.takeCommand(command);
+      waiting.commands.add(command);
+    } catch (RedisError e) {
+      waiting.fail();
+      return Reply.error(e.getMessage());
+    }
+    return QUEUED;
+  }
+
+  private static boolean isOnData(List<byte[]> command) {
+    return DataCommands.find(Arguments.word(command.get(0))) != null;
+  }
+
+  private static CompletionStage<Reply> begin(Invocation call) {
+    if (call.session().waiting() != null) {
+      throw new RedisError("ERR MULTI calls can not be nested");
+    }
+    call.session().beginTransaction();
+    return Reply.OK.now();
+  }
+
+  private static CompletionStage<Reply> discard(Invocation call) {
+    if (call.session().waiting() == null) {
+      throw new RedisError("ERR DISCARD without MULTI");
+    }
+    call.session().giveUpTransaction();
+    return Reply.OK.now();
+  }
+
+  private static CompletionStage<Reply> unwatch(Invocation call) {
+    call.session().unwatch();
+    return Reply.OK.now();
+  }
+
+  private static CompletionStage<Reply> watch(Invocation call) {
+    if (call.session().waiting() != null) {
+      throw new RedisError("ERR WATCH inside MULTI is not allowed");
+    }
+    List<byte[]> keys = call.from(1);
+    String bucket = call.session().bucket();
+    String before = call.session().watchedBucket();
+    if (before != null && !before.equals(bucket)) {
+      throw new RedisError("ERR keys of another database are watched; UNWATCH comes first");
+    }
+    return call.ask(bucket, call.placeOf(keys), true, call.arguments())
+        .thenApply(
+            changes -> {
+              changes.number();
+              List<Watched> watched = new ArrayList<>();
+              keys.forEach(key -> watched.add(new Watched(key, changes.number())));
+              call.session().watch(bucket, watched);
+              return Reply.OK;
+            });
+  }
+
+  private static CompletionStage<Reply> end(Invocation call) {
+    Session session = call.session();
+    if (call.transaction() != null) {
+      return run(call, call.transaction()); // again, as nothing was done
+    }
+    Waiting waiting = session.waiting();
+    if (waiting == null) {
+      throw new RedisError("ERR EXEC without MULTI");
+    }
+    if (waiting.isBroken) {
+      session.giveUpTransaction();
+      throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
+    }
+    waiting.watched = session.watched();
+    session.endTransaction();
+    call.transaction(waiting);
+    return run(call, waiting);
+  }
+
+  private static CompletionStage<Reply> run(Invocation call, Waiting waiting) {
+    String bucket = waiting.bucket == null ? call.session().bucket() : waiting.bucket;
+    List<List<byte[]>> onData = waiting.commands.stream().filter(Transactions::isOnData).toList();
+    return CompletableFuture.completedStage(onData) // so that what throws gives memory back, too
+        .thenCompose(commands -> run(call, bucket, commands, waiting.watched))
+        .thenCompose(
+            reply -> {
+              boolean isDone = reply[0] == '*' && reply[1] != '-';
+              if (!isDone) {
+                call.session().select(waiting.databaseBefore);
+              }
+              return isDone && onData.size() < waiting.commands.size()
+                  ? withOthers(call, waiting.commands, new EncodedReply(reply))
+                  : Reply.encoded(reply).now();
+            })
+        .whenComplete((reply, failure) -> waiting.giveBack());
+  }
+
+  private static CompletionStage<byte[]> run(
+      Invocation call, String bucket, List<List<byte[]>> commands, List<Watched> watched) {
+    if (commands.isEmpty() && watched.isEmpty()) {
+      return CompletableFuture.completedStage(ascii("*0\r\n"));
+    }
+    List<byte[]> keys = new ArrayList<>(watched.stream().map(Watched::key).toList());
+    boolean isRead = true;
+    for (List<byte[]> command : commands) {
+      DataCommand data = DataCommands.find(Arguments.word(command.get(0)));
+      keys.addAll(data.keysOf(command));
+      isRead &= data.isRead();
+    }
+    CommandRequest request = call.request(commands).asTransaction(watched);
+    return call.ask(bucket, call.placeOf(keys), isRead, request);
+  }
+
+  /** Runs the commands that are not on data, one after the other, and puts all replies in order. */
+  private static CompletionStage<Reply> withOthers(
+      Invocation call, List<List<byte[]>> commands, EncodedReply onData) {
+    onData.number();
+    List<Reply> replies = new ArrayList<>();
+    CompletionStage<?> last = Reply.OK.now();
+    for (List<byte[]> command : commands) {
+      last =
+          last.thenCompose(
+                  before ->
+                      isOnData(command)
+                          ? Reply.encoded(onData.next()).now()
+                          : call.runOther(command))
+              .thenAccept(replies::add);
+    }
+    return last.thenApply(done -> Reply.all(replies));
+  }
+}

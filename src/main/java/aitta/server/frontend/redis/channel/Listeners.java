@@ -1,0 +1,112 @@
+package aitta.server.frontend.redis.channel;
+
+import aitta.core.strong.row.Notice;
+import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.server.frontend.redis.command.Glob;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+
+/** Connections that listen at this node. Safe for use by many threads. */
+final class Listeners {
+  private final Map<Topic, Set<Listener>> byTopic = new ConcurrentHashMap<>();
+  private final Map<Topic, Glob> patterns = new ConcurrentHashMap<>();
+  private final AtomicIntegerArray topics = new AtomicIntegerArray(Topic.SLOTS); // by slot
+
+  void add(Topic topic, Listener listener) {
+    byTopic.compute(
+        topic,
+        (same, known) -> {
+          Set<Listener> all = known;
+          if (all == null) {
+            all = ConcurrentHashMap.newKeySet();
+            topics.incrementAndGet(topic.slot());
+            if (topic.kind() == Kind.PATTERN) {
+              patterns.put(topic, new Glob(topic.bytes()));
+            }
+          }
+          all.add(listener);
+          return all;
+        });
+  }
+
+  void remove(Topic topic, Listener listener) {
+    byTopic.computeIfPresent(
+        topic,
+        (same, all) -> {
+          all.remove(listener);
+          if (!all.isEmpty()) {
+            return all;
+          }
+          topics.decrementAndGet(topic.slot());
+          patterns.remove(topic);
+          return null;
+        });
+  }
+
+  /** Gives a message to all that want it, and returns how often. */
+  long deliver(Notice.Published message) {
+    long count = deliver(Topic.of(message), message);
+    if (!message.isSharded()) {
+      for (Map.Entry<Topic, Glob> pattern : patterns.entrySet()) {
+        if (pattern.getKey().bucket().equals(message.bucket())
+            && pattern.getValue().matches(message.channel())) {
+          count += deliver(pattern.getKey(), message);
+        }
+      }
+    }
+    return count;
+  }
+
+  private long deliver(Topic topic, Notice.Published message) {
+    long count = 0;
+    for (Listener listener : byTopic.getOrDefault(topic, Set.of())) {
+      listener.take(topic, message);
+      count++;
+    }
+    return count;
+  }
+
+  /** Slots in which there is anything to listen to. */
+  BitSet slots() {
+    BitSet slots = new BitSet(Topic.SLOTS);
+    for (int i = 0; i < Topic.SLOTS; i++) {
+      slots.set(i, topics.get(i) > 0);
+    }
+    return slots;
+  }
+
+  /** Counts the topics of a kind in all databases. */
+  long count(Kind kind) {
+    return kind == Kind.PATTERN
+        ? patterns.size()
+        : byTopic.keySet().stream().filter(topic -> topic.kind() == kind).count();
+  }
+
+  /**
+   * Counts who listens to what.
+   *
+   * @param names the topics that are meant; empty for all that match
+   */
+  Map<String, Long> find(String bucket, Kind kind, List<String> names, Glob pattern) {
+    Map<String, Long> found = new HashMap<>();
+    for (String name : names) {
+      found.put(name, (long) byTopic.getOrDefault(new Topic(bucket, kind, name), Set.of()).size());
+    }
+    if (names.isEmpty()) {
+      byTopic.forEach(
+          (topic, all) -> {
+            if (topic.kind() == kind
+                && topic.bucket().equals(bucket)
+                && pattern.matches(topic.bytes())) {
+              found.put(topic.name(), (long) all.size());
+            }
+          });
+    }
+    return found;
+  }
+}

@@ -1,0 +1,126 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.Arrays;
+
+/** Commands on the bits of a value, of which the first is the highest of the first byte. */
+final class BitCommands {
+  private BitCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.read("GETBIT", 3, BitCommands::get);
+    table.write("SETBIT", 4, BitCommands::set);
+    table.read("BITCOUNT", -2, BitCommands::count);
+    table.read("BITPOS", -3, BitCommands::find);
+  }
+
+  private static int offset(Call call) {
+    long offset;
+    try {
+      offset = call.integer(2);
+    } catch (RedisError e) {
+      offset = -1;
+    }
+    if (offset < 0 || offset >= 1L << 32) {
+      throw new RedisError("ERR bit offset is not an integer or out of range");
+    }
+    return (int) Math.min(offset, Integer.MAX_VALUE);
+  }
+
+  private static int bit(byte[] value, int at) {
+    return at / 8 < value.length ? value[at / 8] >> (7 - at % 8) & 1 : 0;
+  }
+
+  private static byte[] value(Call call) {
+    byte[] found = call.value(call.key());
+    return found == null ? Call.NOTHING : found;
+  }
+
+  private static Reply get(Call call) {
+    return Reply.of(bit(value(call), offset(call)));
+  }
+
+  private static Reply set(Call call) {
+    int at = offset(call);
+    String bit = call.text(3);
+    if (!bit.equals("0") && !bit.equals("1")) {
+      throw new RedisError("ERR bit is not an integer or out of range");
+    }
+    int place = at / 8;
+    call.checkSize(place + 1);
+    byte[] before = value(call);
+    byte[] after = Arrays.copyOf(before, Math.max(before.length, place + 1));
+    int mask = 0x80 >> at % 8;
+    after[place] = (byte) (bit.equals("1") ? after[place] | mask : after[place] & ~mask);
+    call.change(call.key(), after);
+    if (!Arrays.equals(before, after)) {
+      call.tell(call.key(), '$', "setbit");
+    }
+    return Reply.of(bit(before, at));
+  }
+
+  /**
+   * A part of a value.
+   *
+   * @param from the first bit
+   * @param to behind the last bit
+   */
+  private record Part(int from, int to) {
+    /**
+     * Reads first and last byte, or bit, as far as they are given.
+     *
+     * @param hasFirst whether a part that would end before the value has its first byte, or bit
+     */
+    static Part of(Call call, int at, boolean hasFirst, byte[] value) {
+      String unit = call.size() > at + 2 ? call.word(at + 2) : "BYTE";
+      if (call.size() > at + 3 || !unit.equals("BYTE") && !unit.equals("BIT")) {
+        throw new RedisError(RedisError.SYNTAX);
+      }
+      int bits = unit.equals("BIT") ? 1 : 8;
+      int length = value.length * 8 / bits;
+      long start = call.size() > at ? call.integer(at) : 0;
+      long last = call.size() > at + 1 ? call.integer(at + 1) : -1;
+      int from = StringCommands.from(start, length);
+      long end = StringCommands.last(hasFirst ? 0 : start, last, length);
+      int to = StringCommands.to(from, end, length);
+      return new Part(from * bits, to * bits);
+    }
+  }
+
+  private static Reply count(Call call) {
+    if (call.size() == 3) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    byte[] value = value(call);
+    Part part = Part.of(call, 2, false, value);
+    int count = 0;
+    for (int i = part.from(); i < part.to(); i++) {
+      boolean isWhole = i % 8 == 0 && i + 8 <= part.to();
+      count += isWhole ? Integer.bitCount(value[i / 8] & 0xff) : bit(value, i);
+      i += isWhole ? 7 : 0;
+    }
+    return Reply.of(count);
+  }
+
+  private static Reply find(Call call) {
+    long bit = call.integer(2);
+    if (bit != 0 && bit != 1) {
+      throw new RedisError("ERR The bit argument must be 1 or 0.");
+    }
+    byte[] value = call.value(call.key());
+    if (value == null) {
+      return Reply.of(-bit);
+    }
+    Part part = Part.of(call, 3, true, value);
+    for (int i = part.from(); i < part.to(); i++) {
+      if (bit(value, i) == bit) {
+        return Reply.of(i);
+      }
+    }
+    // Without an end there are zeros behind the value.
+    boolean goesOn = bit == 0 && call.size() < 5 && part.from() < value.length * 8;
+    return Reply.of(goesOn ? value.length * 8 : -1);
+  }
+}

@@ -1,0 +1,204 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntBinaryOperator;
+
+/** Commands on numbers of a few bits within a value, and on the bits of several values. */
+final class BitFieldCommands {
+  private enum Overflow {
+    WRAP,
+    SAT,
+    FAIL
+  }
+
+  /**
+   * A number within a value, its highest bit first.
+   *
+   * @param offset of its highest bit
+   * @param bits 1 to 64, or to 63 without a sign
+   */
+  private record Place(long offset, int bits, boolean isSigned) {
+    static Place of(Call call, int at) {
+      String type = call.text(at);
+      if (!type.matches("[iu][1-9][0-9]?")) {
+        throw invalidType();
+      }
+      boolean isSigned = type.charAt(0) == 'i';
+      int bits = Integer.parseInt(type.substring(1));
+      if (bits > (isSigned ? 64 : 63)) {
+        throw invalidType();
+      }
+      String offset = call.text(at + 1);
+      boolean isCounted = offset.startsWith("#");
+      String digits = isCounted ? offset.substring(1) : offset;
+      long first = digits.matches("[0-9]{1,10}") ? Long.parseLong(digits) : -1;
+      first *= isCounted ? bits : 1;
+      if (first < 0 || first + bits > 1L << 32) {
+        throw new RedisError("ERR bit offset is not an integer or out of range");
+      }
+      return new Place(first, bits, isSigned);
+    }
+
+    private static RedisError invalidType() {
+      return new RedisError(
+          "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but"
+              + " i64 is.");
+    }
+
+    /** Number of bytes that the value needs. */
+    long end() {
+      return (offset + bits + 7) / 8;
+    }
+
+    long get(byte[] value) {
+      long number = 0;
+      for (long i = offset; i < offset + bits; i++) {
+        long at = i / 8;
+        int bit = at < value.length ? value[(int) at] >> (7 - i % 8) & 1 : 0;
+        number = number << 1 | bit;
+      }
+      return wrapped(number);
+    }
+
+    void set(byte[] value, long number) {
+      for (int i = 0; i < bits; i++) {
+        long at = offset + bits - 1 - i;
+        int mask = 0x80 >> at % 8;
+        int before = value[(int) (at / 8)];
+        value[(int) (at / 8)] = (byte) ((number >> i & 1) == 1 ? before | mask : before & ~mask);
+      }
+    }
+
+    private long wrapped(long number) {
+      int unused = Long.SIZE - bits;
+      return isSigned ? number << unused >> unused : number << unused >>> unused;
+    }
+
+    private long least() {
+      return isSigned ? -1L << bits - 1 : 0;
+    }
+
+    private long most() {
+      return isSigned ? ~least() : (1L << bits) - 1;
+    }
+
+    /** Makes a sum fit; null if that is not to be. */
+    Long sum(long number, long added, Overflow overflow) {
+      boolean isBelow = added < 0 && number < least() - added;
+      boolean isAbove = added > 0 && number > most() - added;
+      if (!isBelow && !isAbove || overflow == Overflow.WRAP) {
+        return wrapped(number + added);
+      }
+      return overflow == Overflow.FAIL ? null : Long.valueOf(isBelow ? least() : most());
+    }
+  }
+
+  private BitFieldCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.write("BITFIELD", -2, call -> run(call, false));
+    table.read("BITFIELD_RO", -2, call -> run(call, true));
+    table.write("BITOP", -4, new Keys(2, -1, 1), BitFieldCommands::combine);
+  }
+
+  private static Reply run(Call call, boolean readsOnly) {
+    byte[] found = call.value(call.key());
+    byte[] value = found == null ? Call.NOTHING : found.clone();
+    boolean isChanged = false;
+    Overflow overflow = Overflow.WRAP;
+    List<Reply> replies = new ArrayList<>();
+    for (int i = 2; i < call.size(); i++) {
+      String what = call.word(i);
+      if (readsOnly && !what.equals("GET")) {
+        throw new RedisError("ERR BITFIELD_RO only supports the GET subcommand");
+      }
+      if (what.equals("OVERFLOW")) {
+        overflow = overflow(call.word(++i));
+        continue;
+      }
+      if (!List.of("GET", "SET", "INCRBY").contains(what)) {
+        throw new RedisError(RedisError.SYNTAX);
+      }
+      Place place = Place.of(call, i + 1);
+      i += 2;
+      long before = place.get(value);
+      if (what.equals("GET")) {
+        replies.add(Reply.of(before));
+        continue;
+      }
+      long number = call.integer(++i);
+      boolean isSet = what.equals("SET");
+      Long after = place.sum(isSet ? 0 : before, number, overflow);
+      if (after == null) {
+        replies.add(Reply.NIL);
+        continue;
+      }
+      call.checkSize(place.end());
+      value = place.end() > value.length ? Arrays.copyOf(value, (int) place.end()) : value;
+      place.set(value, after);
+      isChanged = true;
+      replies.add(Reply.of(isSet ? before : after));
+    }
+    if (isChanged) {
+      call.change(call.key(), value);
+      call.tell(call.key(), '$', "setbit");
+    }
+    return Reply.all(replies);
+  }
+
+  private static Overflow overflow(String name) {
+    for (Overflow one : Overflow.values()) {
+      if (one.name().equals(name)) {
+        return one;
+      }
+    }
+    throw new RedisError("ERR Invalid OVERFLOW type specified");
+  }
+
+  private static Reply combine(Call call) {
+    String operation = call.word(1);
+    if (!List.of("AND", "OR", "XOR", "NOT").contains(operation)) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    boolean isNot = operation.equals("NOT");
+    if (isNot && call.size() > 4) {
+      throw new RedisError("ERR BITOP NOT must be called with a single source key.");
+    }
+    List<byte[]> values = new ArrayList<>();
+    int length = 0;
+    for (Key key : call.keysFrom(3)) {
+      byte[] value = call.value(key);
+      values.add(value == null ? Call.NOTHING : value);
+      length = Math.max(length, value == null ? 0 : value.length);
+    }
+    IntBinaryOperator combined =
+        switch (operation) {
+          case "AND" -> (one, other) -> one & other;
+          case "OR" -> (one, other) -> one | other;
+          default -> (one, other) -> one ^ other;
+        };
+    byte[] result = Arrays.copyOf(values.get(0), length);
+    for (byte[] next : isNot ? List.<byte[]>of() : values.subList(1, values.size())) {
+      for (int i = 0; i < length; i++) {
+        result[i] = (byte) combined.applyAsInt(result[i], i < next.length ? next[i] : 0);
+      }
+    }
+    for (int i = 0; isNot && i < length; i++) {
+      result[i] = (byte) ~result[i];
+    }
+    if (length == 0) {
+      call.delete(call.key(2));
+    } else {
+      call.set(call.key(2), result);
+      call.tell(call.key(2), '$', "set");
+    }
+    return Reply.of(length);
+  }
+}

@@ -1,0 +1,271 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Fields;
+import aitta.core.strong.Fields.Field;
+import aitta.core.strong.Kind;
+import aitta.core.strong.Ranking;
+import aitta.core.strong.StoredObject;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.DoubleBinaryOperator;
+
+/** Commands that make one set, or sorted set, of several. */
+final class CombiningCommands {
+  private enum Operation {
+    UNION,
+    INTER,
+    DIFF
+  }
+
+  /**
+   * A set, or sorted set; members of a set have the score 1.
+   *
+   * @param weight by which scores are multiplied
+   */
+  private record Source(Fields members, double weight) {
+    /** Score of a member; null if there is none. */
+    Double score(byte[] name) {
+      if (members instanceof Ranking ranking) {
+        Double score = ranking.score(name);
+        return score == null ? null : weighted(score);
+      }
+      return members.has(name) ? weighted(1) : null;
+    }
+
+    double score(Field member) {
+      return weighted(members instanceof Ranking ? Score.of(member) : 1);
+    }
+
+    private double weighted(double score) {
+      double product = score * weight;
+      return Double.isNaN(product) ? 0 : product;
+    }
+  }
+
+  private CombiningCommands() {}
+
+  static void addTo(DataCommands table) {
+    for (Operation operation : Operation.values()) {
+      table.read(
+          "S" + operation,
+          -2,
+          Keys.ALL,
+          call -> SetCommands.set(ofSets(call, operation, 1).keySet()));
+      table.write(
+          "S" + operation + "STORE",
+          -3,
+          Keys.ALL,
+          call -> storeSet(call, ofSets(call, operation, 2)));
+      table.read(
+          "Z" + operation,
+          -3,
+          Keys.NONE.andCounted(1),
+          call -> ranked(call, ofRankings(call, operation, 1, "WITHSCORES")));
+      table.write(
+          "Z" + operation + "STORE",
+          -4,
+          Keys.ONE.andCounted(2),
+          call -> storeRanking(call, ofRankings(call, operation, 2, "")));
+    }
+    table.read("SINTERCARD", -3, Keys.NONE.andCounted(1), call -> count(call, Kind.SET));
+    table.read("ZINTERCARD", -3, Keys.NONE.andCounted(1), call -> count(call, null));
+  }
+
+  /**
+   * Opens the objects that are combined.
+   *
+   * @param kind null for sets and sorted sets
+   */
+  private static List<Source> sources(Call call, Kind kind, List<Key> keys, double[] weights) {
+    List<Source> sources = new ArrayList<>();
+    for (Key key : keys) {
+      StoredObject found = call.objects().find(key);
+      boolean isRanking = kind == null && found != null && found.kind() == Kind.RANKING;
+      Fields members = call.objects().fields(key, isRanking ? Kind.RANKING : Kind.SET);
+      sources.add(new Source(members, weights == null ? 1 : weights[sources.size()]));
+    }
+    return sources;
+  }
+
+  private static Map<byte[], Double> ofSets(Call call, Operation operation, int from) {
+    List<Source> sources = sources(call, Kind.SET, call.keysFrom(from), null);
+    return combined(call, operation, sources, (one, other) -> one, Long.MAX_VALUE);
+  }
+
+  /**
+   * Combines sorted sets, and sets.
+   *
+   * @param at of the number of keys
+   */
+  private static Map<byte[], Double> ofRankings(
+      Call call, Operation operation, int at, String shows) {
+    List<Key> keys = keys(call, at);
+    String weighted = "WEIGHTS:" + keys.size() + " AGGREGATE:1 ";
+    Options options =
+        Options.of(
+            call, at + 1 + keys.size(), operation == Operation.DIFF ? shows : weighted + shows);
+    DoubleBinaryOperator aggregate =
+        switch (options.has("AGGREGATE") ? call.word(options.at("AGGREGATE")) : "SUM") {
+          case "SUM" -> CombiningCommands::sum;
+          case "MIN" -> Math::min;
+          case "MAX" -> Math::max;
+          default -> throw new RedisError(RedisError.SYNTAX);
+        };
+    double[] weights = null;
+    if (options.has("WEIGHTS")) {
+      weights =
+          call.from(options.at("WEIGHTS")).stream()
+              .limit(keys.size())
+              .mapToDouble(weight -> Score.parse(weight, "ERR weight value is not a float"))
+              .toArray();
+    }
+    List<Source> sources = sources(call, null, keys, weights);
+    return combined(call, operation, sources, aggregate, Long.MAX_VALUE);
+  }
+
+  /** As Redis has it, infinite scores that cancel each other make 0. */
+  private static double sum(double one, double other) {
+    double sum = one + other;
+    return Double.isNaN(sum) ? 0 : sum;
+  }
+
+  private static List<Key> keys(Call call, int at) {
+    String command = call.ownName();
+    call.integer(at);
+    return call.keysBehind(
+        at, "ERR at least 1 input key is needed for '" + command + "' command", RedisError.SYNTAX);
+  }
+
+  /**
+   * Combines objects.
+   *
+   * @param most members, after which it ends; not for unions
+   */
+  private static Map<byte[], Double> combined(
+      Call call,
+      Operation operation,
+      List<Source> sources,
+      DoubleBinaryOperator aggregate,
+      long most) {
+    Map<byte[], Double> result = Dump.byName();
+    if (operation == Operation.UNION) {
+      for (Source source : sources) {
+        for (Field member : source.members().all()) {
+          call.look();
+          double score = source.score(member);
+          Double before = result.get(member.name());
+          if (before == null) {
+            call.take(member.name().length);
+          }
+          result.put(
+              member.name(), before == null ? score : aggregate.applyAsDouble(before, score));
+        }
+      }
+      return result;
+    }
+    if (operation == Operation.INTER) {
+      sources.sort(Comparator.comparingLong(source -> source.members().count()));
+    }
+    Source first = sources.get(0);
+    List<Source> others = sources.subList(1, sources.size());
+    for (Field member : first.members().all()) {
+      call.look();
+      Double score =
+          operation == Operation.INTER
+              ? common(member.name(), first.score(member), others, aggregate)
+              : others.stream().anyMatch(other -> other.members().has(member.name()))
+                  ? null
+                  : Double.valueOf(first.score(member));
+      if (score != null) {
+        call.take(member.name().length);
+        result.put(member.name(), score);
+        if (result.size() == most) {
+          break;
+        }
+      }
+    }
+    return result;
+  }
+
+  /** Score of a member that all have; null if one does not. */
+  private static Double common(
+      byte[] name, double score, List<Source> others, DoubleBinaryOperator aggregate) {
+    double common = score;
+    for (Source other : others) {
+      Double next = other.score(name);
+      if (next == null) {
+        return null;
+      }
+      common = aggregate.applyAsDouble(common, next);
+    }
+    return common;
+  }
+
+  private static Reply ranked(Call call, Map<byte[], Double> members) {
+    List<Map.Entry<byte[], Double>> ranked = new ArrayList<>(members.entrySet());
+    ranked.sort(Map.Entry.comparingByValue()); // of the same score they are in order already
+    List<byte[]> names = ranked.stream().map(Map.Entry::getKey).toList();
+    List<byte[]> options = call.from(2 + (int) call.integer(1));
+    return options.stream().map(Arguments::word).anyMatch("WITHSCORES"::equals)
+        ? Reply.pairs(
+            names, ranked.stream().map(member -> Score.reply(member.getValue())).toList(), 3)
+        : Reply.values(names);
+  }
+
+  private static Reply storeSet(Call call, Map<byte[], Double> members) {
+    if (members.isEmpty()) {
+      call.delete(call.key());
+      return Reply.of(0);
+    }
+    call.objects().delete(call.key());
+    Fields stored = call.fields(Kind.SET);
+    members.keySet().forEach(stored::add);
+    call.tell(call.key(), 's', call.ownName());
+    return Reply.of(members.size());
+  }
+
+  private static Reply storeRanking(Call call, Map<byte[], Double> members) {
+    if (members.isEmpty()) {
+      call.delete(call.key());
+      return Reply.of(0);
+    }
+    call.objects().delete(call.key());
+    Ranking stored = call.ranking();
+    members.forEach((name, score) -> stored.put(name, score.doubleValue()));
+    call.tell(call.key(), 'z', call.ownName());
+    return Reply.of(members.size());
+  }
+
+  /** Replies how many members several sets, or sorted sets, have in common. */
+  private static Reply count(Call call, Kind kind) {
+    List<Key> keys =
+        kind == null
+            ? keys(call, 1)
+            : call.keysBehind(
+                1, RedisError.NO_KEYS, "ERR Number of keys can't be greater than number of args");
+    Options options = Options.of(call, 2 + keys.size(), "LIMIT:1");
+    long limit =
+        options.has("LIMIT")
+            ? call.atLeast(0, options.at("LIMIT"), "ERR LIMIT can't be negative")
+            : 0;
+    List<Source> sources = sources(call, kind, keys, null);
+    return Reply.of(
+        combined(
+                call,
+                Operation.INTER,
+                sources,
+                (one, other) -> one,
+                limit == 0 ? Long.MAX_VALUE : limit)
+            .size());
+  }
+}

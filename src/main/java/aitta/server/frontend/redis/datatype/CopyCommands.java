@@ -1,0 +1,57 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.ObjectStore;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+
+/** Commands that give an object another name, or a second one. */
+final class CopyCommands {
+  private CopyCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.write("RENAME", 3, Keys.TWO, call -> rename(call, false));
+    table.write("RENAMENX", 3, Keys.TWO, call -> rename(call, true));
+    table.write("COPY", -3, Keys.TWO, CopyCommands::copy);
+  }
+
+  private static Reply rename(Call call, boolean onlyNew) {
+    ObjectStore objects = call.objects();
+    if (objects.find(call.key(1)) == null) {
+      throw new RedisError("ERR no such key");
+    }
+    if (onlyNew && objects.find(call.key(2)) != null) {
+      return Reply.of(0);
+    }
+    objects.rename(call.key(1), call.key(2));
+    if (!call.key(1).equals(call.key(2))) {
+      call.tell(call.key(1), 'g', "rename_from");
+      call.tell(call.key(2), 'g', "rename_to");
+    }
+    return onlyNew ? Reply.of(1) : Reply.OK;
+  }
+
+  /** Copies within a database; the node with the connection sees to others. */
+  private static Reply copy(Call call) {
+    Options options = Options.of(call, 3, "DB:1 REPLACE");
+    if (options.has("DB")) {
+      throw new RedisError("ERR COPY to another database is not possible in a transaction");
+    }
+    ObjectStore objects = call.objects();
+    Key to = call.key(2);
+    if (call.key().equals(to)) {
+      throw new RedisError("ERR source and destination objects are the same");
+    }
+    boolean isDone =
+        objects.find(call.key()) != null
+            && (options.has("REPLACE") || objects.find(to) == null)
+            && objects.copy(call.key(), to);
+    if (isDone) {
+      call.tell(to, 'g', "copy_to");
+    }
+    return Reply.of(isDone);
+  }
+}

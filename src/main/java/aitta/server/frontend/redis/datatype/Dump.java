@@ -1,0 +1,174 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.strong.Kind;
+import aitta.core.strong.StreamEntries.Entry;
+import aitta.core.strong.StreamHead;
+import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.protocol.RedisError;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+
+/**
+ * An object in the form in which servers of Redis hand objects to each other. It is written so that
+ * all of them since 2.6 can read it; {@link DumpReader} also reads the short forms of new ones.
+ *
+ * @param fields by their names; a value is the only one, and has an empty name; elements of a list
+ *     are named by their places, 4 bytes; a stream has none
+ * @param entries of a stream
+ * @param head of a stream; null for others
+ */
+record Dump(Kind kind, Map<byte[], byte[]> fields, List<Entry> entries, StreamHead head) {
+  static final byte[] VALUE = {};
+  static final int STRING = 0;
+  static final int LIST = 1;
+  static final int SET = 2;
+  static final int SORTED_SET = 3;
+  static final int HASH = 4;
+  static final int STREAM = 19;
+
+  /** Version of the format, then a checksum. */
+  static final int FOOTER = 2 + Long.BYTES;
+
+  private static final int VERSION = 6;
+  private static final long[] CHECKSUMS = new long[256];
+
+  static {
+    for (int i = 0; i < CHECKSUMS.length; i++) {
+      long sum = i;
+      for (int bit = 0; bit < 8; bit++) {
+        sum = sum >>> 1 ^ ((sum & 1) == 0 ? 0 : 0x95AC9329AC4BC9B5L);
+      }
+      CHECKSUMS[i] = sum;
+    }
+  }
+
+  Dump(Kind kind, Map<byte[], byte[]> fields) {
+    this(kind, fields, List.of(), null);
+  }
+
+  static Dump ofStream(List<Entry> entries, StreamHead head) {
+    return new Dump(Kind.STREAM, Map.of(), entries, head);
+  }
+
+  /** Whether no server has an object like this. */
+  boolean isEmpty() {
+    return fields.isEmpty() && head == null;
+  }
+
+  static Dump of(byte[] value) {
+    return new Dump(Kind.VALUE, fields(List.of(VALUE, value), true));
+  }
+
+  /**
+   * Reads what a server has made.
+   *
+   * @param room told of the memory that objects will take, before they are made; may fail
+   */
+  static Dump parse(byte[] bytes, LongConsumer room) {
+    int end = bytes.length - Long.BYTES;
+    if (bytes.length <= FOOTER
+        || ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getLong(end)
+            != checksum(bytes, end)) {
+      throw new RedisError("ERR DUMP payload version or checksum are wrong");
+    }
+    return new DumpReader(ByteBuffer.wrap(bytes, 0, bytes.length - FOOTER).slice(), room).read();
+  }
+
+  static Dump ofList(List<byte[]> elements) {
+    Map<byte[], byte[]> fields = byName();
+    for (byte[] element : elements) {
+      fields.put(ByteBuffer.allocate(Integer.BYTES).putInt(fields.size()).array(), element);
+    }
+    return new Dump(Kind.LIST, fields);
+  }
+
+  byte[] bytes() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    if (kind == Kind.VALUE) {
+      out.write(STRING);
+      write(out, fields.get(VALUE));
+    } else if (kind == Kind.STREAM) {
+      out.write(STREAM);
+      StreamDump.write(entries, head, out);
+    } else {
+      out.write(
+          switch (kind) {
+            case LIST -> LIST;
+            case SET -> SET;
+            case RANKING -> SORTED_SET;
+            default -> HASH;
+          });
+      writeLength(out, fields.size());
+      fields.forEach((name, value) -> write(out, name, value));
+    }
+    out.write(VERSION);
+    out.write(0);
+    byte[] summed = out.toByteArray();
+    return ByteBuffer.allocate(summed.length + Long.BYTES)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .put(summed)
+        .putLong(checksum(summed, summed.length))
+        .array();
+  }
+
+  private void write(ByteArrayOutputStream out, byte[] name, byte[] value) {
+    write(out, kind == Kind.LIST ? value : name);
+    if (kind == Kind.RANKING) {
+      byte[] score = Score.shown(Score.parse(value)).getBytes(StandardCharsets.US_ASCII);
+      out.write(score.length); // which is short
+      out.writeBytes(score);
+    } else if (kind == Kind.MAP) {
+      write(out, value);
+    }
+  }
+
+  static void write(ByteArrayOutputStream out, byte[] text) {
+    writeLength(out, text.length);
+    out.writeBytes(text);
+  }
+
+  static void writeLength(ByteArrayOutputStream out, int length) {
+    if (length < 1 << 6) {
+      out.write(length);
+    } else {
+      out.write(0x80);
+      out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+    }
+  }
+
+  private static long checksum(byte[] bytes, int end) {
+    long sum = 0;
+    for (int i = 0; i < end; i++) {
+      sum = CHECKSUMS[(int) (sum ^ bytes[i]) & 0xff] ^ sum >>> 8;
+    }
+    return sum;
+  }
+
+  static <T> Map<byte[], T> byName() {
+    return new TreeMap<>(Arrays::compareUnsigned);
+  }
+
+  /** Collects fields from names and values in turns. */
+  static Map<byte[], byte[]> fields(Iterable<byte[]> elements, boolean haveValues) {
+    Map<byte[], byte[]> fields = byName();
+    byte[] name = null;
+    for (byte[] element : elements) {
+      if (!haveValues) {
+        fields.put(element, new byte[0]);
+      } else if (name == null) {
+        name = element;
+      } else {
+        fields.put(name, element);
+        name = null;
+      }
+    }
+    return fields;
+  }
+}

@@ -1,0 +1,115 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Fields;
+import aitta.core.strong.Fields.Field;
+import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.Ranking;
+import aitta.core.strong.StoredObject;
+import aitta.core.strong.StreamEntries;
+import aitta.core.strong.StreamEntries.Entry;
+import aitta.core.strong.StreamHead;
+import aitta.core.strong.StreamId;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Commands by which objects are taken from one server to another. Clients of a cluster also rename
+ * by them, since they take the new name for one of another node.
+ */
+final class DumpCommands {
+  private DumpCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.read("DUMP", 2, DumpCommands::dump);
+    table.write("RESTORE", -4, DumpCommands::restore);
+    table.write("RESTORE-ASKING", -4, DumpCommands::restore);
+  }
+
+  private static Reply dump(Call call) {
+    StoredObject found = call.objects().find(call.key());
+    if (found == null) {
+      return Reply.NIL;
+    }
+    if (found.kind() == Kind.VALUE) {
+      return Reply.of(Dump.of(call.value(call.key())).bytes());
+    }
+    if (found.kind() == Kind.LIST) {
+      return Reply.of(Dump.ofList(ListCommands.read(call, call.list(), 0, found.count())).bytes());
+    }
+    if (found.kind() == Kind.STREAM) {
+      List<Entry> entries = new ArrayList<>();
+      for (Entry entry : call.stream().range(StreamId.ZERO, StreamId.MAX, false)) {
+        call.take(entry.bytes());
+        entries.add(entry);
+      }
+      return Reply.of(Dump.ofStream(entries, call.stream().head()).bytes());
+    }
+    Map<byte[], byte[]> values = Dump.byName();
+    for (Field field : call.read(call.fields(found.kind()).all())) {
+      values.put(field.name(), field.value().bytes());
+    }
+    return Reply.of(new Dump(found.kind(), values).bytes());
+  }
+
+  private static Reply restore(Call call) {
+    Options options = Options.of(call, 4, "REPLACE ABSTTL IDLETIME:1 FREQ:1");
+    long ttl = call.integer(2);
+    if (ttl < 0) {
+      throw new RedisError("ERR Invalid TTL value, must be >= 0");
+    }
+    boolean isTime = options.has("ABSTTL");
+    long expires = ttl == 0 ? ObjectStore.NEVER : call.time(isTime ? "PXAT" : "PX", 2);
+    ObjectStore objects = call.objects();
+    Key key = call.key();
+    if (!options.has("REPLACE") && objects.find(key) != null) {
+      throw new RedisError("BUSYKEY Target key name already exists.");
+    }
+    Dump dump = Dump.parse(call.bytes(3), call::take);
+    call.tell(key, 'g', "restore");
+    if (dump.kind() == Kind.VALUE) {
+      objects.setValue(key, call.checked(dump.fields().get(Dump.VALUE)), expires);
+      return Reply.OK;
+    }
+    objects.delete(key);
+    if (dump.kind() == Kind.STREAM) {
+      restore(call, dump);
+    } else if (dump.kind() == Kind.LIST) {
+      dump.fields().values().forEach(one -> objects.list(key).addLast(call.checked(one)));
+    } else {
+      Fields fields = objects.fields(key, dump.kind());
+      dump.fields().forEach((name, value) -> put(call, fields, name, value));
+    }
+    objects.expireAt(key, expires);
+    return Reply.OK;
+  }
+
+  private static void restore(Call call, Dump dump) {
+    StreamEntries stream = call.stream();
+    for (Entry entry : dump.entries()) {
+      if (entry.id().compareTo(stream.head().last()) <= 0) {
+        throw new RedisError("ERR Bad data format");
+      }
+      call.checkSize(entry.bytes());
+      stream.add(entry.id(), entry.fields());
+    }
+    StreamHead head = dump.head();
+    stream.set(head.last(), head.deleted(), head.added());
+  }
+
+  private static void put(Call call, Fields fields, byte[] name, byte[] value) {
+    call.checkName(name);
+    if (fields instanceof Ranking ranking) {
+      ranking.put(name, Score.parse(value));
+    } else {
+      fields.put(name, call.checked(value));
+    }
+  }
+}

@@ -1,0 +1,278 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.strong.Kind;
+import aitta.core.strong.StreamEntries.Entry;
+import aitta.core.strong.StreamHead;
+import aitta.core.strong.StreamId;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.protocol.RedisError;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** Reads the object of a {@link Dump}, with the short forms that Redis 7 has for small ones. */
+final class DumpReader {
+  /** Most bytes that compressed ones become. */
+  private static final int MAX_ROOM = 16 << 20;
+
+  /** Bytes in memory for an element beside its own. */
+  private static final int ELEMENT = 200;
+
+  private static final int SORTED_SET_2 = 5;
+  private static final int INTEGERS = 11;
+  private static final int SHORT_HASH = 16;
+  private static final int SHORT_SORTED_SET = 17;
+  private static final int SHORT_LISTS = 18;
+  private static final int SHORT_SET = 20;
+  private static final int OLD_STREAM = 15;
+  private static final int NEW_STREAM = 21;
+
+  /** A piece of a list that is one long element. */
+  private static final int PLAIN = 1;
+
+  private final ByteBuffer in;
+  private final LongConsumer memory;
+  private int room = MAX_ROOM;
+
+  DumpReader(ByteBuffer in, LongConsumer memory) {
+    this.in = in.order(ByteOrder.LITTLE_ENDIAN);
+    this.memory = memory;
+  }
+
+  Dump read() {
+    try {
+      Dump dump = object(in.get());
+      if (!in.hasRemaining() && !dump.isEmpty()) {
+        return dump;
+      }
+    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+      throw bad();
+    }
+    throw bad();
+  }
+
+  private static RedisError bad() {
+    return new RedisError("ERR Bad data format");
+  }
+
+  private Dump object(int type) {
+    return switch (type) {
+      case Dump.STRING -> Dump.of(text());
+      case Dump.LIST -> Dump.ofList(texts(1));
+      case SHORT_LISTS -> Dump.ofList(pieces());
+      case Dump.SET -> dump(Kind.SET, texts(1));
+      case Dump.HASH -> dump(Kind.MAP, texts(2));
+      case Dump.SORTED_SET, SORTED_SET_2 -> dump(Kind.RANKING, members(type == SORTED_SET_2));
+      case INTEGERS -> dump(Kind.SET, integers(buffer()));
+      case SHORT_HASH -> dump(Kind.MAP, list(buffer()));
+      case SHORT_SORTED_SET -> dump(Kind.RANKING, list(buffer()));
+      case SHORT_SET -> dump(Kind.SET, list(buffer()));
+      case OLD_STREAM, Dump.STREAM, NEW_STREAM -> stream(type != OLD_STREAM);
+      default -> throw bad();
+    };
+  }
+
+  private static Dump dump(Kind kind, List<byte[]> elements) {
+    return new Dump(kind, Dump.fields(elements, kind != Kind.SET));
+  }
+
+  private List<byte[]> texts(int each) {
+    int count = announced() * each;
+    List<byte[]> texts = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      texts.add(text());
+    }
+    return texts;
+  }
+
+  private List<byte[]> pieces() {
+    List<byte[]> elements = new ArrayList<>();
+    for (int left = announced(); left > 0; left--) {
+      if (length(in.get() & 0xff) == PLAIN) {
+        elements.add(text());
+      } else {
+        elements.addAll(list(buffer()));
+      }
+      checked(elements.size());
+    }
+    return elements;
+  }
+
+  private Dump stream(boolean knowsDeleted) {
+    List<Entry> entries = new ArrayList<>();
+    for (int left = announced(); left > 0; left--) {
+      StreamId base = StreamId.of(text());
+      entries.addAll(StreamDump.entries(base, list(buffer())));
+      checked(entries.size());
+    }
+    number(); // how many there are
+    StreamId last = new StreamId(number(), number());
+    StreamId first = entries.isEmpty() ? StreamId.ZERO : entries.get(0).id();
+    StreamId deleted = StreamId.ZERO;
+    long added = entries.size();
+    if (knowsDeleted) {
+      number();
+      number();
+      deleted = new StreamId(number(), number());
+      added = number();
+    }
+    if (number() > 0) {
+      throw new RedisError("ERR the stream has consumer groups, which are not supported");
+    }
+    return Dump.ofStream(entries, new StreamHead(first, last, deleted, added));
+  }
+
+  private long number() {
+    return length(in.get() & 0xff);
+  }
+
+  private List<byte[]> members(boolean areBinary) {
+    int count = announced();
+    List<byte[]> members = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      members.add(text());
+      members.add(areBinary ? ascii(in.getDouble()) : bytes(in, in.get() & 0xff));
+    }
+    return members;
+  }
+
+  private int announced() {
+    int count = checked(length(in.get() & 0xff));
+    memory.accept((long) ELEMENT * count);
+    return count;
+  }
+
+  /** Refuses more elements than a command may have arguments. */
+  private static int checked(long count) {
+    if (count < 0 || count > Arguments.MOST) {
+      throw bad();
+    }
+    return (int) count;
+  }
+
+  private long length(int first) {
+    return switch (first >> 6) {
+      case 0 -> first;
+      case 1 -> (first & 0x3f) << 8 | in.get() & 0xff;
+      default ->
+          first == 0x80 ? Integer.reverseBytes(in.getInt()) : Long.reverseBytes(in.getLong());
+    };
+  }
+
+  private ByteBuffer buffer() {
+    return ByteBuffer.wrap(text()).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  private byte[] text() {
+    int first = in.get() & 0xff;
+    return switch (first) {
+      case 0xc0 -> ascii(in.get());
+      case 0xc1 -> ascii(in.getShort());
+      case 0xc2 -> ascii(in.getInt());
+      case 0xc3 -> unpacked();
+      default -> bytes(in, length(first));
+    };
+  }
+
+  private static byte[] ascii(Number number) {
+    return number.toString().getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private static byte[] bytes(ByteBuffer from, long length) {
+    if (length < 0 || length > from.remaining()) {
+      throw bad();
+    }
+    byte[] bytes = new byte[(int) length];
+    from.get(bytes);
+    return bytes;
+  }
+
+  /** Reads a text that was compressed by LZF: pieces of it, and places of earlier ones. */
+  private byte[] unpacked() {
+    long packed = length(in.get() & 0xff);
+    long size = length(in.get() & 0xff);
+    if (size < 0 || size > room) {
+      throw bad();
+    }
+    room -= (int) size;
+    memory.accept(size);
+    ByteBuffer from = ByteBuffer.wrap(bytes(in, packed));
+    byte[] text = new byte[(int) size];
+    int at = 0;
+    while (from.hasRemaining()) {
+      int control = from.get() & 0xff;
+      if (control < 32) {
+        from.get(text, at, control + 1);
+        at += control + 1;
+      } else {
+        int length = (control >> 5) + 2;
+        length += length == 9 ? from.get() & 0xff : 0;
+        int back = ((control & 0x1f) << 8 | from.get() & 0xff) + 1;
+        for (int i = 0; i < length; i++, at++) {
+          text[at] = text[at - back];
+        }
+      }
+    }
+    if (at != size) {
+      throw bad();
+    }
+    return text;
+  }
+
+  private List<byte[]> integers(ByteBuffer from) {
+    int size = from.getInt();
+    from.getInt(); // how many there are
+    memory.accept((long) ELEMENT * (from.remaining() / Math.max(2, size)));
+    List<byte[]> integers = new ArrayList<>();
+    while (from.hasRemaining()) {
+      checked(integers.size());
+      integers.add(
+          ascii(size == 2 ? from.getShort() : size == 4 ? from.getInt() : (Number) from.getLong()));
+    }
+    return integers;
+  }
+
+  /** Reads a listpack. */
+  private List<byte[]> list(ByteBuffer from) {
+    memory.accept((long) ELEMENT * (from.remaining() / 2)); // each has two bytes or more
+    from.getInt(); // its size
+    from.getShort(); // how many elements it has
+    List<byte[]> elements = new ArrayList<>();
+    for (int first = from.get() & 0xff; first != 0xff; first = from.get() & 0xff) {
+      int start = from.position() - 1;
+      checked(elements.size());
+      elements.add(element(first, from));
+      int size = from.position() - start;
+      // Its size follows, for those who read backwards.
+      bytes(from, size < 128 ? 1 : size < 16_383 ? 2 : size < 2_097_151 ? 3 : 4);
+    }
+    return elements;
+  }
+
+  private static byte[] element(int first, ByteBuffer from) {
+    if (first < 0x80) {
+      return ascii(first);
+    }
+    if (first < 0xc0) {
+      return bytes(from, first & 0x3f);
+    }
+    if (first < 0xe0) {
+      return ascii(((first & 0x1f) << 8 | from.get() & 0xff) << 19 >> 19); // 13 bits with a sign
+    }
+    if (first < 0xf0) {
+      return bytes(from, (first & 0xf) << 8 | from.get() & 0xff);
+    }
+    return switch (first) {
+      case 0xf0 -> bytes(from, from.getInt());
+      case 0xf1 -> ascii(from.getShort());
+      case 0xf2 -> ascii(from.getShort() & 0xffff | from.get() << 16);
+      case 0xf3 -> ascii(from.getInt());
+      case 0xf4 -> ascii(from.getLong());
+      default -> throw bad();
+    };
+  }
+}

@@ -1,0 +1,164 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Fields;
+import aitta.core.strong.Fields.Field;
+import aitta.core.strong.Kind;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.ScanOptions;
+import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Commands that draw fields or members by chance, or scan them page by page. */
+final class FieldCommands {
+  /** Size of the fields with which a step of a scan ends. */
+  private static final long STEP_BYTES = 4 << 20;
+
+  /** Most fields whose names are all read, as that costs less than to draw many one by one. */
+  private static final long MAX_NAMES = 50_000;
+
+  private FieldCommands() {}
+
+  static void addTo(DataCommands table) {
+    Function<Field, Reply> value = field -> Reply.of(field.value().bytes());
+    Function<Field, Reply> score = member -> Score.reply(Score.of(member));
+    drawing(table, "SRANDMEMBER", Kind.SET, "", null);
+    drawing(table, "HRANDFIELD", Kind.MAP, "WITHVALUES", value);
+    drawing(table, "ZRANDMEMBER", Kind.RANKING, "WITHSCORES", score);
+    table.write("SPOP", -2, FieldCommands::pop);
+    table.read("HSCAN", -3, call -> scan(call, Kind.MAP, "NOVALUES", value));
+    table.read("SSCAN", -3, call -> scan(call, Kind.SET, null, null));
+    Function<Field, Reply> shown = member -> Reply.of(Score.shown(Score.of(member)));
+    table.read("ZSCAN", -3, call -> scan(call, Kind.RANKING, "NOSCORES", shown));
+  }
+
+  private static void drawing(
+      DataCommands table, String name, Kind kind, String option, Function<Field, Reply> value) {
+    table.read(
+        name,
+        -2,
+        call -> {
+          boolean isOne = call.size() == 2;
+          long count = isOne ? 1 : call.integer(2);
+          boolean withValues = Options.of(call, 3, option).has(option);
+          if (count < -Arguments.MOST) {
+            throw new RedisError("ERR value is out of range");
+          }
+          List<Field> drawn = draw(call, call.fields(kind), count);
+          List<byte[]> names = SetCommands.names(drawn);
+          if (isOne) {
+            return Reply.of(names.isEmpty() ? null : names.get(0));
+          }
+          return withValues
+              ? Reply.pairs(names, drawn.stream().map(value).toList(), 3)
+              : Reply.values(names);
+        });
+  }
+
+  /** Draws so many; if the number is negative, any of them may come several times. */
+  private static List<Field> draw(Call call, Fields fields, long count) {
+    long all = fields.count();
+    if (count >= all || all == 0) {
+      return call.read(fields.all());
+    }
+    Supplier<Field> any = () -> fields.draw(call.random());
+    if (all <= MAX_NAMES && all / Fields.ROWS_A_DRAW < Math.abs(count)) {
+      List<byte[]> names = new ArrayList<>();
+      fields.all().forEach(field -> names.add(field.name()));
+      any =
+          () -> {
+            byte[] name = names.get(call.random().nextInt(names.size()));
+            return new Field(name, fields.find(name));
+          };
+    }
+    if (count >= 0) {
+      return drawDifferent(call, fields, any, (int) count);
+    }
+    List<Field> drawn = new ArrayList<>();
+    for (long i = count; i < 0; i++) {
+      add(call, any.get(), drawn);
+    }
+    return drawn;
+  }
+
+  private static void add(Call call, Field field, List<Field> drawn) {
+    call.take(field.name().length + field.value().bytes().length);
+    drawn.add(field);
+  }
+
+  private static List<Field> drawDifferent(
+      Call call, Fields fields, Supplier<Field> any, int count) {
+    List<Field> drawn = new ArrayList<>();
+    TreeMap<byte[], Field> seen = new TreeMap<>(Arrays::compareUnsigned);
+    for (int i = 0; i < 2 * count && drawn.size() < count; i++) {
+      Field next = any.get();
+      if (seen.put(next.name(), next) == null) {
+        add(call, next, drawn);
+      }
+    }
+    if (drawn.size() < count) { // most of them are wanted, or some are hardly ever drawn
+      List<Field> all = call.read(fields.all());
+      Collections.shuffle(all, new Random(call.random().nextLong()));
+      all.removeIf(field -> seen.containsKey(field.name()));
+      drawn.addAll(all.subList(0, count - drawn.size()));
+    }
+    return drawn;
+  }
+
+  private static Reply pop(Call call) {
+    if (call.size() > 3) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    boolean isOne = call.size() == 2;
+    int count = isOne ? 1 : call.count(2);
+    Fields members = call.fields(Kind.SET);
+    List<byte[]> names = SetCommands.names(draw(call, members, count));
+    names.forEach(members::remove);
+    if (!names.isEmpty()) {
+      call.tellOfRemoval(call.key(), 's', "spop");
+    }
+    return isOne ? Reply.of(names.isEmpty() ? null : names.get(0)) : SetCommands.set(names);
+  }
+
+  /**
+   * Scans the fields of an object.
+   *
+   * @param bare option by which only their names are wanted; null for none
+   * @param value what else follows each; null for nothing
+   */
+  private static Reply scan(Call call, Kind kind, String bare, Function<Field, Reply> value) {
+    ScanOptions options = ScanOptions.of(call, 3, bare);
+    Key key = call.key();
+    Fields fields = call.fields(kind);
+    byte[] from =
+        call.cursors().find(call.cursor(2), call.bucket(), key, fields.all(), Field::name);
+    List<Reply> found = new ArrayList<>();
+    int looked = 0;
+    long bytes = 0;
+    for (Field field : fields.range(from, null, false)) {
+      if (looked++ == options.count() || bytes >= STEP_BYTES) {
+        return ScanOptions.step(call.cursors().at(call.bucket(), key, field.name()), found);
+      }
+      bytes += field.name().length + field.value().bytes().length;
+      if (options.pattern().matches(field.name())) {
+        call.take(field.name().length + field.value().bytes().length);
+        found.add(Reply.of(field.name()));
+        if (value != null && !options.isBare()) {
+          found.add(value.apply(field));
+        }
+      }
+    }
+    return ScanOptions.step(0, found);
+  }
+}

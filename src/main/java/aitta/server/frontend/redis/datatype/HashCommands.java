@@ -1,0 +1,105 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.strong.Fields;
+import aitta.core.strong.Fields.Field;
+import aitta.core.strong.Kind;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.List;
+
+/** Commands on hashes, which are objects with the fields of a map. */
+final class HashCommands {
+  private HashCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.write("HSET", -4, call -> Reply.of(set(call)));
+    table.write(
+        "HMSET",
+        -4,
+        call -> {
+          set(call);
+          return Reply.OK;
+        });
+    table.write("HSETNX", 4, HashCommands::setNew);
+    table.write("HDEL", -3, call -> remove(call, Kind.MAP));
+    table.write("HINCRBY", 4, NumberCommands::addToField);
+    table.write("HINCRBYFLOAT", 4, NumberCommands::addDecimalToField);
+    table.read("HGET", 3, call -> Reply.of(get(call, call.bytes(2))));
+    table.read(
+        "HMGET",
+        -3,
+        call -> {
+          call.fields(Kind.MAP);
+          return Reply.values(call.from(2).stream().map(name -> get(call, name)).toList());
+        });
+    table.read("HEXISTS", 3, call -> Reply.of(call.fields(Kind.MAP).has(call.bytes(2))));
+    table.read("HSTRLEN", 3, HashCommands::length);
+    table.read("HLEN", 2, call -> Reply.of(call.fields(Kind.MAP).count()));
+    table.read("HKEYS", 2, call -> Reply.values(call.names(call.fields(Kind.MAP).all())));
+    table.read("HVALS", 2, HashCommands::values);
+    table.read("HGETALL", 2, HashCommands::all);
+  }
+
+  private static long set(Call call) {
+    if (call.size() % 2 != 0) {
+      throw call.wrongNumber();
+    }
+    Fields fields = call.fields(Kind.MAP);
+    long added = 0;
+    for (int i = 2; i < call.size(); i += 2) {
+      added += fields.put(call.name(i), call.checked(call.bytes(i + 1))) ? 1 : 0;
+    }
+    call.tell(call.key(), 'h', "hset");
+    return added;
+  }
+
+  private static Reply setNew(Call call) {
+    Fields fields = call.fields(Kind.MAP);
+    boolean isNew =
+        !fields.has(call.name(2)) && fields.put(call.name(2), call.checked(call.bytes(3)));
+    if (isNew) {
+      call.tell(call.key(), 'h', "hset");
+    }
+    return Reply.of(isNew);
+  }
+
+  /** Removes the fields that are named. */
+  static Reply remove(Call call, Kind kind) {
+    Fields fields = call.fields(kind);
+    long count = call.from(2).stream().filter(fields::remove).count();
+    if (count > 0) {
+      char letter = kind == Kind.MAP ? 'h' : kind == Kind.SET ? 's' : 'z';
+      call.tellOfRemoval(call.key(), letter, call.ownName());
+    }
+    return Reply.of(count);
+  }
+
+  private static byte[] get(Call call, byte[] name) {
+    byte[] value = call.fields(Kind.MAP).get(name);
+    call.take(value == null ? 0 : value.length);
+    return value;
+  }
+
+  private static Reply length(Call call) {
+    byte[] value = call.fields(Kind.MAP).get(call.bytes(2));
+    return Reply.of(value == null ? 0 : value.length);
+  }
+
+  private static Reply values(Call call) {
+    return Reply.values(
+        call.read(call.fields(Kind.MAP).all()).stream()
+            .map(field -> field.value().bytes())
+            .toList());
+  }
+
+  private static Reply all(Call call) {
+    List<Field> fields = call.read(call.fields(Kind.MAP).all());
+    return out -> {
+      out.map(fields.size());
+      for (Field field : fields) {
+        out.bulk(field.name());
+        out.bulk(field.value().bytes());
+      }
+    };
+  }
+}

@@ -1,0 +1,123 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.StoredObject;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongPredicate;
+
+/** Commands on objects of any type. */
+final class KeyCommands {
+  private KeyCommands() {}
+
+  static void addTo(DataCommands table) {
+    for (String name : List.of("DEL", "UNLINK")) {
+      table.write(
+          name,
+          -2,
+          Keys.ALL,
+          call -> Reply.of(call.keysFrom(1).stream().filter(call::delete).count()));
+    }
+    for (String name : List.of("EXISTS", "TOUCH")) {
+      table.read(name, -2, Keys.ALL, KeyCommands::exist);
+    }
+    table.read("TYPE", 2, call -> Reply.simple(type(call, call.objects().find(call.key()))));
+    table.read("OBJECT", -2, Keys.NONE.andCounted(-2), KeyCommands::describe);
+    table.read("TTL", 2, call -> expiry(call, 1000, true));
+    table.read("PTTL", 2, call -> expiry(call, 1, true));
+    table.read("EXPIRETIME", 2, call -> expiry(call, 1000, false));
+    table.read("PEXPIRETIME", 2, call -> expiry(call, 1, false));
+    table.write("EXPIRE", -3, call -> expire(call, "EX"));
+    table.write("PEXPIRE", -3, call -> expire(call, "PX"));
+    table.write("EXPIREAT", -3, call -> expire(call, "EXAT"));
+    table.write("PEXPIREAT", -3, call -> expire(call, "PXAT"));
+    table.write("PERSIST", 2, call -> expireAt(call, ObjectStore.NEVER, before -> before != 0));
+  }
+
+  private static Reply exist(Call call) {
+    return Reply.of(
+        call.keysFrom(1).stream().filter(key -> call.objects().find(key) != null).count());
+  }
+
+  private static String type(Call call, StoredObject found) {
+    return found == null ? "none" : call.typeOf(found);
+  }
+
+  private static Reply describe(Call call) {
+    String what = call.subcommand("ENCODING:3 REFCOUNT:3 FREQ:3 IDLETIME:3");
+    String type = type(call, call.objects().find(call.key(2)));
+    if (type.equals("none")) {
+      return Reply.NIL;
+    }
+    return switch (what) {
+      case "ENCODING" ->
+          Reply.of(
+              switch (type) {
+                case "string" -> "raw";
+                case "list" -> "quicklist";
+                case "zset" -> "skiplist";
+                case "stream" -> "stream";
+                default -> "hashtable";
+              });
+      case "REFCOUNT" -> Reply.of(1);
+      default -> Reply.error("ERR reads are not noted, so there is no " + what);
+    };
+  }
+
+  /** Replies when an object ends, in units of so many ms. */
+  private static Reply expiry(Call call, long unit, boolean fromNow) {
+    StoredObject found = call.objects().find(call.key());
+    if (found == null || found.expiresAtMillis() == ObjectStore.NEVER) {
+      return Reply.of(found == null ? -2 : -1);
+    }
+    long millis = found.expiresAtMillis() - (fromNow ? call.now() : 0);
+    return Reply.of((Math.max(0, millis) + unit / 2) / unit);
+  }
+
+  private static Reply expire(Call call, String unit) {
+    long millis = call.time(unit, 2);
+    Set<String> options = new HashSet<>();
+    for (int i = 3; i < call.size(); i++) {
+      if (!List.of("NX", "XX", "GT", "LT").contains(call.word(i))) {
+        throw new RedisError("ERR Unsupported option " + call.text(i));
+      }
+      options.add(call.word(i));
+    }
+    if (options.contains("NX") && options.size() > 1) {
+      throw new RedisError("ERR NX and XX, GT or LT options at the same time are not compatible");
+    }
+    if (options.containsAll(List.of("GT", "LT"))) {
+      throw new RedisError("ERR GT and LT options at the same time are not compatible");
+    }
+    return expireAt(
+        call,
+        millis,
+        before ->
+            !(options.contains("NX") && before != 0)
+                && !(options.contains("XX") && before == 0)
+                && !(options.contains("GT") && (before == 0 || millis <= before))
+                && !(options.contains("LT") && before != 0 && millis >= before));
+  }
+
+  /**
+   * Changes when an object ends.
+   *
+   * @param may whether to do so, given when it would end now
+   */
+  static Reply expireAt(Call call, long millis, LongPredicate may) {
+    StoredObject found = call.objects().find(call.key());
+    if (found == null || !may.test(found.expiresAtMillis())) {
+      return Reply.of(0);
+    }
+    call.objects().expireAt(call.key(), millis);
+    boolean isGone = millis != ObjectStore.NEVER && millis <= call.now();
+    String event = millis == ObjectStore.NEVER ? "persist" : isGone ? "del" : "expire";
+    call.tell(call.key(), 'g', event);
+    return Reply.of(1);
+  }
+}

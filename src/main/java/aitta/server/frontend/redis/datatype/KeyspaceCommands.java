@@ -1,0 +1,125 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.strong.Bucket;
+import aitta.core.strong.StoredObject;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Glob;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.ScanOptions;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Commands on all keys of a database, or of a cluster's range. */
+final class KeyspaceCommands {
+  /** Most keys that are deleted at once. */
+  private static final int MAX_DELETED = 10_000;
+
+  private KeyspaceCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.read("DBSIZE", 1, Keys.NONE, call -> Reply.of(bucket(call).size().keys()));
+    table.read("KEYS", 2, Keys.NONE, KeyspaceCommands::keys);
+    table.read("SCAN", -2, Keys.NONE, KeyspaceCommands::scan);
+    table.read("RANDOMKEY", 1, Keys.NONE, KeyspaceCommands::any);
+    table.read("WATCH", -2, Keys.ALL, KeyspaceCommands::changes);
+    table.write("FLUSHDB", -1, Keys.NONE, KeyspaceCommands::flush);
+  }
+
+  private static Bucket bucket(Call call) {
+    return call.objects().bucket(call.bucket());
+  }
+
+  private static Reply any(Call call) {
+    StoredObject drawn = bucket(call).draw(call.random());
+    return Reply.of(drawn == null ? null : drawn.key().name());
+  }
+
+  private static Reply keys(Call call) {
+    Glob pattern = new Glob(call.bytes(1));
+    List<byte[]> names = new ArrayList<>();
+    each(
+        call,
+        pattern,
+        Call.NOTHING,
+        found -> {
+          byte[] name = found.key().name();
+          if (pattern.matches(name)) {
+            call.take(name.length);
+            names.add(name);
+          }
+          return true;
+        });
+    return Reply.values(names);
+  }
+
+  /** Goes through the keys that may match, as long as the step wants more. */
+  private static void each(Call call, Glob pattern, byte[] from, Predicate<StoredObject> step) {
+    byte[] prefix = pattern.prefix();
+    byte[] first = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
+    for (StoredObject found : bucket(call).objects(first, null)) {
+      call.look();
+      if (!startsWith(found.key().name(), prefix) || !step.test(found)) {
+        return;
+      }
+    }
+  }
+
+  private static boolean startsWith(byte[] name, byte[] prefix) {
+    int same = Arrays.mismatch(name, prefix);
+    return same < 0 || same >= prefix.length;
+  }
+
+  private static Reply scan(Call call) {
+    ScanOptions options = ScanOptions.of(call, 2, "TYPE");
+    byte[] from =
+        call.cursors()
+            .find(
+                call.cursor(1),
+                call.bucket(),
+                null,
+                bucket(call).objects(),
+                found -> found.key().name());
+    List<Reply> names = new ArrayList<>();
+    long[] next = {0};
+    int[] looked = {0};
+    each(
+        call,
+        options.pattern(),
+        from,
+        found -> {
+          byte[] name = found.key().name();
+          if (looked[0]++ == options.count()) {
+            next[0] = call.cursors().at(call.bucket(), null, name);
+            return false;
+          }
+          boolean isOfType =
+              options.type() == null || options.type().equalsIgnoreCase(call.typeOf(found));
+          if (isOfType && options.pattern().matches(name)) {
+            call.take(name.length);
+            names.add(Reply.of(name));
+          }
+          return true;
+        });
+    return ScanOptions.step(next[0], names);
+  }
+
+  /** Replies with the last change of each key, by which a transaction finds out of others. */
+  private static Reply changes(Call call) {
+    return Reply.all(
+        call.keysFrom(1).stream().map(key -> Reply.of(call.objects().lastChange(key))).toList());
+  }
+
+  /** Deletes as many as fit into one step, and replies {@code MORE} if some may be left. */
+  private static Reply flush(Call call) {
+    if (call.size() > 2 || call.size() == 2 && !List.of("SYNC", "ASYNC").contains(call.word(1))) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    int most = call.isOfTransaction() ? Integer.MAX_VALUE : MAX_DELETED;
+    boolean hasMore = bucket(call).delete(Call.NOTHING, most);
+    return hasMore ? Reply.simple("MORE") : Reply.OK;
+  }
+}

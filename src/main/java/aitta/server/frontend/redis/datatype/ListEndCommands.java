@@ -1,0 +1,160 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Elements;
+import aitta.core.strong.Kind;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.Patience;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Commands that add elements to lists at their ends, and take them from there. */
+final class ListEndCommands {
+  private ListEndCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.write("LPUSH", -3, call -> push(call, true));
+    table.write("RPUSH", -3, call -> push(call, false));
+    table.write("LPUSHX", -3, call -> pushToList(call, true));
+    table.write("RPUSHX", -3, call -> pushToList(call, false));
+    table.write("LPOP", -2, call -> pop(call, true));
+    table.write("RPOP", -2, call -> pop(call, false));
+    table.write("LMOVE", 5, Keys.TWO, call -> move(call, isLeft(call, 3), isLeft(call, 4)));
+    table.write("RPOPLPUSH", 3, Keys.TWO, call -> move(call, false, true));
+    table.write("LMPOP", -4, Keys.NONE.andCounted(1), call -> popSeveral(call, 1));
+    Patience last = Patience.secondsAt(-1);
+    table.add("BLPOP", -3, false, Keys.ALL_BUT_LAST, last, call -> popOne(call, true));
+    table.add("BRPOP", -3, false, Keys.ALL_BUT_LAST, last, call -> popOne(call, false));
+    table.add("BLMOVE", 6, false, Keys.TWO, last, ListEndCommands::awaitMove);
+    table.add("BRPOPLPUSH", 4, false, Keys.TWO, last, ListEndCommands::awaitMove);
+    table.add(
+        "BLMPOP",
+        -5,
+        false,
+        Keys.NONE.andCounted(2),
+        Patience.secondsAt(1),
+        call -> popSeveral(call, 2));
+  }
+
+  private static boolean isLeft(Call call, int at) {
+    return switch (call.word(at)) {
+      case "LEFT" -> true;
+      case "RIGHT" -> false;
+      default -> throw new RedisError(RedisError.SYNTAX);
+    };
+  }
+
+  private static Reply push(Call call, boolean toLeft) {
+    Elements list = call.list();
+    call.from(2).forEach(element -> add(list, call.checked(element), toLeft));
+    call.tell(call.key(), 'l', toLeft ? "lpush" : "rpush");
+    return Reply.of(list.count());
+  }
+
+  private static Reply pushToList(Call call, boolean toLeft) {
+    return call.list().object() == null ? Reply.of(0) : push(call, toLeft);
+  }
+
+  private static void add(Elements list, byte[] element, boolean toLeft) {
+    if (toLeft) {
+      list.addFirst(element);
+    } else {
+      list.addLast(element);
+    }
+  }
+
+  private static Reply pop(Call call, boolean fromLeft) {
+    if (call.size() > 3) {
+      throw call.wrongNumber();
+    }
+    if (call.size() == 2) {
+      return Reply.of(takeOne(call, call.list(), fromLeft));
+    }
+    int count = call.count(2);
+    return call.list().object() == null
+        ? Reply.NO_ARRAY
+        : Reply.values(take(call, call.key(), fromLeft, count));
+  }
+
+  private static byte[] take(Call call, Elements list, boolean fromLeft) {
+    byte[] taken = fromLeft ? list.removeFirst() : list.removeLast();
+    call.take(taken == null ? 0 : taken.length);
+    return taken;
+  }
+
+  /** Takes one element of the list that the command is about. */
+  private static byte[] takeOne(Call call, Elements list, boolean fromLeft) {
+    byte[] taken = take(call, list, fromLeft);
+    if (taken != null) {
+      call.tellOfRemoval(call.key(), 'l', fromLeft ? "lpop" : "rpop");
+    }
+    return taken;
+  }
+
+  private static List<byte[]> take(Call call, Key key, boolean fromLeft, int most) {
+    Elements list = call.objects().list(key);
+    List<byte[]> taken = new ArrayList<>();
+    for (long left = Math.min(most, list.count()); left > 0; left--) {
+      taken.add(take(call, list, fromLeft));
+    }
+    if (!taken.isEmpty()) {
+      call.tellOfRemoval(key, 'l', fromLeft ? "lpop" : "rpop");
+    }
+    return taken;
+  }
+
+  private static Reply move(Call call, boolean fromLeft, boolean toLeft) {
+    Elements from = call.list();
+    if (from.object() == null) {
+      return Reply.NIL;
+    }
+    Elements to = call.objects().list(call.key(2));
+    byte[] moved = from.get(fromLeft ? 0 : from.count() - 1);
+    add(to, moved, toLeft); // before it is taken: both may be the same list, with its expiry
+    call.tell(call.key(2), 'l', toLeft ? "lpush" : "rpush");
+    return Reply.of(takeOne(call, from, fromLeft));
+  }
+
+  private static Reply awaitMove(Call call) {
+    boolean isNamed = call.size() == 6;
+    boolean fromLeft = isNamed && isLeft(call, 3);
+    boolean toLeft = !isNamed || isLeft(call, 4);
+    return call.first(List.of(call.key()), Kind.LIST) == null
+        ? call.await(List.of(call.key()), call.isOfTransaction() ? Reply.NIL : Reply.NO_ARRAY)
+        : move(call, fromLeft, toLeft);
+  }
+
+  /** Takes an element from the first of several lists that there is. */
+  private static Reply popOne(Call call, boolean fromLeft) {
+    List<Key> keys = call.keysFrom(1).subList(0, call.size() - 2);
+    Key key = call.first(keys, Kind.LIST);
+    return key == null
+        ? call.await(keys, Reply.NO_ARRAY)
+        : Reply.values(List.of(key.name(), take(call, key, fromLeft, 1).get(0)));
+  }
+
+  /**
+   * Takes elements from the first of several lists that there is.
+   *
+   * @param at place of the number of lists
+   */
+  private static Reply popSeveral(Call call, int at) {
+    List<Key> keys = call.keysBehind(at, RedisError.NO_KEYS, RedisError.SYNTAX);
+    boolean fromLeft = isLeft(call, at + 1 + keys.size());
+    Options options = Options.of(call, at + 2 + keys.size(), "COUNT:1");
+    if (options.has("COUNT")) {
+      call.atLeast(1, options.at("COUNT"), "ERR count should be greater than 0");
+    }
+    int count = options.has("COUNT") ? call.count(options.at("COUNT")) : 1;
+    Key key = call.first(keys, Kind.LIST);
+    if (key == null) {
+      return call.await(keys, Reply.NO_ARRAY);
+    }
+    List<byte[]> taken = take(call, key, fromLeft, count);
+    return Reply.array(Reply.of(key.name()), Reply.values(taken));
+  }
+}

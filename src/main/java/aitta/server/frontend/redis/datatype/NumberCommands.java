@@ -1,0 +1,93 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Fields;
+import aitta.core.strong.Kind;
+import aitta.core.strong.Numbers;
+import aitta.core.strong.StoredObject;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+
+/** Commands that add to numbers, which are values or fields of hashes. */
+final class NumberCommands {
+  private NumberCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.write("INCR", 2, call -> add(call, 1));
+    table.write("DECR", 2, call -> add(call, -1));
+    table.write("INCRBY", 3, call -> add(call, call.integer(2)));
+    table.write("DECRBY", 3, NumberCommands::subtract);
+    table.write("INCRBYFLOAT", 3, NumberCommands::addDecimal);
+  }
+
+  private static Reply add(Call call, long number) {
+    byte[] before = call.value(call.key());
+    long sum = sum(before, number, RedisError.NO_INTEGER);
+    set(call, Long.toString(sum).getBytes(StandardCharsets.US_ASCII));
+    call.tell(call.key(), '$', "incrby");
+    return Reply.of(sum);
+  }
+
+  private static long sum(byte[] before, long number, String notAnInteger) {
+    try {
+      return Math.addExact(before == null ? 0 : Arguments.integer(before, notAnInteger), number);
+    } catch (ArithmeticException e) {
+      throw new RedisError("ERR increment or decrement would overflow");
+    }
+  }
+
+  /** Sets a number, which others than clients of Redis see as one, too. */
+  private static void set(Call call, byte[] number) {
+    Key key = call.key();
+    StoredObject found = call.objects().find(key);
+    long expires = found == null ? call.usualExpiry() : found.expiresAtMillis();
+    call.objects().setValue(key, number, Numbers.TYPE, "", expires);
+  }
+
+  private static Reply subtract(Call call) {
+    long number = call.integer(2);
+    if (number == Long.MIN_VALUE) {
+      throw new RedisError("ERR decrement would overflow");
+    }
+    return add(call, -number);
+  }
+
+  private static Reply addDecimal(Call call) {
+    byte[] before = call.value(call.key());
+    if (call.word(2).matches("[+-]?INF(INITY)?")) {
+      throw new RedisError("ERR increment would produce NaN or Infinity");
+    }
+    byte[] sum = sum(before, call.bytes(2), RedisError.NO_NUMBER);
+    set(call, sum);
+    call.tell(call.key(), '$', "incrbyfloat");
+    return Reply.of(sum);
+  }
+
+  private static byte[] sum(byte[] before, byte[] added, String notANumber) {
+    BigDecimal number = Call.decimal(added, RedisError.NO_NUMBER);
+    BigDecimal first = before == null ? BigDecimal.ZERO : Call.decimal(before, notANumber);
+    return Numbers.format(Call.sum(first, number));
+  }
+
+  static Reply addToField(Call call) {
+    long number = call.integer(3);
+    Fields fields = call.fields(Kind.MAP);
+    long sum = sum(fields.get(call.bytes(2)), number, "ERR hash value is not an integer");
+    fields.put(
+        call.name(2), Long.toString(sum).getBytes(StandardCharsets.US_ASCII), Numbers.TYPE, "");
+    call.tell(call.key(), 'h', "hincrby");
+    return Reply.of(sum);
+  }
+
+  static Reply addDecimalToField(Call call) {
+    Fields fields = call.fields(Kind.MAP);
+    byte[] sum = sum(fields.get(call.bytes(2)), call.bytes(3), "ERR hash value is not a float");
+    fields.put(call.name(2), sum, Numbers.TYPE, "");
+    call.tell(call.key(), 'h', "hincrbyfloat");
+    return Reply.of(sum);
+  }
+}

@@ -1,0 +1,25 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.strong.row.Notice;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.Reply;
+
+/**
+ * Messages that are published within transactions and scripts: they go out once these are decided.
+ */
+final class PublishCommands {
+  private PublishCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.write("PUBLISH", 3, Keys.NONE, call -> publish(call, false));
+    table.write("SPUBLISH", 3, call -> publish(call, true));
+  }
+
+  /** Replies 0, as nobody has got it yet. */
+  private static Reply publish(Call call, boolean isSharded) {
+    call.objects()
+        .note(new Notice.Published(call.bucket(), isSharded, call.bytes(1), call.bytes(2)));
+    return Reply.of(0);
+  }
+}

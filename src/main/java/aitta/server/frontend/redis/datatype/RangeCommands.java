@@ -1,0 +1,115 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.strong.Fields.Field;
+import aitta.core.strong.Ranking;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.List;
+
+/** Commands on the members of a sorted set between two places, scores or names. */
+final class RangeCommands {
+  private RangeCommands() {}
+
+  static void addTo(DataCommands table) {
+    reading(table, "ZRANGE", "BYSCORE BYLEX REV LIMIT:2 WITHSCORES");
+    reading(table, "ZREVRANGE", "WITHSCORES", "REV");
+    reading(table, "ZRANGEBYSCORE", "LIMIT:2 WITHSCORES", "BYSCORE");
+    reading(table, "ZREVRANGEBYSCORE", "LIMIT:2 WITHSCORES", "BYSCORE", "REV");
+    reading(table, "ZRANGEBYLEX", "LIMIT:2 WITHSCORES", "BYLEX");
+    reading(table, "ZREVRANGEBYLEX", "LIMIT:2 WITHSCORES", "BYLEX", "REV");
+    table.read("ZCOUNT", 4, call -> Reply.of(span(call, 1, with("BYSCORE")).count()));
+    table.read("ZLEXCOUNT", 4, call -> Reply.of(span(call, 1, with("BYLEX")).count()));
+    table.write("ZREMRANGEBYRANK", 4, call -> remove(call, Options.NONE));
+    table.write("ZREMRANGEBYSCORE", 4, call -> remove(call, with("BYSCORE")));
+    table.write("ZREMRANGEBYLEX", 4, call -> remove(call, with("BYLEX")));
+    table.write("ZRANGESTORE", -5, Keys.TWO, RangeCommands::store);
+  }
+
+  private static Options with(String option) {
+    return Options.NONE.and(option);
+  }
+
+  /**
+   * Adds a command that replies with members.
+   *
+   * @param implied options that it has by its name
+   */
+  private static void reading(DataCommands table, String name, String known, String... implied) {
+    table.read(
+        name,
+        -4,
+        call -> {
+          Options options = Options.of(call, 4, known).and(implied);
+          List<Field> found = span(call, 1, options).read(call, options.has("REV"));
+          return SortedSetCommands.reply(found, options.has("WITHSCORES"));
+        });
+  }
+
+  private static Reply remove(Call call, Options options) {
+    int count = span(call, 1, options).remove(call, false).size();
+    if (count > 0) {
+      call.tellOfRemoval(call.key(), 'z', call.ownName());
+    }
+    return Reply.of(count);
+  }
+
+  private static Reply store(Call call) {
+    Options options = Options.of(call, 5, "BYSCORE BYLEX REV LIMIT:2");
+    List<Field> found = span(call, 2, options).read(call, options.has("REV"));
+    if (found.isEmpty()) {
+      call.delete(call.key());
+      return Reply.of(0);
+    }
+    call.objects().delete(call.key());
+    Ranking stored = call.ranking();
+    found.forEach(member -> stored.put(member.name(), Score.of(member)));
+    call.tell(call.key(), 'z', "zrangestore");
+    return Reply.of(found.size());
+  }
+
+  /**
+   * Finds the members of a range.
+   *
+   * @param at of the key, which both ends follow
+   */
+  private static Span span(Call call, int at, Options options) {
+    boolean byScore = options.has("BYSCORE");
+    boolean byName = options.has("BYLEX");
+    boolean hasLimit = options.has("LIMIT");
+    long skipped = hasLimit ? call.integer(options.at("LIMIT")) : 0;
+    long most = hasLimit ? call.integer(options.at("LIMIT") + 1) : -1;
+    check(byScore, byName, options.has("WITHSCORES"), most);
+    boolean falls = options.has("REV");
+    if (!byScore && !byName) {
+      long start = call.integer(at + 1);
+      long last = call.integer(at + 2);
+      return Span.ofRanks(call.objects().ranking(call.key(at)), start, last, falls);
+    }
+    byte[] least = call.bytes(falls ? at + 2 : at + 1);
+    byte[] greatest = call.bytes(falls ? at + 1 : at + 2);
+    Ranking members = call.objects().ranking(call.key(at));
+    Span span =
+        byScore ? Span.ofScores(members, least, greatest) : Span.ofNames(members, least, greatest);
+    return !hasLimit
+        ? span
+        : span.limited(
+            Math.max(0, skipped), skipped < 0 ? 0 : most < 0 ? Long.MAX_VALUE : most, falls);
+  }
+
+  private static void check(boolean byScore, boolean byName, boolean withScores, long most) {
+    if (byScore && byName) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    if (!byScore && !byName && most != -1) {
+      throw new RedisError(
+          "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
+    }
+    if (byName && withScores) {
+      throw new RedisError("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.strong.Ranking;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Commands that set and change scores in sorted sets. */
+final class ScoreCommands {
+  private ScoreCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.write("ZADD", -4, ScoreCommands::add);
+    table.write("ZINCRBY", 4, call -> increment(call, Set.of(), 2));
+  }
+
+  private static Reply add(Call call) {
+    Set<String> options = new HashSet<>();
+    int at = 2;
+    while (List.of("NX", "XX", "GT", "LT", "CH", "INCR").contains(call.word(at))) {
+      options.add(call.word(at++));
+    }
+    if ((call.size() - at) % 2 != 0) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    if (options.containsAll(List.of("NX", "XX"))) {
+      throw new RedisError("ERR XX and NX options at the same time are not compatible");
+    }
+    if (List.of("NX", "GT", "LT").stream().filter(options::contains).count() > 1) {
+      throw new RedisError("ERR GT, LT, and/or NX options at the same time are not compatible");
+    }
+    if (!options.contains("INCR")) {
+      return addAll(call, options, at);
+    }
+    if (call.size() > at + 2) {
+      throw new RedisError("ERR INCR option supports a single increment-element pair");
+    }
+    return increment(call, options, at);
+  }
+
+  private static Reply addAll(Call call, Set<String> options, int from) {
+    Ranking members = call.ranking();
+    boolean isChanged = false;
+    long count = 0;
+    for (int i = from; i < call.size(); i += 2) {
+      double score = Score.parse(call.bytes(i));
+      byte[] name = call.name(i + 1);
+      Double before = members.score(name);
+      boolean isSame = before != null && before == score;
+      if (!isSame && allow(options, before, score)) {
+        members.put(name, score);
+        isChanged = true;
+        count += before == null || options.contains("CH") ? 1 : 0;
+      }
+    }
+    if (isChanged) {
+      call.tell(call.key(), 'z', "zadd");
+    }
+    return Reply.of(count);
+  }
+
+  /** Adds to the score of a member, which follows the number. */
+  private static Reply increment(Call call, Set<String> options, int at) {
+    double number = Score.parse(call.bytes(at));
+    byte[] name = call.name(at + 1);
+    Ranking members = call.ranking();
+    Double before = members.score(name);
+    double sum = before == null ? number : before + number;
+    if (Double.isNaN(sum)) {
+      throw new RedisError("ERR resulting score is not a number (NaN)");
+    }
+    if (!allow(options, before, sum)) {
+      return Reply.NIL;
+    }
+    members.put(name, sum);
+    if (before == null || before != sum) {
+      call.tell(call.key(), 'z', "zincr");
+    }
+    return Score.reply(sum);
+  }
+
+  private static boolean allow(Set<String> options, Double before, double after) {
+    if (before == null) {
+      return !options.contains("XX");
+    }
+    return !options.contains("NX")
+        && !(options.contains("GT") && after <= before)
+        && !(options.contains("LT") && after >= before);
+  }
+}

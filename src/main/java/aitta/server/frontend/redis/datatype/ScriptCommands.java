@@ -1,0 +1,98 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Spread;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.DataCommand;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.execution.CommandJudge;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.frontend.redis.protocol.RespWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+
+/** Scripts, whose commands run one after the other with nothing between them. */
+final class ScriptCommands {
+  private static final Set<String> REFUSED =
+      Set.of(
+          ("EVAL EVAL_RO EVALSHA EVALSHA_RO SCRIPT FCALL FCALL_RO FUNCTION WATCH UNWATCH MULTI"
+                  + " EXEC DISCARD SELECT AUTH HELLO QUIT RESET CLIENT CONFIG SUBSCRIBE PSUBSCRIBE"
+                  + " SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE MONITOR WAIT WAITAOF"
+                  + " SHUTDOWN SAVE SYNC PSYNC REPLCONF DEBUG")
+              .split(" "));
+
+  private ScriptCommands() {}
+
+  static void addTo(DataCommands table) {
+    Keys keys = Keys.NONE.andCounted(2);
+    table.write("EVAL", -3, keys, call -> run(call, false));
+    table.read("EVAL_RO", -3, keys, call -> run(call, true));
+  }
+
+  private static Reply run(Call call, boolean isReadOnly) {
+    long count = call.integer(2);
+    if (count < 0) {
+      throw new RedisError("ERR Number of keys can't be negative");
+    }
+    if (count > call.size() - 3) {
+      throw new RedisError("ERR Number of keys can't be greater than number of args");
+    }
+    int behind = 3 + (int) count;
+    List<byte[]> keys = call.arguments().subList(3, behind);
+    return call.scripts()
+        .run(
+            call.bytes(1),
+            keys,
+            call.from(behind),
+            (command, protocol) -> {
+              RespWriter out = new RespWriter();
+              out.version(protocol);
+              reply(call, keys, isReadOnly, command).writeTo(out);
+              return out.takeAll();
+            });
+  }
+
+  private static Reply reply(
+      Call script, List<byte[]> keys, boolean isReadOnly, List<byte[]> arguments) {
+    String name = Arguments.word(arguments.get(0));
+    if (REFUSED.contains(name)) {
+      return Reply.error("ERR This Redis command is not allowed from script");
+    }
+    if (name.equals("PING") || name.equals("ECHO")) {
+      return arguments.size() > 1 ? Reply.of(arguments.get(1)) : Reply.simple("PONG");
+    }
+    if (name.equals("TIME")) {
+      long now = script.now();
+      return Reply.values(List.of(ascii(now / 1000), ascii(now % 1000 * 1000)));
+    }
+    DataCommand command = DataCommands.find(name);
+    if (command == null) {
+      return Reply.error("ERR Unknown Redis command called from script");
+    }
+    int arity = command.arity();
+    if (arity >= 0 ? arguments.size() != arity : arguments.size() < -arity) {
+      return Reply.error("ERR Wrong number of args calling Redis command from script");
+    }
+    if (isReadOnly && !command.isRead()) {
+      return Reply.error("ERR Write commands are not allowed from read-only scripts.");
+    }
+    if (!command.isRead()) {
+      script.scripts().write();
+    }
+    if (script.bucket().equals(DataCommands.CLUSTER_BUCKET)) {
+      for (byte[] key : command.keysOf(arguments)) {
+        if (keys.isEmpty() || Spread.slotOf(key) != Spread.slotOf(keys.get(0))) {
+          return Reply.error(
+              "ERR Script attempted to access a key outside of the slot of its declared keys");
+        }
+      }
+    }
+    return CommandJudge.run(script.within(arguments));
+  }
+
+  private static byte[] ascii(long number) {
+    return Long.toString(number).getBytes(StandardCharsets.US_ASCII);
+  }
+}

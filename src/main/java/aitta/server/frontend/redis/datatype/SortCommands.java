@@ -1,0 +1,190 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Fields.Field;
+import aitta.core.strong.Kind;
+import aitta.core.strong.StoredObject;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Commands that sort the elements of a list, or the members of a set, by themselves or by values
+ * that are named after them.
+ */
+final class SortCommands {
+  private static final String KNOWN = "ASC DESC ALPHA LIMIT:2 BY:1";
+
+  private SortCommands() {}
+
+  /** An element with what it is sorted by; null where there is no such value. */
+  private record Weighed(byte[] element, byte[] weight) {}
+
+  static void addTo(DataCommands table) {
+    table.write("SORT", -2, Keys.ONE.andBehind("STORE"), call -> sort(call, KNOWN + " STORE:1"));
+    table.read("SORT_RO", -2, call -> sort(call, KNOWN));
+  }
+
+  private static Reply sort(Call call, String known) {
+    List<byte[]> wanted = new ArrayList<>(); // GET may be given several times
+    List<byte[]> others = new ArrayList<>(call.arguments().subList(0, 2));
+    for (int i = 2; i < call.size(); i++) {
+      if (call.word(i).equals("GET")) {
+        wanted.add(call.bytes(++i));
+      } else {
+        others.add(call.bytes(i));
+      }
+    }
+    Arguments rest = new Arguments(others);
+    Options options = Options.of(rest, 2, known);
+    byte[] by = options.has("BY") ? rest.bytes(options.at("BY")) : null;
+    Stream<byte[]> sorted = sorted(call, by, options);
+    if (options.has("LIMIT")) {
+      long skipped = Math.max(0, rest.integer(options.at("LIMIT")));
+      long most = rest.integer(options.at("LIMIT") + 1);
+      sorted = sorted.skip(skipped).limit(most < 0 ? Long.MAX_VALUE : most);
+    }
+    List<byte[]> found = new ArrayList<>();
+    sorted.forEach(
+        element -> {
+          if (wanted.isEmpty()) {
+            found.add(element);
+          }
+          wanted.forEach(pattern -> found.add(named(call, "GET", pattern, element)));
+        });
+    return options.has("STORE")
+        ? store(call, call.key(rest.bytes(options.at("STORE"))), found)
+        : Reply.values(found);
+  }
+
+  private static Reply store(Call call, Key to, List<byte[]> elements) {
+    if (elements.isEmpty()) {
+      call.delete(to);
+      return Reply.of(0);
+    }
+    call.objects().delete(to);
+    for (byte[] element : elements) {
+      call.objects().list(to).addLast(element == null ? Call.NOTHING : element);
+    }
+    call.tell(to, 'l', "sortstore");
+    return Reply.of(elements.size());
+  }
+
+  /**
+   * Sorts the elements.
+   *
+   * @param by pattern of the values that they are sorted by, or a text without a star if they stay
+   *     in their order; null for the elements themselves
+   */
+  private static Stream<byte[]> sorted(Call call, byte[] by, Options options) {
+    boolean isSorted = by == null || isPattern(by);
+    List<byte[]> elements = elements(call, !isSorted && options.has("DESC"));
+    if (!isSorted) {
+      return elements.stream();
+    }
+    Comparator<byte[]> plain = Arrays::compareUnsigned;
+    Comparator<byte[]> order = Comparator.nullsFirst(plain);
+    List<Weighed> weighed = new ArrayList<>();
+    for (byte[] element : elements) {
+      byte[] weight = by == null ? element : named(call, "BY", by, element);
+      weighed.add(new Weighed(element, weight));
+    }
+    if (!options.has("ALPHA")) {
+      weighed.forEach(one -> number(one.weight()));
+      order = Comparator.comparingDouble(SortCommands::number);
+    }
+    Comparator<Weighed> whole =
+        Comparator.comparing(Weighed::weight, order).thenComparing(Weighed::element, plain);
+    return weighed.stream()
+        .sorted(options.has("DESC") ? whole.reversed() : whole)
+        .map(Weighed::element);
+  }
+
+  private static List<byte[]> elements(Call call, boolean reversed) {
+    StoredObject found = call.objects().find(call.key());
+    if (found == null) {
+      return List.of();
+    }
+    if (found.kind() == Kind.LIST) {
+      List<byte[]> all = ListCommands.read(call, call.list(), 0, found.count());
+      if (reversed) {
+        Collections.reverse(all);
+      }
+      return all;
+    }
+    if (found.kind() == Kind.RANKING) {
+      return call.read(call.ranking().byScore(reversed)).stream().map(Field::name).toList();
+    }
+    return call.read(call.fields(Kind.SET).all()).stream().map(Field::name).toList();
+  }
+
+  private static boolean isPattern(byte[] text) {
+    return text(text).indexOf('*') >= 0;
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1); // one character a byte
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /**
+   * Finds the value that is named after an element, which stands there for the star; behind an
+   * arrow the pattern names a field.
+   *
+   * @param option that has the pattern
+   * @return null for none
+   */
+  private static byte[] named(Call call, String option, byte[] pattern, byte[] element) {
+    String name = text(pattern);
+    if (name.equals("#")) {
+      call.take(element.length);
+      return element;
+    }
+    if (call.bucket().equals(DataCommands.CLUSTER_BUCKET)) {
+      throw new RedisError("ERR " + option + " option of SORT denied in cluster mode.");
+    }
+    call.take(0); // nothing, too, has its place in the reply
+    int star = name.indexOf('*');
+    if (star < 0) {
+      return null;
+    }
+    int arrow = name.indexOf("->", star);
+    int end = arrow < 0 || arrow + 2 == name.length() ? name.length() : arrow;
+    String whole = name.substring(0, star) + text(element) + name.substring(star + 1, end);
+    if (whole.length() > Key.MAX_NAME_BYTES) {
+      return null;
+    }
+    Key key = call.key(bytes(whole));
+    StoredObject found = call.objects().find(key);
+    Kind kind = end == name.length() ? Kind.VALUE : Kind.MAP;
+    if (found == null || found.kind() != kind) {
+      return null;
+    }
+    byte[] value =
+        kind == Kind.VALUE
+            ? found.value().bytes()
+            : call.objects().fields(key, kind).get(bytes(name.substring(end + 2)));
+    call.take(value == null ? 0 : value.length);
+    return value;
+  }
+
+  private static double number(byte[] weight) {
+    return weight == null || weight.length == 0
+        ? 0
+        : Score.parse(weight, "ERR One or more scores can't be converted into double");
+  }
+}

@@ -1,0 +1,124 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Fields.Field;
+import aitta.core.strong.Kind;
+import aitta.core.strong.Ranking;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.Patience;
+import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.List;
+
+/**
+ * Commands that read members of sorted sets, and remove them. {@link ScoreCommands} sets scores,
+ * {@link RangeCommands} has all that is about ranges.
+ */
+final class SortedSetCommands {
+  private SortedSetCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.read("ZSCORE", 3, call -> Score.reply(call.ranking().score(call.bytes(2))));
+    table.read("ZMSCORE", -3, SortedSetCommands::scores);
+    table.read("ZCARD", 2, call -> Reply.of(call.ranking().count()));
+    table.read("ZRANK", -3, call -> rank(call, false));
+    table.read("ZREVRANK", -3, call -> rank(call, true));
+    table.write("ZREM", -3, call -> HashCommands.remove(call, Kind.RANKING));
+    table.write("ZPOPMIN", -2, call -> pop(call, false));
+    table.write("ZPOPMAX", -2, call -> pop(call, true));
+    table.write("ZMPOP", -4, Keys.NONE.andCounted(1), call -> popSeveral(call, 1));
+    Patience last = Patience.secondsAt(-1);
+    table.add("BZPOPMIN", -3, false, Keys.ALL_BUT_LAST, last, call -> popOne(call, false));
+    table.add("BZPOPMAX", -3, false, Keys.ALL_BUT_LAST, last, call -> popOne(call, true));
+    table.add(
+        "BZMPOP",
+        -5,
+        false,
+        Keys.NONE.andCounted(2),
+        Patience.secondsAt(1),
+        call -> popSeveral(call, 2));
+  }
+
+  /** Replies with members in their order. */
+  static Reply reply(List<Field> members, boolean withScores) {
+    return withScores ? pairs(members, 3) : Reply.values(SetCommands.names(members));
+  }
+
+  private static Reply pairs(List<Field> members, int nestsFrom) {
+    return Reply.pairs(
+        SetCommands.names(members),
+        members.stream().map(member -> Score.reply(Score.of(member))).toList(),
+        nestsFrom);
+  }
+
+  private static Reply scores(Call call) {
+    Ranking members = call.ranking();
+    return Reply.all(call.from(2).stream().map(name -> Score.reply(members.score(name))).toList());
+  }
+
+  private static Reply rank(Call call, boolean reversed) {
+    boolean withScore = Options.of(call, 3, "WITHSCORE").has("WITHSCORE");
+    Ranking members = call.ranking();
+    long lower = members.rank(call.bytes(2));
+    if (lower < 0) {
+      return withScore ? Reply.NO_ARRAY : Reply.NIL;
+    }
+    Reply rank = Reply.of(reversed ? members.count() - 1 - lower : lower);
+    return withScore ? Reply.array(rank, Score.reply(members.score(call.bytes(2)))) : rank;
+  }
+
+  private static Reply pop(Call call, boolean reversed) {
+    if (call.size() > 3) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    boolean isOne = call.size() == 2;
+    int count = isOne ? 1 : call.count(2);
+    return pairs(pop(call, call.key(), reversed, count), isOne ? 4 : 3);
+  }
+
+  private static List<Field> pop(Call call, Key key, boolean reversed, int count) {
+    Span all = Span.ofRanks(call.objects().ranking(key), 0, -1, false);
+    List<Field> taken = all.limited(0, count, reversed).remove(call, reversed);
+    if (!taken.isEmpty()) {
+      call.tellOfRemoval(key, 'z', reversed ? "zpopmax" : "zpopmin");
+    }
+    return taken;
+  }
+
+  /** Takes a member from the first of several sorted sets that there is. */
+  private static Reply popOne(Call call, boolean reversed) {
+    List<Key> keys = call.keysFrom(1).subList(0, call.size() - 2);
+    Key key = call.first(keys, Kind.RANKING);
+    if (key == null) {
+      return call.await(keys, Reply.NO_ARRAY);
+    }
+    Field taken = pop(call, key, reversed, 1).get(0);
+    return Reply.array(Reply.of(key.name()), Reply.of(taken.name()), Score.reply(Score.of(taken)));
+  }
+
+  /**
+   * Takes members from the first of several sorted sets that there is.
+   *
+   * @param at place of the number of sets
+   */
+  private static Reply popSeveral(Call call, int at) {
+    List<Key> keys = call.keysBehind(at, RedisError.NO_KEYS, RedisError.SYNTAX);
+    Options options = Options.of(call, at + 1 + keys.size(), "MIN MAX COUNT:1");
+    if (options.has("MIN") == options.has("MAX")) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    if (options.has("COUNT")) {
+      call.atLeast(1, options.at("COUNT"), "ERR count should be greater than 0");
+    }
+    int count = options.has("COUNT") ? call.count(options.at("COUNT")) : 1;
+    Key key = call.first(keys, Kind.RANKING);
+    if (key == null) {
+      return call.await(keys, Reply.NO_ARRAY);
+    }
+    List<Field> taken = pop(call, key, options.has("MAX"), count);
+    return Reply.array(Reply.of(key.name()), pairs(taken, 2));
+  }
+}

@@ -1,0 +1,235 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.StoredObject;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Commands on values. */
+final class StringCommands {
+  private StringCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.read("GET", 2, call -> Reply.of(call.value(call.key())));
+    table.read("STRLEN", 2, StringCommands::length);
+    table.read("GETRANGE", 4, StringCommands::part);
+    table.read("SUBSTR", 4, StringCommands::part);
+    table.read("MGET", -2, Keys.ALL, StringCommands::several);
+    table.write("MSET", -3, Keys.PAIRS, StringCommands::setSeveral);
+    table.write("MSETNX", -3, Keys.PAIRS, StringCommands::setNew);
+    table.write("SET", -3, StringCommands::set);
+    table.write("SETEX", 4, call -> setFor(call, "EX"));
+    table.write("PSETEX", 4, call -> setFor(call, "PX"));
+    table.write("SETNX", 3, StringCommands::setNew);
+    table.write("GETSET", 3, StringCommands::getAndSet);
+    table.write("GETDEL", 2, StringCommands::getAndDelete);
+    table.write("DELIFEQ", 3, call -> deleteIf(call, 2, true));
+    table.write("DELEX", -2, StringCommands::deleteIf);
+    table.write("GETEX", -2, StringCommands::getAndExpire);
+    table.write("APPEND", 3, StringCommands::append);
+    table.write("SETRANGE", 4, StringCommands::overwrite);
+  }
+
+  private static Reply length(Call call) {
+    StoredObject found = call.objects().find(call.key(), Kind.VALUE);
+    return Reply.of(found == null ? 0 : found.bytes());
+  }
+
+  private static Reply part(Call call) {
+    long start = call.integer(2);
+    long end = call.integer(3);
+    byte[] found = call.value(call.key());
+    byte[] value = found == null ? Call.NOTHING : found;
+    int from = from(start, value.length);
+    int to = to(from, last(start, end, value.length), value.length);
+    return Reply.of(Arrays.copyOfRange(value, from, to));
+  }
+
+  /** Last place of a part of a value: one before its start is taken for the start. */
+  static long last(long start, long last, int length) {
+    return start < 0 && last < start
+        ? Long.MIN_VALUE / 2
+        : last < 0 ? Math.max(last, -length) : last;
+  }
+
+  /** Place of the first element of a part; negative ones are counted from the end. */
+  static int from(long start, int length) {
+    return (int) Math.min(length, Math.max(0, start < 0 ? start + length : start));
+  }
+
+  /** Place behind the last element of a part, at least {@code from}. */
+  static int to(int from, long last, int length) {
+    return (int) Math.max(from, Math.min(length - 1, last < 0 ? last + length : last) + 1);
+  }
+
+  private static Reply several(Call call) {
+    return Reply.values(
+        call.keysFrom(1).stream()
+            .map(
+                key -> {
+                  StoredObject found = call.objects().find(key);
+                  return found == null || found.kind() != Kind.VALUE ? null : call.value(key);
+                })
+            .toList());
+  }
+
+  private static Reply setSeveral(Call call) {
+    if (call.size() % 2 == 0) {
+      throw call.wrongNumber();
+    }
+    for (int i = 1; i < call.size(); i += 2) {
+      call.set(call.key(i), call.bytes(i + 1));
+      call.tell(call.key(i), '$', "set");
+    }
+    return Reply.OK;
+  }
+
+  /** Sets all values, or none if there is any of the keys. */
+  private static Reply setNew(Call call) {
+    if (call.size() % 2 == 0) {
+      throw call.wrongNumber();
+    }
+    for (int i = 1; i < call.size(); i += 2) {
+      call.checked(call.bytes(i + 1));
+      if (call.objects().find(call.key(i)) != null) {
+        return Reply.of(0);
+      }
+    }
+    setSeveral(call);
+    return Reply.of(1);
+  }
+
+  private static Reply setFor(Call call, String unit) {
+    long expires = call.expiry(unit, 2);
+    call.objects().setValue(call.key(), call.checked(call.bytes(3)), expires);
+    call.tell(call.key(), '$', "set");
+    call.tell(call.key(), 'g', "expire");
+    return Reply.OK;
+  }
+
+  private static Reply set(Call call) {
+    Set<String> options = new HashSet<>();
+    long expires = call.usualExpiry();
+    byte[] wanted = null;
+    for (int i = 3; i < call.size(); i++) {
+      String option = call.word(i);
+      if (Call.isTime(option)) {
+        expires = call.expiry(option, ++i);
+        option = "EX";
+      } else if (option.equals("IFEQ")) {
+        wanted = call.bytes(++i);
+      }
+      if (!List.of("NX", "XX", "IFEQ", "EX", "KEEPTTL", "GET").contains(option)
+          || !options.add(option)) {
+        throw new RedisError(RedisError.SYNTAX);
+      }
+    }
+    if (options.containsAll(List.of("EX", "KEEPTTL"))
+        || Stream.of("NX", "XX", "IFEQ").filter(options::contains).count() > 1) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    byte[] value = call.checked(call.bytes(2));
+    Key key = call.key();
+    StoredObject found = call.objects().find(key);
+    boolean looks = options.contains("GET") || options.contains("IFEQ");
+    byte[] before = looks ? call.value(key) : null;
+    boolean isDone =
+        !(options.contains("NX") && found != null)
+            && !(options.contains("XX") && found == null)
+            && !(options.contains("IFEQ") && !Arrays.equals(wanted, before));
+    if (isDone) {
+      boolean keeps = options.contains("KEEPTTL") && found != null;
+      call.objects().setValue(key, value, keeps ? found.expiresAtMillis() : expires);
+      call.tell(key, '$', "set");
+      if (options.contains("EX")) {
+        call.tell(key, 'g', "expire");
+      }
+    }
+    return options.contains("GET") ? Reply.of(before) : isDone ? Reply.OK : Reply.NIL;
+  }
+
+  private static Reply getAndSet(Call call) {
+    byte[] before = call.value(call.key());
+    call.set(call.key(), call.bytes(2));
+    call.tell(call.key(), '$', "set");
+    return Reply.of(before);
+  }
+
+  private static Reply getAndDelete(Call call) {
+    byte[] before = call.value(call.key());
+    call.delete(call.key());
+    return Reply.of(before);
+  }
+
+  /** {@code DELEX} as Redis 8.4 has it. */
+  private static Reply deleteIf(Call call) {
+    if (call.size() == 2) {
+      return Reply.of(call.delete(call.key()));
+    }
+    boolean ifEqual = call.word(2).equals("IFEQ");
+    if (call.size() != 4 || !ifEqual && !call.word(2).equals("IFNE")) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    return deleteIf(call, 3, ifEqual);
+  }
+
+  private static Reply deleteIf(Call call, int at, boolean ifEqual) {
+    byte[] before = call.value(call.key());
+    return Reply.of(
+        before != null
+            && Arrays.equals(before, call.bytes(at)) == ifEqual
+            && call.delete(call.key()));
+  }
+
+  private static Reply getAndExpire(Call call) {
+    if (call.size() == 2) {
+      return Reply.of(call.value(call.key()));
+    }
+    String option = call.word(2);
+    boolean persists = option.equals("PERSIST");
+    if (call.size() != (persists ? 3 : 4) || !persists && !Call.isTime(option)) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    long expires = persists ? ObjectStore.NEVER : call.expiry(option, 3);
+    byte[] value = call.value(call.key());
+    KeyCommands.expireAt(call, expires, before -> !persists || before != ObjectStore.NEVER);
+    return Reply.of(value);
+  }
+
+  private static Reply append(Call call) {
+    byte[] before = call.value(call.key());
+    return write(call, before, before == null ? 0 : before.length, call.bytes(2));
+  }
+
+  private static Reply overwrite(Call call) {
+    long offset = call.integer(2);
+    if (offset < 0) {
+      throw new RedisError("ERR offset is out of range");
+    }
+    byte[] part = call.bytes(3);
+    byte[] before = call.value(call.key());
+    return part.length == 0
+        ? Reply.of(before == null ? 0 : before.length)
+        : write(call, before, offset, part);
+  }
+
+  /** Writes over a part of a value, and replies how long it is then. */
+  private static Reply write(Call call, byte[] found, long from, byte[] part) {
+    call.checkSize(Math.min(from, Integer.MAX_VALUE) + part.length);
+    byte[] before = found == null ? Call.NOTHING : found;
+    byte[] after = Arrays.copyOf(before, Math.max(before.length, (int) from + part.length));
+    System.arraycopy(part, 0, after, (int) from, part.length);
+    call.change(call.key(), after);
+    call.tell(call.key(), '$', call.ownName());
+    return Reply.of(after.length);
+  }
+}

@@ -1,0 +1,202 @@
+package aitta.server.frontend.redis.script;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.luaj.vm2.LuaError;
+import org.luaj.vm2.LuaString;
+import org.luaj.vm2.LuaTable;
+import org.luaj.vm2.LuaValue;
+
+/** Reads JSON as values of Lua. Texts may have any bytes. */
+final class JsonReader {
+  /** Numbers that JSON lacks, as Python and C write them. */
+  private static final List<String> BEYOND_JSON =
+      List.of("NaN", "nan", "Infinity", "-Infinity", "inf", "-inf");
+
+  private final LuaString text;
+  private int at;
+  private int depth;
+
+  JsonReader(LuaString text) {
+    this.text = text;
+  }
+
+  LuaValue read() {
+    LuaValue value = value();
+    if (next() >= 0) {
+      throw expected("the end");
+    }
+    return value;
+  }
+
+  /** The next character that is no space; -1 at the end. */
+  private int next() {
+    while (at < text.m_length && " \t\r\n".indexOf(text.luaByte(at)) >= 0) {
+      at++;
+    }
+    return at < text.m_length ? text.luaByte(at) : -1;
+  }
+
+  private LuaError expected(String what) {
+    int c = next();
+    String found =
+        switch (c) {
+          case -1 -> "T_END";
+          case ',' -> "T_COMMA";
+          case ':' -> "T_COLON";
+          case '}' -> "T_OBJ_END";
+          case ']' -> "T_ARR_END";
+          case '{' -> "T_OBJ_BEGIN";
+          case '[' -> "T_ARR_BEGIN";
+          case '"' -> "T_STRING";
+          default -> Character.isDigit(c) ? "T_NUMBER" : "invalid token";
+        };
+    return new LuaError("Expected " + what + " but found " + found + " at character " + (at + 1));
+  }
+
+  private LuaValue value() {
+    Run.current().takeSlot();
+    int c = next();
+    if (c == '"') {
+      return string();
+    }
+    if (c == '{' || c == '[') {
+      if (++depth > JsonFunctions.MAX_DEPTH) {
+        throw new LuaError("Found too many nested data structures (" + depth + ")");
+      }
+      at++;
+      LuaTable table = c == '{' ? object() : array();
+      depth--;
+      return table;
+    }
+    for (String word : BEYOND_JSON) {
+      if (word.charAt(0) == c && takes(word)) {
+        return NumberText.parse(LuaValue.valueOf(word));
+      }
+    }
+    if (c == '-' || c >= '0' && c <= '9') {
+      return number();
+    }
+    return takes("true")
+        ? LuaValue.TRUE
+        : takes("false") ? LuaValue.FALSE : takes("null") ? JsonFunctions.NULL : none();
+  }
+
+  private LuaValue none() {
+    throw expected("value");
+  }
+
+  private boolean takes(String word) {
+    boolean isThere =
+        at + word.length() <= text.m_length
+            && text.substring(at, at + word.length()).tojstring().equals(word);
+    at += isThere ? word.length() : 0;
+    return isThere;
+  }
+
+  private LuaTable array() {
+    LuaTable all = new LuaTable();
+    if (next() == ']') {
+      at++;
+      return all;
+    }
+    for (int i = 1; ; i++) {
+      all.rawset(i, value());
+      if (!goesOn(']', "comma or array end")) {
+        return all;
+      }
+    }
+  }
+
+  private LuaTable object() {
+    LuaTable all = new LuaTable();
+    if (next() == '}') {
+      at++;
+      return all;
+    }
+    while (true) {
+      if (next() != '"') {
+        throw expected("object key string");
+      }
+      LuaString name = string();
+      if (next() != ':') {
+        throw expected("colon");
+      }
+      at++;
+      all.rawset(name, value());
+      if (!goesOn('}', "comma or object end")) {
+        return all;
+      }
+    }
+  }
+
+  private boolean goesOn(char end, String expected) {
+    int c = next();
+    if (c != ',' && c != end) {
+      throw expected(expected);
+    }
+    at++;
+    return c == ',';
+  }
+
+  private LuaValue number() {
+    int from = at;
+    while (at < text.m_length && "+-.eE0123456789".indexOf(text.luaByte(at)) >= 0) {
+      at++;
+    }
+    try {
+      return LuaValue.valueOf(Double.parseDouble(text.substring(from, at).tojstring()));
+    } catch (NumberFormatException e) {
+      at = from;
+      throw new LuaError("Expected value but found invalid number at character " + (from + 1));
+    }
+  }
+
+  private LuaString string() {
+    Bytes out = new Bytes();
+    int from = at++;
+    while (at < text.m_length) {
+      int c = text.luaByte(at++);
+      if (c == '"') {
+        return out.done();
+      }
+      if (c == 0) {
+        break;
+      }
+      if (c == '\\' && at < text.m_length) {
+        escaped(out, text.luaByte(at++));
+      } else {
+        out.add(c);
+      }
+    }
+    throw new LuaError(
+        "Expected value but found unexpected end of string at character " + (from + 1));
+  }
+
+  private void escaped(Bytes out, int c) {
+    int plain = "\"\\/bfnrt".indexOf(c);
+    if (plain >= 0) {
+      out.add("\"\\/\b\f\n\r\t".charAt(plain));
+    } else if (c == 'u') {
+      char one = unit();
+      boolean isPair = Character.isHighSurrogate(one) && takes("\\u");
+      String all = isPair ? new String(new char[] {one, unit()}) : String.valueOf(one);
+      out.add(all.getBytes(StandardCharsets.UTF_8));
+    } else {
+      throw new LuaError("Expected value but found invalid escape code at character " + (at - 1));
+    }
+  }
+
+  private char unit() {
+    int code = 0;
+    for (int end = at + 4; at < end; at++) {
+      int digit = at < text.m_length ? Character.digit(text.luaByte(at), 16) : -1;
+      if (digit < 0) {
+        throw new LuaError(
+            "Expected value but found invalid unicode escape code at character " + (at + 1));
+      }
+      code = code * 16 + digit;
+    }
+    return (char) code;
+  }
+}

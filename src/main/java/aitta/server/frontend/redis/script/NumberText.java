@@ -1,0 +1,110 @@
+package aitta.server.frontend.redis.script;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.luaj.vm2.LuaInteger;
+import org.luaj.vm2.LuaString;
+import org.luaj.vm2.LuaValue;
+
+/** Numbers as C reads and writes them. */
+final class NumberText {
+  private static final int DIGITS = 14; // as Lua shows them
+
+  private static final Pattern NUMBER =
+      Pattern.compile(
+          "\\s*+(?<sign>[-+]?)(?:(?<decimal>(?:\\d++\\.?\\d*+|\\.\\d++)(?:e[-+]?\\d++)?)"
+              + "|(?<hex>0x\\p{XDigit}++)|(?<endless>inf(?:inity)?)|nan)\\s*+",
+          Pattern.CASE_INSENSITIVE);
+
+  private NumberText() {}
+
+  /** The number that a value is, or that a text says as {@code strtod} reads it; nil for none. */
+  static LuaValue parse(LuaValue value) {
+    if (!(value instanceof LuaString text)) {
+      return value.tonumber();
+    }
+    Matcher found =
+        NUMBER.matcher(
+            new String(text.m_bytes, text.m_offset, text.m_length, StandardCharsets.ISO_8859_1));
+    if (!found.matches()) {
+      return LuaValue.NIL;
+    }
+    String digits = found.group("hex") == null ? found.group("decimal") : found.group("hex") + "p0";
+    double size =
+        digits != null
+            ? Double.parseDouble(digits)
+            : found.group("endless") != null ? Double.POSITIVE_INFINITY : Double.NaN;
+    return LuaValue.valueOf(found.group("sign").equals("-") ? -size : size);
+  }
+
+  /** A number as Lua makes text of it. */
+  static LuaString of(LuaValue number) {
+    return LuaValue.valueOf(
+        number instanceof LuaInteger
+            ? Integer.toString(number.toint())
+            : general(number.todouble(), DIGITS));
+  }
+
+  /** As {@code %.<digits>g}. */
+  static String general(double number, int digits) {
+    String special = special(number);
+    if (special != null) {
+      return special;
+    }
+    if (number == 0) {
+      return 1 / number < 0 ? "-0" : "0";
+    }
+    BigDecimal rounded =
+        new BigDecimal(number).round(new MathContext(digits, RoundingMode.HALF_EVEN));
+    int exponent = rounded.precision() - rounded.scale() - 1;
+    BigDecimal shortest = rounded.stripTrailingZeros();
+    return exponent < -4 || exponent >= digits
+        ? scientific(shortest, shortest.precision() - 1)
+        : shortest.toPlainString();
+  }
+
+  /** As {@code %.<decimals>f}. */
+  static String fixed(double number, int decimals) {
+    String special = special(number);
+    String text =
+        special != null
+            ? special
+            : new BigDecimal(number).setScale(decimals, RoundingMode.HALF_EVEN).toPlainString();
+    return special == null && text.charAt(0) != '-' && Math.copySign(1, number) < 0
+        ? "-" + text
+        : text;
+  }
+
+  /** As {@code %.<decimals>e}. */
+  static String scientific(double number, int decimals) {
+    String special = special(number);
+    return special != null
+        ? special
+        : scientific(
+            new BigDecimal(number).round(new MathContext(decimals + 1, RoundingMode.HALF_EVEN)),
+            decimals);
+  }
+
+  private static String scientific(BigDecimal number, int decimals) {
+    StringBuilder digits = new StringBuilder(number.unscaledValue().abs().toString());
+    int exponent = number.signum() == 0 ? 0 : digits.length() - number.scale() - 1;
+    while (digits.length() <= decimals) {
+      digits.append('0');
+    }
+    if (decimals > 0) {
+      digits.insert(1, '.');
+    }
+    String size = (exponent < 0 ? "-" : "+") + (Math.abs(exponent) < 10 ? "0" : "");
+    return (number.signum() < 0 ? "-" : "") + digits + "e" + size + Math.abs(exponent);
+  }
+
+  private static String special(double number) {
+    return Double.isNaN(number)
+        ? "nan"
+        : Double.isInfinite(number) ? number > 0 ? "inf" : "-inf" : null;
+  }
+}

@@ -1,0 +1,115 @@
+package aitta.server.frontend.redis.script;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.luaj.vm2.LuaNumber;
+import org.luaj.vm2.LuaString;
+import org.luaj.vm2.LuaTable;
+import org.luaj.vm2.LuaValue;
+import org.luaj.vm2.Varargs;
+
+/** The table {@code redis}. */
+final class RedisFunctions {
+  static final ReadOnlyTable ALL =
+      new ReadOnlyTable()
+          .add("call", RedisFunctions::call)
+          .add("pcall", arguments -> run(arguments))
+          .add("error_reply", arguments -> reply(arguments, "err"))
+          .add("status_reply", arguments -> reply(arguments, "ok"))
+          .add("sha1hex", RedisFunctions::hash)
+          .add("log", RedisFunctions::log)
+          .add("replicate_commands", arguments -> LuaValue.TRUE)
+          .add("set_repl", arguments -> LuaValue.NONE)
+          .add("breakpoint", arguments -> LuaValue.FALSE)
+          .add("debug", arguments -> LuaValue.NONE)
+          .add("setresp", RedisFunctions::protocol)
+          .add("REDIS_VERSION", LuaValue.valueOf("7.2.0"))
+          .add("REDIS_VERSION_NUM", LuaValue.valueOf(0x070200))
+          .add("LOG_DEBUG", LuaValue.valueOf(0))
+          .add("LOG_VERBOSE", LuaValue.valueOf(1))
+          .add("LOG_NOTICE", LuaValue.valueOf(2))
+          .add("LOG_WARNING", LuaValue.valueOf(3))
+          .add("REPL_NONE", LuaValue.valueOf(0))
+          .add("REPL_AOF", LuaValue.valueOf(1))
+          .add("REPL_SLAVE", LuaValue.valueOf(2))
+          .add("REPL_REPLICA", LuaValue.valueOf(2))
+          .add("REPL_ALL", LuaValue.valueOf(3))
+          .seal();
+
+  private RedisFunctions() {}
+
+  private static Varargs call(Varargs arguments) {
+    LuaValue reply = run(arguments);
+    if (reply instanceof LuaTable && !reply.rawget(ScriptError.ERR).isnil()) {
+      throw new ScriptError(reply);
+    }
+    return reply;
+  }
+
+  /** Runs a command; an error is a table. */
+  private static LuaValue run(Varargs arguments) {
+    if (arguments.narg() == 0) {
+      return error("ERR Please specify at least one argument for this redis lib call");
+    }
+    List<byte[]> command = new ArrayList<>(arguments.narg());
+    for (int i = 1; i <= arguments.narg(); i++) {
+      LuaValue argument = arguments.arg(i);
+      if (argument instanceof LuaString text) {
+        command.add(Replies.bytes(text));
+      } else if (argument instanceof LuaNumber) {
+        String text = NumberText.general(argument.todouble(), 17);
+        command.add(text.getBytes(StandardCharsets.US_ASCII));
+      } else {
+        return error("ERR Lua redis lib command arguments must be strings or integers");
+      }
+      Run.current().take(command.get(i - 1).length);
+    }
+    return Replies.read(Run.current().command(command));
+  }
+
+  private static LuaTable error(String text) {
+    return ScriptError.table(LuaValue.valueOf(text));
+  }
+
+  private static Varargs reply(Varargs arguments, String kind) {
+    if (arguments.narg() != 1 || !(arguments.arg1() instanceof LuaString text)) {
+      return error("ERR wrong number or type of arguments");
+    }
+    boolean isError = kind.equals("err");
+    LuaTable reply = new LuaTable();
+    String line = text.tojstring();
+    reply.rawset(
+        LuaValue.valueOf(kind),
+        !isError
+            ? text
+            : line.startsWith("-")
+                ? LuaValue.valueOf(line.substring(1))
+                : line.contains(" ") ? text : LuaValue.valueOf("ERR " + line));
+    return reply;
+  }
+
+  private static Varargs hash(Varargs arguments) {
+    if (arguments.narg() != 1) {
+      throw ScriptError.of("ERR wrong number of arguments");
+    }
+    return LuaValue.valueOf(ScriptHash.of(Replies.bytes(BaseFunctions.text(arguments, 1))));
+  }
+
+  /** Does nothing, as the log of a node is for those who run it. */
+  private static Varargs log(Varargs arguments) {
+    if (arguments.narg() < 2) {
+      throw ScriptError.of("ERR redis.log() requires two arguments or more.");
+    }
+    return LuaValue.NONE;
+  }
+
+  private static Varargs protocol(Varargs arguments) {
+    int chosen = arguments.arg1().toint();
+    if (arguments.narg() != 1 || chosen != 2 && chosen != 3) {
+      throw ScriptError.of("ERR RESP version must be 2 or 3.");
+    }
+    Run.current().protocol(chosen);
+    return LuaValue.NONE;
+  }
+}

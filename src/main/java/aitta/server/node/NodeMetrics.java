@@ -1,0 +1,159 @@
+package aitta.server.node;
+
+import aitta.api.MetricsReport;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.frontend.backend.RequestKind;
+import aitta.server.frontend.backend.Telemetry;
+import aitta.server.frontend.redis.RedisTraffic;
+import aitta.server.frontend.redis.RedisTraffic.Result;
+import aitta.server.frontend.redis.command.CommandFamily;
+import aitta.server.support.metrics.MetricsHistory;
+import aitta.server.support.metrics.Readings;
+import aitta.server.support.security.Credentials;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Supplier;
+
+/**
+ * Collects all metrics of a process. Outlives its actor systems, so that counters never restart.
+ * For any thread.
+ */
+public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoCloseable {
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final JvmGcMetrics gc = new JvmGcMetrics();
+  private final RequestMeters requests = new RequestMeters(registry);
+  private final CommandMeters commands = new CommandMeters(registry);
+  private final MetricsHistory history = new MetricsHistory();
+  private final Duration slowRequest;
+  private volatile Supplier<Readings> readings = Readings::new;
+  private volatile Executor executor = Runnable::run;
+
+  /**
+   * @param slowRequest requests that take longer are logged
+   * @param credentials of this node, for metrics about their files
+   */
+  public NodeMetrics(Duration slowRequest, Credentials credentials) {
+    this.slowRequest = slowRequest;
+    Gauge.builder("aitta.security.stale.files", credentials, Credentials::staleFiles)
+        .description("Changed credential files that cannot be loaded")
+        .register(registry);
+    Gauge.builder(
+            "aitta.security.certificate.expiry.seconds",
+            credentials,
+            Credentials::certificateSeconds)
+        .description("Time until this node's certificate expires")
+        .strongReference(true)
+        .register(registry);
+    new JvmMemoryMetrics().bindTo(registry);
+    new JvmThreadMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    new UptimeMetrics().bindTo(registry);
+    new FileDescriptorMetrics().bindTo(registry);
+    gc.bindTo(registry);
+    registry.getPrometheusRegistry().register((MultiCollector) () -> readings.get().done());
+  }
+
+  /**
+   * Sets the source of metrics that are read at each scrape.
+   *
+   * @param readOn runs the reads, which take some milliseconds and may wait for the disk
+   */
+  public void observe(Supplier<Readings> source, Executor readOn) {
+    readings = source;
+    executor = readOn;
+  }
+
+  /** Counts a finished request of a client. */
+  public void ended(Request request, Outcome outcome) {
+    requests.ended(request, outcome);
+  }
+
+  @Override
+  public void answered(RequestKind kind, int status, long nanos) {
+    requests.answered(kind, status, nanos);
+  }
+
+  @Override
+  public void ended(CommandFamily family, RedisTraffic.Result result, long nanos) {
+    commands.ended(family, result, nanos);
+  }
+
+  @Override
+  public CompletionStage<String> text() {
+    return CompletableFuture.supplyAsync(registry::scrape, executor);
+  }
+
+  /** Adds the present metrics to the history; takes some milliseconds and may wait for the disk. */
+  public void remember() {
+    history.add(registry.scrape(), System.currentTimeMillis());
+  }
+
+  /** Returns the last readings of the metrics that the console plots. */
+  public MetricsReport history(int count) {
+    return history.last(count, System.currentTimeMillis());
+  }
+
+  @Override
+  public Duration slowRequest() {
+    return slowRequest;
+  }
+
+  @Override
+  public void close() {
+    gc.close();
+    registry.close();
+  }
+
+  /** Meters of commands of Redis. A timer is created for the first one of its kind. */
+  static final class CommandMeters {
+    private static final int RESULTS = Result.values().length;
+
+    private final MeterRegistry registry;
+    private final AtomicReferenceArray<Timer> timers =
+        new AtomicReferenceArray<>(CommandFamily.values().length * RESULTS);
+
+    CommandMeters(MeterRegistry registry) {
+      this.registry = registry;
+      timer(CommandFamily.STRING, Result.DONE); // so that the metric exists before the first one
+    }
+
+    void ended(CommandFamily family, Result result, long nanos) {
+      timer(family, result).record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private Timer timer(CommandFamily family, Result result) {
+      int index = family.ordinal() * RESULTS + result.ordinal();
+      Timer timer = timers.get(index);
+      if (timer == null) {
+        timer =
+            Timer.builder("aitta.redis.commands")
+                .description("Time from a complete command to its reply")
+                .tag("family", family.label())
+                .tag("result", result.name().toLowerCase(Locale.ROOT))
+                .serviceLevelObjectives(RequestMeters.LATENCIES)
+                .register(registry); // returns the existing one if two threads race
+        timers.set(index, timer);
+      }
+      return timer;
+    }
+  }
+}

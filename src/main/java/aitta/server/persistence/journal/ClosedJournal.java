@@ -1,0 +1,75 @@
+package aitta.server.persistence.journal;
+
+import aitta.server.persistence.journal.index.IdIndex;
+import aitta.server.persistence.journal.index.JournalIndex;
+import aitta.server.persistence.journal.index.JournalRecords;
+import aitta.server.persistence.journal.index.Recovery;
+import aitta.server.persistence.journal.segment.Disk;
+import aitta.server.persistence.journal.segment.FileDisk;
+import aitta.server.persistence.journal.segment.JournalException;
+import aitta.server.persistence.journal.segment.JournalFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+
+/** Read-only access to a journal that no process writes. For one thread. */
+public final class ClosedJournal {
+  /** Receives the events of an id in order. */
+  public interface Sink {
+    /** Returns false to end the replay. */
+    boolean event(long seqNr, Object event);
+  }
+
+  private final JournalRecords records;
+  private final EventCodec codec;
+
+  private ClosedJournal(JournalRecords records, EventCodec codec) {
+    this.records = records;
+    this.codec = codec;
+  }
+
+  /**
+   * Opens a journal for reading.
+   *
+   * @param system actor system with serializers for the events
+   * @throws JournalException if it cannot be read
+   */
+  public static ClosedJournal open(Path dir, ClassicActorSystemProvider system) {
+    JournalFiles files = new JournalFiles(dir);
+    Disk disk = new FileDisk();
+    try {
+      JournalIndex index = new Recovery(files, disk).run().index();
+      return new ClosedJournal(
+          new JournalRecords(files, disk, index),
+          new EventCodec((ExtendedActorSystem) system.classicSystem()));
+    } catch (IOException e) {
+      throw JournalException.ofDisk(dir, "reading the journal in", e);
+    }
+  }
+
+  /** Persistence ids that have or had events, sorted. */
+  public List<String> ids() {
+    return records.index().all().stream().map(IdIndex::id).sorted().toList();
+  }
+
+  /**
+   * Replays the undeleted events of an id from a sequence number on.
+   *
+   * @throws JournalException if one cannot be read, possibly after some were given to {@code sink}
+   */
+  public void replay(String id, long fromSeqNr, Sink sink) throws InterruptedException {
+    try {
+      records.replay(
+          id,
+          fromSeqNr,
+          (header, body) ->
+              codec.decode(
+                  header, body, fromSeqNr, repr -> sink.event(repr.sequenceNr(), repr.payload())));
+    } catch (TimeoutException e) {
+      throw new IllegalStateException(e); // replays without a throttle never wait
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package aitta.server.persistence.journal;
+
+import aitta.server.persistence.journal.index.IdIndex;
+import aitta.server.persistence.journal.index.Segments;
+import aitta.server.persistence.journal.segment.RecordHeader;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Records appended but not yet answered. They become visible, or are dropped, together. */
+final class CommitGroup {
+  private record Appended(IdIndex id, long lastSeqNr, int offset, int bytes) {}
+
+  private record Deleted(IdIndex id, long toSeqNr) {}
+
+  private final List<Appended> appended = new ArrayList<>();
+  private final List<Deleted> deleted = new ArrayList<>();
+  private List<Submission.Outcome> outcomes = new ArrayList<>();
+  private long bytes;
+
+  void append(IdIndex id, RecordHeader header, int offset) {
+    id.stage(header.lastSeqNr(), header.deletedTo());
+    appended.add(new Appended(id, header.lastSeqNr(), offset, header.totalBytes()));
+    bytes += header.totalBytes();
+  }
+
+  void delete(IdIndex id, long toSeqNr) {
+    id.stage(id.stagedHighest(), toSeqNr);
+    deleted.add(new Deleted(id, toSeqNr));
+  }
+
+  void answer(Submission.Outcome outcome) {
+    outcomes.add(outcome);
+  }
+
+  boolean hasRecords() {
+    return !appended.isEmpty() || !deleted.isEmpty();
+  }
+
+  boolean hasDeletions() {
+    return !deleted.isEmpty();
+  }
+
+  int records() {
+    return appended.size();
+  }
+
+  /** Size of the appended events, with headers. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Makes the group visible to replays. */
+  void publish(long generation, Segments segments) {
+    segments.retain(generation, appended.size());
+    appended.forEach(each -> each.id.add(generation, each.lastSeqNr, each.offset, each.bytes));
+    deleted.forEach(each -> each.id.delete(each.toSeqNr, segments::release));
+    clear();
+  }
+
+  /** Drops the group after a failed write. */
+  void forget() {
+    appended.forEach(each -> each.id.unstage());
+    deleted.forEach(each -> each.id.unstage());
+    clear();
+  }
+
+  private void clear() {
+    appended.clear();
+    deleted.clear();
+    bytes = 0;
+  }
+
+  /** Removes and returns the outcomes that wait for an answer. */
+  List<Submission.Outcome> takeOutcomes() {
+    List<Submission.Outcome> taken = outcomes;
+    outcomes = new ArrayList<>(Math.max(16, taken.size()));
+    return taken;
+  }
+}

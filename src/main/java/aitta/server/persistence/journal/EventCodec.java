@@ -1,0 +1,76 @@
+package aitta.server.persistence.journal;
+
+import aitta.core.codec.Hashes;
+import aitta.server.persistence.journal.segment.RecordHeader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Converts Pekko's atomic writes to record bodies and back. A body has for each event its length as
+ * an int, and the event as Pekko Persistence serializes it.
+ */
+final class EventCodec {
+  private final Serialization serialization;
+
+  EventCodec(ExtendedActorSystem system) {
+    this.serialization = SerializationExtension.get(system);
+  }
+
+  /** Encodes one atomic write. Throws whatever an event's serializer throws. */
+  Submission.Events encode(AtomicWrite write) {
+    String id = write.persistenceId();
+    int idBytes = id.getBytes(StandardCharsets.UTF_8).length;
+    if (idBytes > RecordHeader.MAX_ID_BYTES) {
+      throw new IllegalArgumentException(
+          "the persistence id has " + idBytes + " bytes, more than " + RecordHeader.MAX_ID_BYTES);
+    }
+    List<byte[]> events = new ArrayList<>(write.size());
+    long size = 0;
+    long now = System.currentTimeMillis();
+    for (PersistentRepr repr : CollectionConverters.asJava(write.payload())) {
+      byte[] event =
+          serialization.serialize(repr.timestamp() == 0 ? repr.withTimestamp(now) : repr).get();
+      events.add(event);
+      size += Integer.BYTES + event.length;
+    }
+    ByteBuffer body = ByteBuffer.allocate(Math.toIntExact(size));
+    events.forEach(event -> body.putInt(event.length).put(event));
+    return new Submission.Events(
+        id,
+        events.size(),
+        write.lowestSequenceNr(),
+        write.highestSequenceNr(),
+        body.array(),
+        Hashes.crc32c(body.array()));
+  }
+
+  /**
+   * Gives the events of a record to {@code sink} until it returns false. Throws whatever an event's
+   * serializer throws.
+   *
+   * @param fromSeqNr earlier events are skipped
+   * @return false if the sink did
+   */
+  boolean decode(
+      RecordHeader header, byte[] bytes, long fromSeqNr, Predicate<PersistentRepr> sink) {
+    ByteBuffer body = ByteBuffer.wrap(bytes);
+    for (int i = 0; i < header.events(); i++) {
+      byte[] event = new byte[body.getInt()];
+      body.get(event);
+      PersistentRepr repr = serialization.deserialize(event, PersistentRepr.class).get();
+      if (repr.sequenceNr() >= fromSeqNr && !sink.test(repr)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

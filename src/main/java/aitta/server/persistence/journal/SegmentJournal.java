@@ -1,0 +1,246 @@
+package aitta.server.persistence.journal;
+
+import aitta.server.persistence.journal.index.JournalExpectation;
+import aitta.server.persistence.journal.segment.FileDisk;
+import aitta.server.persistence.journal.segment.JournalException;
+import aitta.server.persistence.journal.segment.JournalPluginSettings;
+import aitta.server.persistence.journal.segment.RecordHeader;
+import com.typesafe.config.Config;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.dispatch.Futures;
+import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.JournalProtocol;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.Function0;
+import scala.PartialFunction;
+import scala.concurrent.Future;
+import scala.concurrent.Promise;
+import scala.concurrent.package$;
+import scala.runtime.BoxedUnit;
+
+/**
+ * Pekko Persistence plugin for the journal, chosen by {@code pekko.persistence.journal.plugin =
+ * "aitta.journal"}.
+ *
+ * <p>If the directory cannot be opened, the actor still runs and fails each request with the
+ * reason, so that callers need not wait for a timeout.
+ *
+ * <p>If it is given a {@link JournalExpectation} and has lost its newest events, it answers nothing
+ * until it is opened without one. So nobody acts as if nothing were lost, and no write hides the
+ * loss from the next start, before the node has recorded it.
+ */
+public final class SegmentJournal extends AsyncWriteJournal {
+  private static final Logger log = LoggerFactory.getLogger(SegmentJournal.class);
+
+  private final String pluginId;
+  private final JournalPluginSettings settings;
+  private final EventCodec codec;
+  private final JournalMonitor monitor;
+  private final Executor replays;
+  // Recovering actor by persistence id, from its request until its replay begins.
+  private final Map<String, ActorRef> recovering = new ConcurrentHashMap<>();
+  private JournalStore store;
+  private JournalException unavailable;
+  private boolean isEndLost;
+
+  public SegmentJournal(Config config, String pluginId) {
+    this.pluginId = pluginId;
+    this.settings = JournalPluginSettings.from(config);
+    ExtendedActorSystem system = (ExtendedActorSystem) context().system();
+    this.codec = new EventCodec(system);
+    this.monitor = JournalMonitor.get(system);
+    this.replays = system.dispatchers().lookup(config.getString("replay-dispatcher"));
+  }
+
+  @Override
+  public void preStart() throws Exception {
+    super.preStart();
+    try {
+      store = blocking(() -> JournalStore.open(settings, new FileDisk(), context().dispatcher()));
+      isEndLost =
+          context()
+              .system()
+              .settings()
+              .setup()
+              .get(JournalExpectation.class)
+              .map(store::isEndLost)
+              .orElse(false);
+      monitor.opened(pluginId, store, isEndLost);
+    } catch (JournalException e) {
+      log.error("the journal is not available: {}", e.getMessage());
+      unavailable = e;
+      monitor.failed(pluginId, e);
+    }
+  }
+
+  @Override
+  public void postStop() throws Exception {
+    if (store != null) {
+      monitor.closed(pluginId);
+      blocking(
+          () -> {
+            store.close();
+            return store;
+          });
+    }
+    super.postStop();
+  }
+
+  /** Tells the dispatcher that this thread blocks, so that it adds another. */
+  private static JournalStore blocking(Function0<JournalStore> work) throws Exception {
+    return package$.MODULE$.blocking(work);
+  }
+
+  private JournalStore store() {
+    if (unavailable != null) {
+      throw unavailable;
+    }
+    return store;
+  }
+
+  @Override
+  public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
+      Iterable<AtomicWrite> messages) {
+    JournalStore journal = store();
+    List<Submission.Events> records = new ArrayList<>();
+    List<Optional<Exception>> results = new ArrayList<>();
+    boolean rejected = false;
+    for (AtomicWrite write : messages) {
+      Optional<Exception> rejection = encode(write, journal.maxRecordBytes(), records);
+      rejected |= rejection.isPresent();
+      results.add(rejection);
+    }
+    // An empty list means that nothing was rejected.
+    Promise<Iterable<Optional<Exception>>> promise = Futures.promise();
+    PromiseOutcome<Iterable<Optional<Exception>>> outcome =
+        new PromiseOutcome<>(promise, rejected ? results : List.of());
+    if (records.isEmpty()) {
+      outcome.done();
+    } else {
+      journal.submit(new Submission.Write(records, outcome));
+    }
+    return promise.future();
+  }
+
+  private Optional<Exception> encode(
+      AtomicWrite write, int maxRecordBytes, List<Submission.Events> records) {
+    try {
+      Submission.Events events = codec.encode(write);
+      int limit = maxRecordBytes - RecordHeader.FIXED_BYTES - RecordHeader.MAX_ID_BYTES;
+      if (events.body().length > limit) {
+        throw new JournalException(
+            String.format(
+                "an atomic write of %s takes %s bytes, and a segment of the journal has room for %s",
+                events.id(), events.body().length, limit));
+      }
+      records.add(events);
+      return Optional.empty();
+    } catch (Exception e) { // serializers are foreign code: whatever they throw is a rejection
+      log.error("an event of {} cannot be stored", write.persistenceId(), e);
+      return Optional.of(e);
+    }
+  }
+
+  @Override
+  public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
+    Promise<Void> promise = Futures.promise();
+    store()
+        .submit(
+            new Submission.Delete(
+                persistenceId, toSequenceNr, new PromiseOutcome<>(promise, null)));
+    return promise.future();
+  }
+
+  /**
+   * Waits for writes in progress first. Otherwise an actor that restarted during its own write
+   * could use a sequence number twice.
+   */
+  @Override
+  public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
+    JournalStore journal = store();
+    Promise<Long> promise = Futures.promise();
+    journal.submit(
+        new Submission.Barrier(
+            new Submission.Outcome() {
+              @Override
+              public void done() {
+                try {
+                  promise.success(journal.highest(persistenceId));
+                } catch (JournalException e) {
+                  promise.failure(e);
+                }
+              }
+
+              @Override
+              public void failed(JournalException why) {
+                promise.failure(why);
+              }
+            }));
+    return promise.future();
+  }
+
+  @Override
+  public Future<Void> doAsyncReplayMessages(
+      String persistenceId,
+      long fromSequenceNr,
+      long toSequenceNr,
+      long max,
+      Consumer<PersistentRepr> replayCallback) {
+    JournalStore journal = store();
+    Promise<Void> promise = Futures.promise();
+    ReplayThrottle throttle =
+        new ReplayThrottle(
+            recovering.remove(persistenceId),
+            settings.replayWindowBytes(),
+            settings.replayTimeout());
+    Replay replay = new Replay(codec, throttle, fromSequenceNr, toSequenceNr, max, replayCallback);
+    replays.execute(
+        () -> {
+          try {
+            replay.run(journal, persistenceId);
+            promise.success(null);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            promise.failure(e);
+          } catch (Exception | LinkageError e) { // deserializers are foreign code
+            promise.failure(e);
+          }
+        });
+    return promise.future();
+  }
+
+  /** Notes which actor recovers: the requests name it, the plugin's interface does not. */
+  @Override
+  public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
+    if (isEndLost) {
+      return;
+    }
+    if (message instanceof JournalProtocol.ReplayMessages replay) {
+      recovering.put(replay.persistenceId(), replay.persistentActor());
+    }
+    super.aroundReceive(receive, message);
+  }
+
+  private record PromiseOutcome<T>(Promise<T> promise, T value) implements Submission.Outcome {
+    @Override
+    public void done() {
+      promise.success(value);
+    }
+
+    @Override
+    public void failed(JournalException why) {
+      promise.failure(why);
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package aitta.server.persistence.journal;
+
+import aitta.server.persistence.journal.index.JournalIndex;
+import aitta.server.persistence.journal.index.SegmentHead;
+import aitta.server.persistence.journal.index.Segments;
+import aitta.server.persistence.journal.segment.Disk;
+import aitta.server.persistence.journal.segment.JournalException;
+import aitta.server.persistence.journal.segment.JournalFiles;
+import aitta.server.persistence.journal.segment.JournalPluginSettings;
+import aitta.server.persistence.journal.segment.RecordHeader;
+import aitta.server.persistence.journal.segment.RecordType;
+import aitta.server.persistence.journal.segment.SegmentHeader;
+import aitta.server.persistence.journal.segment.SegmentWriter;
+import aitta.server.persistence.journal.segment.SparePool;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Begins new segments. A file is named as a segment only once its head is on disk, so a crash never
+ * leaves half a head.
+ */
+final class SegmentOpener {
+  private static final int BUFFER_BYTES = 1 << 20;
+
+  private final JournalFiles files;
+  private final Disk disk;
+  private final JournalPluginSettings settings;
+  private final JournalIndex index;
+  private final SparePool spares;
+  private final SecureRandom random = new SecureRandom();
+  private final ByteBuffer buffer;
+  private long nextGeneration;
+
+  SegmentOpener(
+      JournalFiles files,
+      Disk disk,
+      JournalPluginSettings settings,
+      JournalIndex index,
+      SparePool spares,
+      long nextGeneration) {
+    this.files = files;
+    this.disk = disk;
+    this.settings = settings;
+    this.index = index;
+    this.spares = spares;
+    this.nextGeneration = nextGeneration;
+    this.buffer = ByteBuffer.allocateDirect(Math.min(BUFFER_BYTES, settings.segmentBytes()));
+  }
+
+  /** Segment whose head is on disk, under a name that no start takes for a segment. */
+  record Prepared(Path path, SegmentWriter writer) {}
+
+  /**
+   * Writes the head of the next segment.
+   *
+   * @param alive older segments still in use
+   * @param lastResort whether the reserved spare file may be used
+   * @throws JournalException if there is no room for it
+   */
+  Prepared prepare(List<Segments.Extent> alive, boolean lastResort) throws IOException {
+    List<byte[]> marks = SegmentHead.marks(index.all());
+    long headBytes = marks.stream().mapToLong(body -> body.length).sum();
+    if (headBytes > settings.maxHeadBytes()) {
+      throw new JournalException(
+          String.format(
+              "the marks of %s persistence ids in %s take %s bytes at the head of a segment, more"
+                  + " than %s: raise segment-size",
+              index.count(), files.dir(), headBytes, settings.maxHeadBytes()));
+    }
+    long generation = nextGeneration++; // not used again, even if this attempt fails
+    Path path = spares.take(lastResort);
+    Disk.Handle file = null;
+    try {
+      file = disk.write(path);
+      return new Prepared(path, writeHead(generation, file, SegmentHead.segments(alive), marks));
+    } catch (IOException e) {
+      buffer.clear(); // the segment in use goes on with it
+      if (file != null) {
+        file.close();
+      }
+      spares.deleteQuietly(path);
+      throw e;
+    }
+  }
+
+  /**
+   * Names a prepared segment as one. Whether this succeeds or not, the next start may find the new
+   * head and cut older segments where it says that they end.
+   */
+  SegmentWriter name(Prepared prepared) throws IOException {
+    Path segment = files.segment(prepared.writer().generation());
+    try {
+      disk.rename(prepared.path(), segment);
+      disk.forceDirectory(files.dir());
+      return prepared.writer();
+    } catch (IOException e) {
+      prepared.writer().close();
+      spares.deleteQuietly(prepared.path());
+      spares.deleteQuietly(segment);
+      throw e;
+    }
+  }
+
+  private SegmentWriter writeHead(
+      long generation, Disk.Handle file, byte[] segments, List<byte[]> marks) throws IOException {
+    int begin = SegmentHeader.FIRST_RECORD;
+    RecordHeader first = RecordHeader.control(RecordType.SEGMENTS, segments, begin);
+    int end = begin + first.totalBytes();
+    List<RecordHeader> others = new ArrayList<>(marks.size());
+    for (byte[] body : marks) {
+      RecordHeader next = RecordHeader.control(RecordType.MARKS, body, begin);
+      others.add(next);
+      end += next.totalBytes();
+    }
+    SegmentHeader header =
+        new SegmentHeader(
+            generation,
+            random.nextLong(),
+            settings.segmentBytes(),
+            System.currentTimeMillis(),
+            end);
+    SegmentWriter writer = new SegmentWriter(header, file, buffer);
+    writer.append(first, segments);
+    for (int i = 0; i < marks.size(); i++) {
+      writer.append(others.get(i), marks.get(i));
+    }
+    writer.force();
+    return writer;
+  }
+}

@@ -1,0 +1,133 @@
+package aitta.server.persistence.journal;
+
+import aitta.server.persistence.journal.segment.JournalException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Queue of submissions for the writer, bounded in number and bytes. The writer takes all at once.
+ */
+final class SubmissionQueue {
+  private final Path dir;
+  private final int maxCount;
+  private final long maxBytes;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition arrived = lock.newCondition();
+  private List<Submission> waiting = new ArrayList<>();
+  private long waitingBytes;
+  private String closedBecause;
+
+  SubmissionQueue(Path dir, int maxCount, long maxBytes) {
+    this.dir = dir;
+    this.maxCount = maxCount;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Exception for what is not carried out because the journal was closed or its writer ended. */
+  static JournalException closed(Path dir, String why) {
+    return new JournalException("the journal in " + dir + " is closed: " + why);
+  }
+
+  private static JournalException full(String bound, long limit) {
+    return new JournalException(
+        String.format(
+            "the journal's queue is full: %s = %s is reached, the disk is slower than the writers",
+            bound, limit));
+  }
+
+  /**
+   * Adds a submission. One that alone exceeds the limit in bytes is accepted when nothing else
+   * waits.
+   *
+   * @throws JournalException if a limit would be exceeded, and after {@link #close}
+   */
+  void put(Submission submission) {
+    int bytes = submission.bytes();
+    lock.lock();
+    try {
+      if (closedBecause != null) {
+        throw closed(dir, closedBecause);
+      }
+      if (waiting.size() >= maxCount) {
+        throw full("max-queued-writes", maxCount);
+      }
+      if (!waiting.isEmpty() && waitingBytes + bytes > maxBytes) {
+        throw full("max-queued-size", maxBytes);
+      }
+      waiting.add(submission);
+      waitingBytes += bytes;
+      if (waiting.size() == 1) {
+        arrived.signal();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Removes and returns all submissions, waiting up to {@code maxWaitNanos} for the first; empty if
+   * none came or the queue is closed.
+   */
+  List<Submission> takeAll(long maxWaitNanos) throws InterruptedException {
+    lock.lock();
+    try {
+      long left = maxWaitNanos;
+      while (waiting.isEmpty() && closedBecause == null && left > 0) {
+        left = arrived.awaitNanos(left);
+      }
+      return takeNow();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Removes and returns all submissions without waiting. */
+  List<Submission> takeNow() {
+    lock.lock();
+    try {
+      if (waiting.isEmpty()) {
+        return List.of();
+      }
+      List<Submission> taken = waiting;
+      waiting = new ArrayList<>(Math.max(16, taken.size()));
+      waitingBytes = 0;
+      return taken;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Refuses further submissions. Those already queued can still be taken. */
+  void close(String why) {
+    lock.lock();
+    try {
+      if (closedBecause == null) {
+        closedBecause = why;
+      }
+      arrived.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  boolean isDrained() {
+    lock.lock();
+    try {
+      return closedBecause != null && waiting.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  int size() {
+    lock.lock();
+    try {
+      return waiting.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

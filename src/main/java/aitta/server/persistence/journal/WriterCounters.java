@@ -1,0 +1,76 @@
+package aitta.server.persistence.journal;
+
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/** Counters of the writer since the start. One writer, any number of readers. */
+final class WriterCounters {
+  private final FsyncTimes fsyncs = new FsyncTimes();
+  private volatile Totals totals = new Totals(0, 0, 0, 0, 0);
+
+  record Totals(long groups, long records, long bytes, int lastGroupRecords, long failures) {}
+
+  void group(int records, long bytes) {
+    Totals old = totals;
+    totals =
+        new Totals(old.groups + 1, old.records + records, old.bytes + bytes, records, old.failures);
+  }
+
+  void failure() {
+    Totals old = totals;
+    totals = new Totals(old.groups, old.records, old.bytes, old.lastGroupRecords, old.failures + 1);
+  }
+
+  void fsync(long nanos) {
+    fsyncs.record(nanos);
+  }
+
+  Totals totals() {
+    return totals;
+  }
+
+  JournalStatistics.Fsyncs fsyncs() {
+    return fsyncs.snapshot();
+  }
+
+  /** Histogram of fsync durations. One writer, any number of readers. */
+  private static final class FsyncTimes {
+    /** Upper bounds of the buckets in ns; one more bucket holds everything slower. */
+    private static final long[] BOUNDS = {
+      50_000L,
+      100_000L,
+      200_000L,
+      500_000L,
+      1_000_000L,
+      2_000_000L,
+      5_000_000L,
+      10_000_000L,
+      20_000_000L,
+      50_000_000L,
+      100_000_000L,
+      200_000_000L,
+      500_000_000L,
+      1_000_000_000L,
+      5_000_000_000L
+    };
+
+    private final AtomicLongArray counts = new AtomicLongArray(BOUNDS.length + 1);
+    private final AtomicLong sumNanos = new AtomicLong();
+
+    void record(long nanos) {
+      int bucket = 0;
+      while (bucket < BOUNDS.length && nanos > BOUNDS[bucket]) {
+        bucket++;
+      }
+      counts.incrementAndGet(bucket);
+      sumNanos.addAndGet(nanos);
+    }
+
+    JournalStatistics.Fsyncs snapshot() {
+      long[] copy = new long[counts.length()];
+      Arrays.setAll(copy, counts::get);
+      return new JournalStatistics.Fsyncs(BOUNDS.clone(), copy, sumNanos.get());
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package aitta.server.persistence.journal.index;
+
+import aitta.server.persistence.journal.segment.RecordHeader;
+import aitta.server.persistence.journal.segment.RecordType;
+import aitta.server.persistence.journal.segment.SegmentScan;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Collects what recovery learns from the records of all segments, read oldest first. What cannot be
+ * read is left out; {@link JournalRecords} finds the gap when it replays the id.
+ */
+final class RecoveryFindings implements SegmentScan.Visitor {
+  private final JournalIndex index = new JournalIndex();
+  private final List<String> damages = new ArrayList<>();
+  private final Set<Long> dropped = new HashSet<>();
+  private final Segments segments;
+  private Path file;
+  private long generation;
+  private boolean endIsLost;
+
+  RecoveryFindings(Segments segments) {
+    this.segments = segments;
+  }
+
+  JournalIndex index() {
+    return index;
+  }
+
+  /** Begins a segment: the next records are in it. */
+  void enter(Path file, long generation) {
+    this.file = file;
+    this.generation = generation;
+    endIsLost = false; // the next segment's head has the highest number of each id
+  }
+
+  boolean wasDropped(long generation) {
+    return dropped.contains(generation);
+  }
+
+  @Override
+  public void intact(RecordHeader header, int offset, byte[] body) {
+    switch (header.type()) {
+      case EVENTS -> {
+        index.of(header.id()).add(generation, header.lastSeqNr(), offset, header.totalBytes());
+        segments.retain(generation, 1);
+        note(header);
+      }
+      case DELETED -> note(header);
+      case MARKS -> SegmentHead.readMarks(body, this::note);
+      case DROPPED -> dropped.addAll(SegmentHead.readDropped(body));
+      case SEGMENTS -> {
+        // already read before the scan
+      }
+    }
+  }
+
+  private void note(RecordHeader header) {
+    note(header.id(), new IdIndex.Marks(header.lastSeqNr(), header.deletedTo()));
+  }
+
+  private void note(String id, IdIndex.Marks marks) {
+    index.of(id).note(marks, segments::release);
+  }
+
+  @Override
+  public void damagedBody(RecordHeader header, int offset) {
+    damaged(offset, header.totalBytes(), "checksum of a body is wrong");
+    if (header.type() == RecordType.EVENTS || header.type() == RecordType.DELETED) {
+      note(header);
+    } else {
+      endIsLost |= header.type() != RecordType.DROPPED;
+    }
+  }
+
+  @Override
+  public void damagedBytes(int offset, int bytes) {
+    damaged(offset, bytes, "no intact record");
+    endIsLost = true;
+  }
+
+  /** Reports that nothing in the current file can be read. */
+  void damagedFile(int bytes) {
+    damaged(0, bytes, "the segment's header is damaged");
+    endIsLost = true;
+  }
+
+  void missingFile(Path missing) {
+    damages.add(missing + " is missing");
+  }
+
+  private void damaged(int offset, int bytes, String reason) {
+    damages.add(file + " from byte " + offset + ", " + bytes + " bytes: " + reason);
+  }
+
+  List<String> damages() {
+    return damages;
+  }
+
+  /**
+   * Whether the newest segment has unreadable bytes, which may have held the last events of any id.
+   * In older segments such a loss shows.
+   */
+  boolean isEndLost() {
+    return endIsLost;
+  }
+}

@@ -1,0 +1,63 @@
+package aitta.server.persistence.journal.segment;
+
+import aitta.core.codec.Hashes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * First 64 bytes of a segment file. A {@link DurableMark} and the records follow.
+ *
+ * @param generation number of the segment in its journal, never reused
+ * @param salt random; tells records of this segment from old bytes in a reused file
+ * @param segmentBytes size of the file when it was made
+ * @param createdAtMillis wall clock, ms since 1970; for display only
+ * @param headEnd offset behind the head's records, which are on disk before the file is named as a
+ *     segment
+ */
+public record SegmentHeader(
+    long generation, long salt, int segmentBytes, long createdAtMillis, int headEnd) {
+  public static final int BYTES = 64;
+  public static final int FIRST_RECORD = 128;
+  static final int FORMAT = 1;
+  // "AITTAJNL"
+  private static final long MAGIC = 0x41495454414a4e4cL;
+
+  ByteBuffer encode() {
+    ByteBuffer bytes = ByteBuffer.allocate(BYTES);
+    bytes.putLong(MAGIC).putInt(FORMAT).putInt(segmentBytes);
+    bytes.putLong(generation).putLong(salt).putLong(createdAtMillis).putInt(headEnd);
+    bytes.putInt(BYTES - 4, Hashes.crc32c(bytes.array(), BYTES - 4));
+    return bytes.clear();
+  }
+
+  /**
+   * Reads the header of a file; empty if it is damaged.
+   *
+   * @throws JournalException if the header is intact and of a newer format
+   */
+  public static Optional<SegmentHeader> read(Disk.Handle file, Path path) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(BYTES);
+    int read = file.read(bytes, 0);
+    if (read < BYTES
+        || bytes.getLong(0) != MAGIC
+        || bytes.getInt(BYTES - 4) != Hashes.crc32c(bytes.array(), BYTES - 4)) {
+      return Optional.empty();
+    }
+    if (bytes.getInt(8) != FORMAT) {
+      throw new JournalException(
+          String.format(
+              "%s has format %s, this version reads up to %s: start the version that wrote it, or a"
+                  + " newer one",
+              path, bytes.getInt(8), FORMAT));
+    }
+    return Optional.of(
+        new SegmentHeader(
+            bytes.getLong(16),
+            bytes.getLong(24),
+            bytes.getInt(12),
+            bytes.getLong(32),
+            bytes.getInt(40)));
+  }
+}

@@ -1,0 +1,156 @@
+package aitta.server.persistence.journal.segment;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/**
+ * Reads through one segment at start and tells an interrupted write from damage.
+ *
+ * <p>Pages of the last group may have reached the disk in any order when the machine stopped, so a
+ * bad record is not always damage. The highest of {@link RecordHeader#durableBefore()} in any
+ * record, the {@link DurableMark} and the end of the head tells up to where everything was forced
+ * to disk. A bad record before that offset is damage; the first one after it is the end of the
+ * segment.
+ */
+public final class SegmentScan {
+  /** Receives what the scan finds, in the order of offsets. */
+  public interface Visitor {
+    /**
+     * Takes in an intact record.
+     *
+     * @param body null for {@link RecordType#EVENTS}
+     */
+    void intact(RecordHeader header, int offset, byte[] body);
+
+    /** Takes in a record whose header is intact and whose body is not. */
+    void damagedBody(RecordHeader header, int offset);
+
+    /** Takes in bytes without any intact header. */
+    void damagedBytes(int offset, int bytes);
+  }
+
+  private static final int WINDOW_BYTES = 1 << 20;
+  private static final int UNKNOWN = -1;
+
+  private final Disk.Handle file;
+  private final RecordCodec codec;
+  private final CRC32C crc = new CRC32C();
+  private final ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
+  private int windowAt;
+  private final int end;
+  // Less than the end if the file was truncated.
+  private final int readable;
+  private final int mark;
+  private int forcedTo;
+
+  /**
+   * @param end known end of the segment, or -1 to find it
+   */
+  public SegmentScan(Disk.Handle file, SegmentHeader header, int end) throws IOException {
+    this.file = file;
+    this.codec = new RecordCodec(header.salt());
+    int size = (int) Math.min(file.size(), Integer.MAX_VALUE);
+    this.forcedTo = end;
+    this.mark = Math.max(header.headEnd(), DurableMark.read(file, header.salt()));
+    this.end = end == UNKNOWN ? Math.max(size, mark) : end;
+    this.readable = Math.min(size, this.end);
+  }
+
+  /** Scans the segment and returns where it ends. */
+  public int run(Visitor visitor) throws IOException {
+    int offset = SegmentHeader.FIRST_RECORD;
+    int highestMark = mark;
+    while (offset < end) {
+      RecordHeader header = headerAt(offset);
+      if (header != null && bodyIsIntact(header, offset)) {
+        visitor.intact(header, offset, controlBody(header, offset));
+        highestMark = Math.max(highestMark, header.durableBefore());
+        offset += header.totalBytes();
+        continue;
+      }
+      if (forcedTo == UNKNOWN) {
+        forcedTo = Math.max(highestMark, highestMarkFrom(offset));
+      }
+      if (offset >= forcedTo) {
+        return offset;
+      }
+      if (header != null) {
+        visitor.damagedBody(header, offset);
+        offset += header.totalBytes();
+      } else {
+        int next = nextHeader(offset + RecordHeader.ALIGNMENT);
+        visitor.damagedBytes(offset, next - offset);
+        offset = next;
+      }
+    }
+    return offset;
+  }
+
+  /** Offset of the next intact header from {@code offset} on, or the end. */
+  private int nextHeader(int offset) throws IOException {
+    int at = offset;
+    while (at < readable && headerAt(at) == null) {
+      at += RecordHeader.ALIGNMENT;
+    }
+    return at < readable ? at : end;
+  }
+
+  private int highestMarkFrom(int offset) throws IOException {
+    int highest = 0;
+    int at = nextHeader(offset);
+    while (at < end) {
+      RecordHeader header = headerAt(at);
+      highest = Math.max(highest, header.durableBefore());
+      at = nextHeader(at + header.totalBytes());
+    }
+    return highest;
+  }
+
+  private RecordHeader headerAt(int offset) throws IOException {
+    int need = RecordHeader.FIXED_BYTES + RecordHeader.MAX_ID_BYTES;
+    if (!holds(offset, Math.min(need, readable - offset))) {
+      load(offset);
+    }
+    return codec.decode(window, offset - windowAt, offset, end);
+  }
+
+  private boolean bodyIsIntact(RecordHeader header, int offset) throws IOException {
+    int at = offset + header.headerBytes();
+    int left = header.bodyBytes();
+    crc.reset();
+    while (left > 0) {
+      if (!holds(at, Math.min(left, WINDOW_BYTES))) {
+        load(at);
+      }
+      int part = Math.min(left, windowAt + window.limit() - at);
+      if (part <= 0) {
+        return false; // the file is shorter than it ought to be
+      }
+      crc.update(window.array(), at - windowAt, part);
+      at += part;
+      left -= part;
+    }
+    return (int) crc.getValue() == header.bodyCrc();
+  }
+
+  private byte[] controlBody(RecordHeader header, int offset) throws IOException {
+    if (header.type() == RecordType.EVENTS) {
+      return null;
+    }
+    byte[] body = new byte[header.bodyBytes()];
+    file.read(ByteBuffer.wrap(body), (long) offset + header.headerBytes());
+    return body;
+  }
+
+  private boolean holds(int offset, int bytes) {
+    return offset >= windowAt && offset + bytes <= windowAt + window.limit();
+  }
+
+  private void load(int offset) throws IOException {
+    windowAt = offset;
+    window.clear();
+    int read = file.read(window, offset);
+    window.limit(Math.max(0, Math.min(read, end - offset)));
+  }
+}

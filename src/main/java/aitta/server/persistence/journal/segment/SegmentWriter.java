@@ -1,0 +1,98 @@
+package aitta.server.persistence.journal.segment;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Appends records to the newest segment through a buffer. Must not be used again after {@link
+ * #flush} or {@link #force} failed.
+ *
+ * <p>For one thread.
+ */
+public final class SegmentWriter implements AutoCloseable {
+  private static final byte[] PADDING = new byte[RecordHeader.ALIGNMENT];
+
+  private final SegmentHeader header;
+  private final Disk.Handle file;
+  private final RecordCodec codec;
+  // Shared with the writers of earlier segments: direct memory is freed late.
+  private final ByteBuffer buffer;
+  private int flushed = SegmentHeader.FIRST_RECORD;
+  private int durable = SegmentHeader.FIRST_RECORD;
+
+  public SegmentWriter(SegmentHeader header, Disk.Handle file, ByteBuffer buffer)
+      throws IOException {
+    this.header = header;
+    this.file = file;
+    this.codec = new RecordCodec(header.salt());
+    this.buffer = buffer.clear();
+    file.write(header.encode(), 0);
+  }
+
+  public long generation() {
+    return header.generation();
+  }
+
+  /** Offset of the next record. */
+  public int position() {
+    return flushed + buffer.position();
+  }
+
+  /** Offset up to which everything survives a loss of power. */
+  public int durable() {
+    return durable;
+  }
+
+  public int freeBytes() {
+    return header.segmentBytes() - position();
+  }
+
+  /** Appends a record and returns its offset. The caller makes sure that it fits. */
+  public int append(RecordHeader record, byte[] body) throws IOException {
+    int offset = position();
+    if (buffer.remaining() < record.headerBytes()) {
+      flush();
+    }
+    codec.encode(record, buffer, offset);
+    copy(body, body.length);
+    copy(PADDING, record.totalBytes() - record.headerBytes() - body.length);
+    return offset;
+  }
+
+  private void copy(byte[] bytes, int length) throws IOException {
+    int done = 0;
+    while (done < length) {
+      if (!buffer.hasRemaining()) {
+        flush();
+      }
+      int part = Math.min(length - done, buffer.remaining());
+      buffer.put(bytes, done, part);
+      done += part;
+    }
+  }
+
+  public void flush() throws IOException {
+    int bytes = buffer.position();
+    if (bytes > 0) {
+      file.write(buffer.flip(), flushed);
+      buffer.clear();
+      flushed += bytes;
+    }
+  }
+
+  public void force() throws IOException {
+    flush();
+    file.force();
+    durable = flushed;
+  }
+
+  /** Writes the value of {@link #durable} into the file without forcing it. */
+  public void writeDurableMark() throws IOException {
+    DurableMark.write(file, header.salt(), durable);
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

@@ -1,0 +1,226 @@
+package aitta.server.persistence.journal.segment;
+
+import aitta.server.support.concurrent.Daemons;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pool of preallocated files for later segments. Their blocks are already allocated, which makes
+ * each fsync a third faster.
+ *
+ * <p>One spare is reserved for deletions, so that a journal on a full disk can free itself.
+ *
+ * <p>A background thread makes, renames and deletes the files, so that the writer seldom waits.
+ */
+public final class SparePool implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(SparePool.class);
+  private static final int CHUNK_BYTES = 1 << 20;
+  // Forced in parts, so that the writer's groups need not wait long.
+  private static final int FORCE_BYTES = 8 << 20;
+  private static final int MAX_CHORES = 1024;
+  private static final long RETRY_AFTER_NANOS = 10_000_000_000L;
+
+  private final JournalFiles files;
+  private final Disk disk;
+  private final int segmentBytes;
+  private final int maxSpares;
+  // Guarded by this.
+  private final ArrayDeque<Path> spares = new ArrayDeque<>();
+  private long nextNumber = 1;
+  private boolean preparing;
+  private long notBefore = System.nanoTime();
+
+  // When the queue is full, the caller does the work itself.
+  private final ThreadPoolExecutor chores =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(MAX_CHORES),
+          Daemons.named("aitta-journal-files"),
+          new ThreadPoolExecutor.CallerRunsPolicy());
+
+  public SparePool(JournalFiles files, Disk disk, JournalPluginSettings settings) {
+    this.files = files;
+    this.disk = disk;
+    this.segmentBytes = settings.segmentBytes();
+    this.maxSpares = settings.spareSegments();
+  }
+
+  /** Takes over existing spare files; deletes those that cannot be used. */
+  public synchronized void open() throws IOException {
+    for (Path path : files.unfinished()) {
+      disk.delete(path);
+    }
+    for (long number : files.spares()) {
+      Path path = files.spare(number);
+      nextNumber = number + 1;
+      if (Files.size(path) == segmentBytes && spares.size() < maxSpares) {
+        spares.add(path);
+      } else {
+        disk.delete(path);
+      }
+    }
+  }
+
+  public synchronized int count() {
+    return spares.size();
+  }
+
+  /**
+   * Removes a file from the pool for the next segment, or makes one if none is free. The caller
+   * renames it.
+   *
+   * @param lastResort whether the reserved spare may be taken
+   * @throws JournalException if there is no room for another file
+   */
+  public Path take(boolean lastResort) throws IOException {
+    synchronized (this) {
+      if (spares.size() > (lastResort ? 0 : 1)) {
+        return spares.remove();
+      }
+    }
+    return create();
+  }
+
+  /** Makes spare files in the background until there are {@code wanted}. */
+  public void prepare(int wanted) {
+    int target = Math.min(wanted, maxSpares);
+    synchronized (this) {
+      if (preparing || spares.size() >= target || System.nanoTime() - notBefore < 0) {
+        return;
+      }
+      preparing = true;
+    }
+    chores.execute(() -> prepareNow(target));
+  }
+
+  private void prepareNow(int target) {
+    try {
+      while (count() < target) {
+        Path made = create();
+        Path spare = newSpareName();
+        disk.rename(made, spare);
+        add(spare);
+      }
+    } catch (IOException | JournalException e) {
+      log.warn("no spare segment could be prepared: {}", e.getMessage());
+      synchronized (this) {
+        notBefore = System.nanoTime() + RETRY_AFTER_NANOS;
+      }
+    } finally {
+      synchronized (this) {
+        preparing = false;
+      }
+    }
+  }
+
+  /** Turns old segment files into spares, or deletes them, in the background. */
+  public void recycle(List<Long> generations) {
+    if (!generations.isEmpty()) {
+      chores.execute(() -> recycleNow(generations));
+    }
+  }
+
+  private void recycleNow(List<Long> generations) {
+    try {
+      for (long generation : generations) {
+        Path segment = files.segment(generation);
+        if (!Files.exists(segment)) {
+          continue;
+        }
+        if (count() < maxSpares && Files.size(segment) == segmentBytes) {
+          Path spare = newSpareName();
+          disk.rename(segment, spare);
+          add(spare);
+        } else {
+          disk.delete(segment);
+        }
+      }
+      disk.forceDirectory(files.dir());
+    } catch (IOException e) {
+      log.warn("old segments stay until the next start: {}", e.toString());
+    }
+  }
+
+  /** Truncates a finished segment in the background, to free its unused rest. */
+  public void trim(long generation, int end) {
+    chores.execute(
+        () -> {
+          Path segment = files.segment(generation);
+          if (!Files.exists(segment)) {
+            return;
+          }
+          try (Disk.Handle file = disk.write(segment)) {
+            file.truncate(end);
+          } catch (IOException e) {
+            log.warn("{} keeps its unused rest: {}", segment, e.toString());
+          }
+        });
+  }
+
+  private Path create() throws IOException {
+    if (disk.usableBytes(files.dir()) < segmentBytes) {
+      throw JournalException.noRoom(files.dir(), segmentBytes, null);
+    }
+    Path path = files.preparing(newNumber());
+    try (Disk.Handle file = disk.write(path)) {
+      ByteBuffer zeros = ByteBuffer.allocate(Math.min(CHUNK_BYTES, segmentBytes));
+      for (int at = 0; at < segmentBytes; at += zeros.capacity()) {
+        file.write(zeros.clear().limit(Math.min(zeros.capacity(), segmentBytes - at)), at);
+        if ((at + zeros.capacity()) % FORCE_BYTES == 0) {
+          file.force();
+        }
+      }
+      file.force();
+      return path;
+    } catch (IOException e) {
+      deleteQuietly(path);
+      throw e;
+    }
+  }
+
+  /** Deletes a file that is no longer referenced. A failure only costs space. */
+  public void deleteQuietly(Path path) {
+    try {
+      disk.delete(path);
+    } catch (IOException e) {
+      log.warn("{} is no longer needed, but cannot be deleted: {}", path, e.toString());
+    }
+  }
+
+  private synchronized void add(Path spare) {
+    spares.add(spare);
+  }
+
+  private synchronized long newNumber() {
+    return nextNumber++;
+  }
+
+  private Path newSpareName() {
+    return files.spare(newNumber());
+  }
+
+  /** Waits up to 30 seconds for background work. */
+  @Override
+  public void close() {
+    chores.shutdown();
+    try {
+      if (!chores.awaitTermination(30, TimeUnit.SECONDS)) {
+        log.warn("files in {} are still being prepared or deleted", files.dir());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package aitta.server.persistence.state;
+
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteBatchInterface;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Writes rows and their table's mark in one batch, without RocksDB's log. The caller keeps the
+ * database open and holds the table's lock.
+ *
+ * @param heldWeight of the rows that all tables hold
+ */
+record BatchWriter(
+    RocksDB rocks,
+    ColumnFamilyHandle family,
+    WriteOptions withoutLog,
+    WriteErrors errors,
+    AtomicLong heldWeight) {
+  private static final int BATCH_OVERHEAD_BYTES = 256;
+  private static final int ROW_OVERHEAD_BYTES = 32;
+
+  /** Applies an event: holds its rows, or writes them if they are many. All or nothing. */
+  void apply(TableId table, TableState state, List<RowChange> changes, TableMark mark, int tables)
+      throws RocksDBException {
+    HeldRows all = state.held().with(changes);
+    if (!mayHold(table, state, all, tables)) {
+      // Not in one batch with the event: until that returns, a reader would find new values of
+      // some of its rows in RocksDB, and old ones of others among those that are held.
+      writeHeld(table, state);
+      all = HeldRows.NONE.with(changes);
+    }
+    if (!mayHold(table, state, all, tables)) {
+      write(table, state, changes, mark);
+    } else {
+      hold(state, mark, all);
+    }
+  }
+
+  private boolean mayHold(TableId table, TableState state, HeldRows rows, int tables) {
+    return !rows.isTooMuch(tables)
+        || table.kind() == TableId.LOG && rows.fitsLog(heldWeight.get() - state.held().weight());
+  }
+
+  private void hold(TableState state, TableMark mark, HeldRows rows) {
+    heldWeight.addAndGet(rows.weight() - state.held().weight());
+    state.applied(mark, rows);
+  }
+
+  /** Writes the rows that a table holds, if any. */
+  void writeHeld(TableId table, TableState state) throws RocksDBException {
+    if (state.held() != HeldRows.NONE) {
+      write(table, state, state.held().sorted(), state.mark().orElseThrow());
+    }
+  }
+
+  private void write(TableId table, TableState state, List<RowChange> changes, TableMark mark)
+      throws RocksDBException {
+    try (WriteBatch batch = new WriteBatch(bytes(changes, mark))) {
+      add(table, changes, batch);
+      batch.put(RowKeys.section(table, RowKeys.MARK), mark.encode());
+      rocks.write(withoutLog, batch);
+      hold(state, mark, HeldRows.NONE);
+      errors.succeeded();
+    }
+  }
+
+  static void add(TableId table, List<RowChange> changes, WriteBatchInterface batch)
+      throws RocksDBException {
+    for (RowChange change : changes) {
+      byte[] row = RowKeys.of(table, RowKeys.ROW, change.row());
+      if (change.isDelete()) {
+        batch.delete(row);
+      } else {
+        batch.put(row, change.value());
+      }
+    }
+  }
+
+  /** Deletes all rows of the table and its mark. */
+  void drop(TableId table, TableState state) throws RocksDBException {
+    rocks.deleteRange(family, withoutLog, RowKeys.start(table), RowKeys.end(table));
+    heldWeight.addAndGet(-state.held().weight());
+    state.drop();
+  }
+
+  private static int bytes(List<RowChange> changes, TableMark mark) {
+    long bytes = BATCH_OVERHEAD_BYTES + mark.note().length;
+    for (RowChange change : changes) {
+      bytes += ROW_OVERHEAD_BYTES + change.row().length;
+      bytes += change.isDelete() ? 0 : change.value().length;
+    }
+    return (int) Math.min(bytes, Integer.MAX_VALUE);
+  }
+}

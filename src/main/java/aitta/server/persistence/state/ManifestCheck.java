@@ -1,0 +1,50 @@
+package aitta.server.persistence.state;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Checks that RocksDB's list of files, the manifest, is complete. RocksDB takes a record of wrong
+ * length for an interrupted write and silently opens an earlier state, with missing or older
+ * tables. All other records have checksums, which RocksDB checks itself.
+ */
+final class ManifestCheck {
+  private static final int BLOCK = 32 * 1024;
+  private static final int HEADER = 7; // checksum, length, type: 4, 2, 1 bytes
+
+  private ManifestCheck() {}
+
+  /**
+   * Whether the manifest is complete; also true if it cannot be read, which RocksDB reports itself.
+   */
+  static boolean isWhole(Path directory) {
+    try {
+      String name = Files.readString(directory.resolve("CURRENT")).strip();
+      return isWhole(Files.readAllBytes(directory.resolve(name)));
+    } catch (IOException | RuntimeException e) { // any bytes may stand there
+      return true;
+    }
+  }
+
+  static boolean isWhole(byte[] log) {
+    int at = 0;
+    while (at < log.length) {
+      int left = BLOCK - at % BLOCK;
+      if (left < HEADER) {
+        at += left;
+        continue;
+      }
+      if (at + HEADER > log.length) {
+        return false;
+      }
+      int length = (log[at + 4] & 0xff) | (log[at + 5] & 0xff) << 8;
+      boolean isRecord = log[at + 6] != 0;
+      if (!isRecord || HEADER + length > left || at + HEADER + length > log.length) {
+        return false;
+      }
+      at += HEADER + length;
+    }
+    return true;
+  }
+}

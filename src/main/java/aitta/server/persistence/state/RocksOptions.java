@@ -1,0 +1,138 @@
+package aitta.server.persistence.state;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.CompressionType;
+import org.rocksdb.HistogramType;
+import org.rocksdb.HyperClockCache;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.Options;
+import org.rocksdb.RocksObject;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
+import org.rocksdb.Statistics;
+import org.rocksdb.StatsLevel;
+
+/** RocksDB's options and the native objects that they refer to. To be closed after the database. */
+final class RocksOptions implements AutoCloseable {
+  private static final long MIB = 1L << 20;
+  private static final int FILTER_BITS_PER_KEY = 10;
+
+  private final Deque<RocksObject> owned = new ArrayDeque<>();
+  private final Options options;
+  private final Statistics statistics;
+  private final Cache blockCache;
+
+  RocksOptions(StateSettings settings) {
+    // Counters only: histograms read the clock twice per get.
+    statistics = own(new Statistics(EnumSet.allOf(HistogramType.class)));
+    statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
+    blockCache = own(new HyperClockCache(settings.blockCacheBytes(), 0, -1, false));
+    options = own(new Options());
+    options.setCreateIfMissing(true).setStatistics(statistics).setTableFormatConfig(tables());
+    files(settings);
+    writing(settings);
+    blobs(settings);
+    checking();
+    logging();
+  }
+
+  Options options() {
+    return options;
+  }
+
+  Statistics statistics() {
+    return statistics;
+  }
+
+  long blockCacheUsedBytes() {
+    return blockCache.getUsage();
+  }
+
+  /**
+   * Keeps indexes and filters in the block cache, in parts, so that memory stays bounded however
+   * much is stored. Only their top level is pinned, some 10 bytes per 1,000 rows.
+   */
+  private BlockBasedTableConfig tables() {
+    return new BlockBasedTableConfig()
+        .setBlockCache(blockCache)
+        .setBlockSize(8 << 10)
+        .setCacheIndexAndFilterBlocks(true)
+        .setCacheIndexAndFilterBlocksWithHighPriority(true)
+        .setPinTopLevelIndexAndFilter(true)
+        .setIndexType(IndexType.kTwoLevelIndexSearch)
+        .setPartitionFilters(true)
+        .setMetadataBlockSize(4 << 10)
+        .setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY)))
+        .setOptimizeFiltersForMemory(true);
+  }
+
+  private void files(StateSettings settings) {
+    options
+        .setMaxOpenFiles(settings.maxOpenFiles())
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setTargetFileSizeBase(64 * MIB)
+        .setMaxBackgroundJobs(settings.maxBackgroundJobs())
+        // Written back bit by bit, so that a large file does not delay the journal's fsync.
+        .setBytesPerSync(MIB);
+    if (settings.filesPerTable()) {
+      options.setSstPartitionerFactory(
+          own(new SstPartitionerFixedPrefixFactory(RowKeys.TABLE_BYTES)));
+    }
+  }
+
+  private void writing(StateSettings settings) {
+    options
+        .setWriteBufferSize(settings.memtableBytes() / StateSettings.MEMTABLES)
+        .setMaxWriteBufferNumber(StateSettings.MEMTABLES)
+        .setMemtablePrefixBloomSizeRatio(0.02)
+        .setMemtableWholeKeyFiltering(true)
+        // There is no log to recycle or recover, and StateStore flushes before it closes.
+        .setRecycleLogFileNum(0)
+        .setAvoidFlushDuringShutdown(true);
+  }
+
+  private void blobs(StateSettings settings) {
+    options
+        .setEnableBlobFiles(true)
+        .setMinBlobSize(settings.blobThresholdBytes())
+        .setBlobFileSize(64 * MIB)
+        .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setEnableBlobGarbageCollection(true)
+        .setBlobGarbageCollectionAgeCutoff(0.25)
+        .setBlobGarbageCollectionForceThreshold(0.5);
+  }
+
+  private void checking() {
+    options
+        .setParanoidChecks(true)
+        .setForceConsistencyChecks(true)
+        // New files are read back before the old ones are deleted.
+        .setParanoidFileChecks(true);
+  }
+
+  private void logging() {
+    options
+        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+        .setMaxLogFileSize(4 * MIB)
+        .setKeepLogFileNum(4)
+        .setStatsDumpPeriodSec(0)
+        .setStatsPersistPeriodSec(0);
+  }
+
+  private <T extends RocksObject> T own(T object) {
+    owned.push(object);
+    return object;
+  }
+
+  @Override
+  public void close() {
+    while (!owned.isEmpty()) {
+      owned.pop().close();
+    }
+  }
+}

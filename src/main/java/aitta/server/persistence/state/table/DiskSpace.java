@@ -1,0 +1,16 @@
+package aitta.server.persistence.state.table;
+
+/**
+ * Free space on the disk that holds the state.
+ *
+ * @param usableBytes free space available to this process
+ * @param totalBytes size of the file system
+ * @param reserveBytes free space below which the disk counts as full
+ */
+public record DiskSpace(long usableBytes, long totalBytes, long reserveBytes) {
+
+  /** Whether to refuse new data, so that compaction and deletes still have room. */
+  public boolean full() {
+    return usableBytes < reserveBytes;
+  }
+}

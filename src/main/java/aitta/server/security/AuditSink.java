@@ -1,9 +1,0 @@
-package aitta.server.security;
-
-/** Records admins' actions and refused attempts. Callable from any thread. */
-@FunctionalInterface
-public interface AuditSink {
-  AuditSink NONE = event -> {};
-
-  void keep(AuditEvent event);
-}

@@ -1,0 +1,160 @@
+package aitta.server.store.admin;
+
+import aitta.api.MovePlan;
+import aitta.core.model.NodeId;
+import aitta.core.ring.DeparturePlan;
+import aitta.core.ring.Moves;
+import aitta.core.ring.Ring;
+import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.frontend.backend.MemberOutcome;
+import aitta.server.node.NodeContext;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out operators' requests to let a node leave or to remove it. Every node can do so. */
+public record MemberAdmin(NodeContext context, ActorSystem<?> system) {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberAdmin.class);
+  private static final Duration KEPT_WITHIN = Duration.ofSeconds(15);
+
+  public CompletionStage<MemberOutcome> leave(String id, boolean force, boolean dryRun) {
+    if (!NodeId.isLegal(id)) {
+      return unknown(id);
+    }
+    NodeId node = new NodeId(id);
+    DeparturePlan.Verdict verdict = DeparturePlan.judgeLeave(ring(), node, force);
+    if (dryRun || !(verdict instanceof DeparturePlan.Granted)) {
+      return CompletableFuture.completedFuture(told(verdict, id));
+    }
+    LOG.info("Node {} is asked to leave the ring", id);
+    return depart(
+        node,
+        force,
+        ring ->
+            DeparturePlan.judgeLeave(ring, node, force) instanceof DeparturePlan.Granted
+                ? DeparturePlan.leaving(ring, node, force)
+                : ring,
+        ring -> ring.isLeaving(node) || ring.isRemoved(node),
+        () -> told(DeparturePlan.judgeLeave(ring(), node, force), id));
+  }
+
+  public CompletionStage<MemberOutcome> remove(String id, boolean force, boolean dryRun) {
+    if (!NodeId.isLegal(id)) {
+      return unknown(id);
+    }
+    NodeId node = new NodeId(id);
+    ClusterView view = context.view().get();
+    Predicate<NodeId> reachable = view::isReachable;
+    DeparturePlan.Verdict verdict = DeparturePlan.judgeRemoval(ring(), node, reachable, force);
+    if (dryRun || !(verdict instanceof DeparturePlan.Granted)) {
+      return CompletableFuture.completedFuture(told(verdict, id));
+    }
+    LOG.warn("Removing node {} from the ring for good{}", id, force ? ", by force" : "");
+    return depart(
+        node,
+        force,
+        ring ->
+            force
+                ? DeparturePlan.removedByForce(ring, node)
+                : DeparturePlan.judgeRemoval(ring, node, reachable, false)
+                        instanceof DeparturePlan.Granted
+                    ? DeparturePlan.removed(ring, node)
+                    : ring,
+        ring -> ring.isRemoved(node),
+        () -> told(DeparturePlan.judgeRemoval(ring(), node, reachable, force), id));
+  }
+
+  private Ring ring() {
+    return context.view().get().knownRing();
+  }
+
+  /**
+   * Applies a change to the ring, and takes it back if a simultaneous one leaves too few nodes.
+   *
+   * @param done whether the ring has the change
+   * @param otherwise outcome if another change came first
+   */
+  private CompletionStage<MemberOutcome> depart(
+      NodeId node,
+      boolean force,
+      UnaryOperator<Ring> change,
+      Predicate<Ring> done,
+      Supplier<MemberOutcome> otherwise) {
+    AtomicReference<Ring> before = new AtomicReference<>();
+    return change(
+            ring -> {
+              before.set(ring);
+              return change.apply(ring);
+            })
+        .thenCompose(
+            told -> {
+              if (!done.test(told)) {
+                return CompletableFuture.completedFuture(refusal(otherwise.get()));
+              }
+              return force || DeparturePlan.unlessTooMany(told, before.get(), node) == told
+                  ? CompletableFuture.completedFuture(MemberOutcome.Begun.INSTANCE)
+                  : takeBack(before.get(), node);
+            });
+  }
+
+  private CompletionStage<MemberOutcome> takeBack(Ring before, NodeId node) {
+    LOG.warn("Node {} stays: another one was asked to go at the same time", node);
+    return change(ring -> DeparturePlan.unlessTooMany(ring, before, node))
+        .thenApply(
+            ring ->
+                new MemberOutcome.Conflict(
+                    "another node was asked to go at the same time, and without both too few would"
+                        + " be left; ask again"));
+  }
+
+  /** Changes the ring. Completes with the newest ring, once the others know it. */
+  private CompletionStage<Ring> change(UnaryOperator<Ring> change) {
+    CompletionStage<RingKeeper.Kept> kept =
+        AskPattern.ask(
+            context.keeper(),
+            replyTo -> new RingKeeper.Change(change, replyTo),
+            KEPT_WITHIN,
+            system.scheduler());
+    return kept.thenApply(
+        answer -> {
+          if (!answer.problem().isEmpty()) {
+            throw new IllegalStateException("cannot store the ring: " + answer.problem());
+          }
+          return answer.ring();
+        });
+  }
+
+  private static MemberOutcome refusal(MemberOutcome now) {
+    return now instanceof MemberOutcome.Planned
+        ? new MemberOutcome.Conflict("the members have changed meanwhile; ask again")
+        : now;
+  }
+
+  private static CompletionStage<MemberOutcome> unknown(String id) {
+    return CompletableFuture.completedFuture(told(DeparturePlan.Unknown.INSTANCE, id));
+  }
+
+  private static MemberOutcome told(DeparturePlan.Verdict verdict, String id) {
+    if (verdict instanceof DeparturePlan.Refused refused) {
+      return new MemberOutcome.Conflict(refused.reason());
+    } else if (verdict instanceof DeparturePlan.Granted granted) {
+      return new MemberOutcome.Planned(
+          new MovePlan(granted.moves().stream().map(MemberAdmin::move).toList()));
+    }
+    return new MemberOutcome.Unknown("no node of the ring has the id '" + id + "'");
+  }
+
+  private static MovePlan.Move move(Moves.Move move) {
+    return new MovePlan.Move(
+        move.range(), move.from() == null ? null : move.from().value(), move.to().value());
+  }
+}

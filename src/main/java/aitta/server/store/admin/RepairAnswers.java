@@ -1,0 +1,89 @@
+package aitta.server.store.admin;
+
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.antientropy.RepairScheduler;
+import aitta.server.eventual.antientropy.VerificationAnswer;
+import aitta.server.eventual.replica.PeerPositions;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.strong.replica.RangeLogs;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles requests about repair and recovery that no single replica can answer. They concern both
+ * the replicas of eventual buckets and the Raft logs of strong buckets. Thread-safe.
+ *
+ * @param repairs runs this node's exchanges
+ * @param positions how far other nodes' replicas were ever seen
+ * @param logs those of this node
+ */
+public record RepairAnswers(
+    ActorRef<RepairScheduler.Command> repairs,
+    LocalReplicas replicas,
+    PeerPositions positions,
+    RangeLogs logs) {
+  private static final Logger LOG = LoggerFactory.getLogger(RepairAnswers.class);
+
+  /** Stands for all ranges. */
+  public static final int ALL = -1;
+
+  /**
+   * Answers a question, now or later.
+   *
+   * @return false if it is of another kind
+   */
+  public boolean to(NodeId from, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+    if (question instanceof RangeMessage.StartRepair start) {
+      repairs.tell(new RepairScheduler.Begin(start.range()));
+      reply.accept(new RangeMessage.Started(start.id()));
+    } else if (question instanceof RangeMessage.FetchCaughtUp fetch) {
+      reply.accept(new RangeMessage.CaughtUp(fetch.id(), caughtUp(), logs.waiting()));
+    } else if (question instanceof RangeMessage.AcceptLoss accept) {
+      reply.accept(acceptLoss(accept));
+    } else if (question instanceof RangeMessage.RepairProgress progress) {
+      repairs.tell(
+          new RepairScheduler.Report(
+              ranges -> reply.accept(new RangeMessage.Progress(progress.id(), ranges))));
+    } else if (question instanceof RangeMessage.Confirm confirm) {
+      VerificationAnswer answer =
+          VerificationAnswer.to(
+              confirm.incarnations(), replicas, range -> positions.of(range, from));
+      reply.accept(new RangeMessage.Confirmed(confirm.id(), answer.confirmed(), answer.denied()));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private int[] caughtUp() {
+    return replicas.ranges().stream()
+        .filter(range -> is(range, RecoveryState.CAUGHT_UP))
+        .mapToInt(range -> range)
+        .toArray();
+  }
+
+  private boolean is(int range, RecoveryState recovery) {
+    return replicas.of(range).filter(replica -> replica.recovery() == recovery).isPresent();
+  }
+
+  private PeerMessage.Reply acceptLoss(RangeMessage.AcceptLoss accept) {
+    int range = accept.range();
+    logs.acceptLoss(range);
+    if (replicas.of(range).isEmpty()) {
+      String detail = "this node has no replica of range " + range + " yet";
+      return new PeerMessage.Refused(accept.id(), Reason.NOT_OWNER, detail);
+    }
+    if (!is(range, RecoveryState.CAUGHT_UP)) {
+      LOG.warn(
+          "range {}: an operator has accepted a loss; the range goes on with what is here", range);
+      replicas.acceptLoss(range);
+    }
+    return new RangeMessage.Started(accept.id());
+  }
+}

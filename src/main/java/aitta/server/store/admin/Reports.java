@@ -1,0 +1,231 @@
+package aitta.server.store.admin;
+
+import aitta.api.ClusterReport;
+import aitta.api.ExplainReport;
+import aitta.api.HeldUpBy;
+import aitta.api.LocateReport;
+import aitta.api.RingReport;
+import aitta.core.model.Key;
+import aitta.core.model.KeyRange;
+import aitta.core.model.NodeId;
+import aitta.core.ring.NeededNodes;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingEntry;
+import aitta.core.ring.RingMember;
+import aitta.core.ring.Route;
+import aitta.core.version.Version;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.Peer;
+import aitta.server.cluster.peer.message.NodeReport;
+import aitta.server.cluster.peer.message.RangeTransfer;
+import aitta.server.eventual.coordinator.Explanation;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Builds the reports of the HTTP API about the cluster, from this node's view and the last reports
+ * of its peers.
+ */
+public final class Reports {
+  private Reports() {}
+
+  /**
+   * @param starts scripts that start nodes again, by node
+   */
+  public static ClusterReport cluster(
+      ClusterView view, NodeReports reports, Map<String, String> starts) {
+    Ring ring = view.ring().orElseThrow();
+    List<ClusterReport.Node> nodes =
+        concerned(ring).stream()
+            .map(id -> node(id, view.peers().get(id), ring, reports.of(id), starts))
+            .toList();
+    return new ClusterReport(
+        view.self().value(),
+        ring.replicas(),
+        ring.ranges(),
+        ring.version(),
+        nodes,
+        transfers(view, reports),
+        heldUpBy(view, ring, reports));
+  }
+
+  private static List<HeldUpBy> heldUpBy(ClusterView view, Ring ring, NodeReports reports) {
+    Map<NodeId, HeldUpBy.Reason> reasons = new TreeMap<>();
+    for (NodeId id : ring.members().keySet()) {
+      if (!view.isReachable(id)) {
+        reasons.put(id, HeldUpBy.Reason.UNREACHABLE);
+      } else if (reports.of(id).diskFull()) {
+        reasons.put(id, HeldUpBy.Reason.DISK_FULL);
+      } else if (reports.of(id).catchingUp() > 0) {
+        reasons.put(id, HeldUpBy.Reason.CATCHING_UP);
+      }
+    }
+    List<HeldUpBy> all =
+        new ArrayList<>(named(NeededNodes.ofMoves(ring, reasons::containsKey), reasons::get));
+    ring.members().keySet().stream()
+        .filter(ring::isHeldBack)
+        .map(
+            id ->
+                new HeldUpBy(
+                    id.value(), HeldUpBy.Reason.TOO_FEW_OTHERS, ring.rangesOwnedBy(id).size()))
+        .forEach(all::add);
+    return all;
+  }
+
+  /** What waits for nodes, as reports have it. */
+  static List<HeldUpBy> named(Map<NodeId, Integer> waiting, Function<NodeId, HeldUpBy.Reason> why) {
+    return waiting.entrySet().stream()
+        .map(one -> new HeldUpBy(one.getKey().value(), why.apply(one.getKey()), one.getValue()))
+        .toList();
+  }
+
+  /** Transfers to reachable nodes. Those reported by unreachable ones are out of date. */
+  private static List<ClusterReport.Transfer> transfers(ClusterView view, NodeReports reports) {
+    return view.peers().keySet().stream()
+        .filter(view::isReachable)
+        .sorted()
+        .flatMap(to -> reports.of(to).transfers().stream().map(one -> transfer(one, to)))
+        .toList();
+  }
+
+  private static ClusterReport.Transfer transfer(RangeTransfer transfer, NodeId to) {
+    return new ClusterReport.Transfer(
+        transfer.range(),
+        transfer.from() == null ? null : transfer.from().value(),
+        to.value(),
+        transfer.bytesDone(),
+        transfer.bytesTotal(),
+        transfer.bytesPerSecond(),
+        transfer.etaSeconds() < 0 ? null : transfer.etaSeconds());
+  }
+
+  /** Members, and removed nodes that ranges still have as owners. */
+  private static SortedSet<NodeId> concerned(Ring ring) {
+    SortedSet<NodeId> nodes = new TreeSet<>(ring.members().keySet());
+    for (RingEntry entry : ring.entries()) {
+      if (entry.isRemoved() && !ring.rangesOwnedBy(entry.id()).isEmpty()) {
+        nodes.add(entry.id());
+      }
+    }
+    return nodes;
+  }
+
+  /**
+   * @param peer null if the node is not in the cluster
+   */
+  private static ClusterReport.Node node(
+      NodeId id, Peer peer, Ring ring, NodeReport report, Map<String, String> starts) {
+    RingMember member = ring.entryOf(id).orElseThrow().member();
+    int owned = ring.rangesOwnedBy(id).size();
+    ClusterReport.Status status = status(id, peer, ring, owned);
+    Map<String, Long> hintsFor = new TreeMap<>();
+    report.hintsFor().forEach((target, count) -> hintsFor.put(target.value(), count));
+    return new ClusterReport.Node(
+        id.value(),
+        peer == null || peer.address() == null ? null : peer.address().hostPort(),
+        peer == null || peer.http() == null ? null : peer.http().toString(),
+        member.zone(),
+        member.weight(),
+        status,
+        owned,
+        report.keys(),
+        report.bytes(),
+        hintsFor.values().stream().mapToLong(Long::longValue).sum(),
+        hintsFor,
+        report.catchingUp(),
+        report.diskFull(),
+        report.orphanedFolders(),
+        status == ClusterReport.Status.UNREACHABLE ? starts.get(id.value()) : null);
+  }
+
+  /** Status of each node in {@link #cluster}; before there is a ring, of each visible node. */
+  public static List<ClusterReport.Status> statuses(ClusterView view) {
+    if (view.ring().isEmpty()) {
+      return view.peers().values().stream()
+          .map(peer -> ClusterReport.Status.valueOf(peer.status().name()))
+          .toList();
+    }
+    Ring ring = view.ring().get();
+    return concerned(ring).stream()
+        .map(id -> status(id, view.peers().get(id), ring, ring.rangesOwnedBy(id).size()))
+        .toList();
+  }
+
+  /** Status of a node. It is joining until it owns ranges, if it should have any. */
+  private static ClusterReport.Status status(NodeId id, Peer peer, Ring ring, int owned) {
+    if (ring.isRemoved(id)) {
+      return ClusterReport.Status.REMOVED;
+    } else if (peer == null) {
+      return ClusterReport.Status.UNREACHABLE;
+    } else if (peer.status() != Peer.PeerStatus.UP) {
+      return ClusterReport.Status.valueOf(peer.status().name());
+    } else if (ring.isLeaving(id)) {
+      return ClusterReport.Status.LEAVING;
+    }
+    boolean waits = owned == 0 && ring.target().stream().anyMatch(list -> list.contains(id));
+    return waits ? ClusterReport.Status.JOINING : ClusterReport.Status.UP;
+  }
+
+  public static RingReport ring(ClusterView view) {
+    Ring ring = view.ring().orElseThrow();
+    List<List<NodeId>> target = ring.target();
+    List<RingReport.Range> ranges = new ArrayList<>(ring.ranges());
+    for (int i = 0; i < ring.ranges(); i++) {
+      KeyRange range = new KeyRange(i, ring.ranges());
+      ReplicaSet replicaSet = ring.replicaSetOf(i);
+      ranges.add(
+          new RingReport.Range(
+              i,
+              range.from().toString(),
+              range.to().toString(),
+              names(replicaSet.owners()),
+              names(target.get(i).stream().filter(node -> !replicaSet.isOwner(node)).toList()),
+              replicaSet.epoch()));
+    }
+    return new RingReport(ring.id(), ring.version(), ring.replicas(), ranges);
+  }
+
+  public static LocateReport locate(Key key, Route route) {
+    return new LocateReport(
+        key.token().toString(), route.range(), names(route.owners()), names(route.fallbacks()));
+  }
+
+  public static ExplainReport explain(
+      Key key, Route route, List<Explanation.ExplainedReplica> explained, long nowMillis) {
+    List<ExplainReport.Replica> replicas =
+        explained.stream().map(replica -> replica(replica, nowMillis)).toList();
+    return new ExplainReport(key.encodedName(), route.range(), replicas);
+  }
+
+  private static ExplainReport.Replica replica(
+      Explanation.ExplainedReplica replica, long nowMillis) {
+    List<Version> versions = replica.siblings() == null ? List.of() : replica.siblings().versions();
+    return new ExplainReport.Replica(
+        replica.node().value(),
+        replica.owner() ? "owner" : "stand-in",
+        replica.siblings() != null,
+        !replica.caughtUp(),
+        versions.stream().map(version -> version(version, nowMillis)).toList());
+  }
+
+  private static ExplainReport.HeldVersion version(Version version, long nowMillis) {
+    return new ExplainReport.HeldVersion(
+        version.etag(),
+        !version.isLive(nowMillis),
+        Instant.ofEpochMilli(version.lastModifiedMillis()).toString(),
+        version.value().length,
+        Long.toHexString(version.dot().writer()) + ":" + version.dot().counter());
+  }
+
+  private static List<String> names(Collection<NodeId> nodes) {
+    return nodes.stream().map(NodeId::value).toList();
+  }
+}

@@ -1,0 +1,270 @@
+package aitta.server.store.backup;
+
+import aitta.api.BackupReport;
+import aitta.api.BackupReport.State;
+import aitta.api.Json;
+import aitta.core.model.NodeId;
+import aitta.server.store.backup.BackupSteps.Answer;
+import aitta.server.store.backup.BackupSteps.Step;
+import aitta.server.support.concurrent.Stages;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Leads all nodes through a backup. Never blocks. Keeps no state: progress is read from the nodes,
+ * so any node can report it, even after this one has stopped.
+ */
+public final class BackupCoordinator {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupCoordinator.class);
+  private static final int PREPARE_MILLIS = 5_000;
+  private static final int REPORT_MILLIS = 2_000;
+
+  /** No limit, since a checkpoint on another disk copies all data. Checks find who is not at it. */
+  private static final int CHECKPOINT_MILLIS = Integer.MAX_VALUE;
+
+  /** Far below the time that nodes wait for the coordinator. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
+
+  /**
+   * Result of starting a backup.
+   *
+   * @param report null if it did not start
+   * @param conflict reason why it did not start
+   */
+  public record Started(BackupReport report, String conflict) {}
+
+  private final BackupNodes nodes;
+  private final BiConsumer<Duration, Runnable> later;
+
+  /**
+   * @param later runs a task after a delay
+   */
+  public BackupCoordinator(BackupNodes nodes, BiConsumer<Duration, Runnable> later) {
+    this.nodes = nodes;
+    this.later = later;
+  }
+
+  /**
+   * Starts a backup on all reachable nodes. It contains everything acknowledged before, and
+   * continues after the stage has completed.
+   */
+  public CompletionStage<Started> begin(String name) {
+    Set<NodeId> members = new TreeSet<>(nodes.members());
+    return askAll(
+            reachable(members), BackupSteps.PREPARE, new Step(name, null, null), PREPARE_MILLIS)
+        .thenCompose(
+            result -> {
+              List<NodeId> ready = nodesWhere(result, Answer.DONE::equals);
+              String conflict =
+                  result.values().stream()
+                      .map(Answer::conflict)
+                      .filter(Objects::nonNull)
+                      .findFirst()
+                      .orElse(null);
+              if (conflict != null) {
+                abort(name, ready);
+                return CompletableFuture.completedFuture(new Started(null, conflict));
+              }
+              run(name, members, ready);
+              return report(name, members).thenApply(report -> started(name, report));
+            });
+  }
+
+  /** Converts the first report; null means that no node could start. */
+  public static Started started(String name, BackupReport report) {
+    return new Started(
+        report == null ? new BackupReport(name, State.FAILED, null, 0, List.of()) : report, null);
+  }
+
+  private void run(String name, Set<NodeId> members, List<NodeId> ready) {
+    checkpoint(ready, BackupSteps.FIRST_CHECKPOINT, new Step(name, null, null))
+        .thenCompose(
+            result -> {
+              List<NodeId> done = nodesWhere(result, Answer.DONE::equals);
+              abort(name, ready.stream().filter(node -> !done.contains(node)).toList());
+              Set<NodeId> missing = new TreeSet<>(members);
+              missing.removeAll(done);
+              Step second = new Step(name, names(members), names(missing));
+              return checkpoint(done, BackupSteps.SECOND_CHECKPOINT, second);
+            })
+        .whenComplete(
+            (result, failure) -> {
+              boolean complete =
+                  failure == null
+                      && nodesWhere(result, Answer.DONE::equals).size() == members.size();
+              LOG.info(
+                  "backup '{}' is {}", name, complete ? "complete" : "not complete: " + result);
+            });
+  }
+
+  private void abort(String name, Collection<NodeId> some) {
+    askAll(some, BackupSteps.ABORT, new Step(name, null, null), REPORT_MILLIS);
+  }
+
+  /** Progress of a backup, from all reachable nodes; null if none knows it. */
+  public CompletionStage<BackupReport> report(String name) {
+    return report(name, new TreeSet<>(nodes.members()));
+  }
+
+  private CompletionStage<BackupReport> report(String name, Set<NodeId> members) {
+    return askAll(reachable(members), BackupSteps.REPORT, new Step(name, null, null), REPORT_MILLIS)
+        .thenApply(result -> merge(name, members, result));
+  }
+
+  static BackupReport merge(String name, Set<NodeId> members, Map<NodeId, Answer> result) {
+    List<BackupReport.Node> shares = new ArrayList<>();
+    boolean known = false;
+    for (NodeId node : members) {
+      Answer answer = result.get(node);
+      if (answer == null) {
+        shares.add(share(node, State.UNREACHABLE, null));
+      } else if (answer.failure() != null) {
+        shares.add(share(node, State.FAILED, answer.failure()));
+        known = true;
+      } else if (answer.report() == null) {
+        shares.add(share(node, State.MISSING, null));
+      } else {
+        shares.add(answer.report());
+        known = true;
+      }
+    }
+    String started =
+        shares.stream()
+            .map(BackupReport.Node::started)
+            .filter(Objects::nonNull)
+            .min(String::compareTo)
+            .orElse(null);
+    long bytes = shares.stream().mapToLong(BackupReport.Node::bytes).sum();
+    return known ? new BackupReport(name, overall(shares), started, bytes, shares) : null;
+  }
+
+  private static BackupReport.Node share(NodeId node, State state, String detail) {
+    return new BackupReport.Node(node.value(), state, null, 0, null, detail);
+  }
+
+  private static State overall(List<BackupReport.Node> shares) {
+    List<State> states = shares.stream().map(BackupReport.Node::state).toList();
+    if (states.contains(State.RUNNING)) {
+      return State.RUNNING;
+    }
+    if (states.stream().allMatch(State.DONE::equals)) {
+      return State.DONE;
+    }
+    return states.contains(State.DONE) ? State.PARTIAL : State.FAILED;
+  }
+
+  private List<NodeId> reachable(Set<NodeId> members) {
+    return members.stream().filter(nodes::isReachable).toList();
+  }
+
+  private static List<NodeId> nodesWhere(Map<NodeId, Answer> result, Predicate<Answer> which) {
+    return result.entrySet().stream()
+        .filter(one -> which.test(one.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static List<String> names(Collection<NodeId> some) {
+    return some.stream().map(NodeId::value).toList();
+  }
+
+  /** Runs a step that may take hours, without waiting for nodes that fail during it. */
+  private CompletionStage<Map<NodeId, Answer>> checkpoint(
+      Collection<NodeId> some, String topic, Step step) {
+    Map<NodeId, CompletableFuture<Answer>> answers = ask(some, topic, step, CHECKPOINT_MILLIS);
+    checkLater(step.name(), answers, Set.of());
+    return Stages.given(answers);
+  }
+
+  /**
+   * @param unreachable nodes unreachable at the last check; a node must be so twice before it is
+   *     given up
+   */
+  private void checkLater(
+      String name, Map<NodeId, CompletableFuture<Answer>> answers, Set<NodeId> unreachable) {
+    if (!answers.values().stream().allMatch(CompletableFuture::isDone)) {
+      later.accept(CHECK_INTERVAL, () -> check(name, answers, unreachable));
+    }
+  }
+
+  private void check(
+      String name, Map<NodeId, CompletableFuture<Answer>> answers, Set<NodeId> unreachable) {
+    Set<NodeId> unreachableNow = new TreeSet<>(answers.keySet());
+    unreachableNow.removeIf(nodes::isReachable);
+    unreachableNow.stream()
+        .filter(unreachable::contains)
+        .forEach(node -> answers.get(node).complete(null));
+    Set<NodeId> atWork = new TreeSet<>(answers.keySet());
+    atWork.removeIf(node -> answers.get(node).isDone());
+    Set<NodeId> waiting = new TreeSet<>(answers.keySet());
+    waiting.removeAll(atWork);
+    Step step = new Step(name, null, null);
+    askAll(reachable(waiting), BackupSteps.STILL_RUNNING, step, REPORT_MILLIS);
+    // These are not told to go on: one whose question or answer was lost must end by itself.
+    ask(reachable(atWork), BackupSteps.REPORT, step, REPORT_MILLIS)
+        .forEach(
+            (node, report) ->
+                report.thenAccept(
+                    result -> {
+                      if (result != null && hasEnded(result)) {
+                        answers.get(node).complete(outcome(result.report()));
+                      }
+                    }));
+    checkLater(name, answers, unreachableNow);
+  }
+
+  /** Whether a node that was asked for its report takes no part in the backup any more. */
+  private static boolean hasEnded(Answer answer) {
+    return answer.failure() == null
+        && (answer.report() == null || answer.report().state() != State.RUNNING);
+  }
+
+  private static Answer outcome(BackupReport.Node share) {
+    if (share == null) {
+      return BackupSteps.failed("the node does not know the backup any more");
+    }
+    return share.state() == State.DONE ? Answer.DONE : BackupSteps.failed(share.detail());
+  }
+
+  /** Answers of the nodes that reply in time. */
+  private CompletionStage<Map<NodeId, Answer>> askAll(
+      Collection<NodeId> some, String topic, Step step, int millis) {
+    return Stages.given(ask(some, topic, step, millis));
+  }
+
+  private Map<NodeId, CompletableFuture<Answer>> ask(
+      Collection<NodeId> some, String topic, Step step, int millis) {
+    Map<NodeId, CompletableFuture<Answer>> answers = new TreeMap<>();
+    for (NodeId node : some) {
+      answers.put(
+          node,
+          nodes
+              .ask(node, topic, Json.text(step), millis)
+              .thenApply(BackupCoordinator::parse)
+              .toCompletableFuture());
+    }
+    return answers;
+  }
+
+  private static Answer parse(String document) {
+    try {
+      return document == null ? null : BackupSteps.read(document, Answer.class);
+    } catch (IOException e) {
+      return BackupSteps.failed(e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package aitta.server.store.backup;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
+import aitta.server.eventual.hint.SavedHints;
+import aitta.server.node.NodeContext;
+import aitta.server.node.StartupReplay;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.TableScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.store.backup.continuous.ContinuousBackup;
+import aitta.server.store.backup.format.ClusterSecrets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+
+/** Data of this node that backups save. */
+public record BackupSource(
+    StateStore store, NodeContext context, BackupNodes nodes, StartupReplay replay)
+    implements ContinuousBackup.Source {
+  @Override
+  public void checkpoint(Path target, Runnable meanwhile) {
+    replay.check();
+    store.checkpoint(target, meanwhile);
+  }
+
+  @Override
+  public Set<TableId> tables() {
+    return store.tables();
+  }
+
+  @Override
+  public SortedMap<TableId, TableMark> marks() {
+    replay.check();
+    return store.marks();
+  }
+
+  @Override
+  public RowStore rows() {
+    return store;
+  }
+
+  @Override
+  public List<String> members() {
+    return nodes.members().stream().map(NodeId::value).sorted().toList();
+  }
+
+  @Override
+  public FeatureLevel level() {
+    return context.view().get().level();
+  }
+
+  @Override
+  public boolean holdsHints() {
+    return store.tables().stream().filter(SavedHints::isOfHints).anyMatch(this::hasRows);
+  }
+
+  private boolean hasRows(TableId table) {
+    try (TableScan rows = store.scan(table, new byte[0], null)) {
+      return rows.next();
+    }
+  }
+
+  @Override
+  public ClusterSecrets secrets() {
+    try {
+      byte[] kept = context.directory().settings().orElse(new byte[0]);
+      return new ClusterSecrets(context.view().get().secrets(), kept);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public boolean isDiskFull() {
+    return store.diskSpace().full();
+  }
+}

@@ -1,0 +1,171 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.core.strong.SavedObjects;
+import aitta.core.version.Siblings;
+import aitta.server.store.backup.continuous.IncrementHeader.Section;
+import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.MergedRows;
+import aitta.server.store.backup.format.SavedReplica;
+import aitta.server.store.backup.format.SavedRows;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads files of a node that follow each other as one. For one thread. */
+final class IncrementChain implements AutoCloseable {
+  private final Path folder;
+  private final List<IncrementReader> readers = new ArrayList<>(); // the newest first
+
+  /** What the files have of a replica, like one file that was written with the last of them. */
+  record Replica(Path folder, Section section, SavedRows rows) implements SavedReplica {
+    @Override
+    public long collections() {
+      return section.collections();
+    }
+
+    @Override
+    public String toString() {
+      return folder + ": range " + section.part() / 2;
+    }
+  }
+
+  /**
+   * Opens the files.
+   *
+   * @param path from {@link Increment#path}, not empty
+   * @throws aitta.server.store.backup.format.BackupDamagedException if one is missing or damaged;
+   *     names it
+   */
+  IncrementChain(Path folder, List<Increment> path) throws IOException {
+    this.folder = folder;
+    try {
+      for (Increment one : path) {
+        readers.add(0, new IncrementReader(folder.resolve(one.fileName())));
+      }
+    } catch (IOException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Header of the newest file. */
+  IncrementHeader header() {
+    return readers.get(0).header();
+  }
+
+  /** Header of a file that has all that these have. */
+  IncrementHeader header(String fileName) {
+    Manifest since = readers.get(readers.size() - 1).header().manifest();
+    return new IncrementHeader(
+        header().manifest().as(fileName, since.started()), header().secrets(), header().places());
+  }
+
+  /**
+   * Parts of which the node had a replica with the first or the last file. Others have had new
+   * owners for long, who have saved them.
+   */
+  Set<Integer> held() {
+    return Stream.of(readers.get(0), readers.get(readers.size() - 1))
+        .flatMap(reader -> reader.header().places().stream())
+        .map(IncrementHeader.SavedPlace::part)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns what there is of a part; null for nothing. To be called with rising parts; what was
+   * returned before can't be read any more then.
+   */
+  Replica replica(int part) throws IOException {
+    List<IncrementReader> found = new ArrayList<>();
+    boolean isWhole = false;
+    for (IncrementReader reader : readers) {
+      while (reader.section() != null && reader.section().part() < part) {
+        reader.nextSection();
+      }
+      if (!isWhole && reader.section() != null && reader.section().part() == part) {
+        found.add(reader);
+        isWhole = reader.section().isWhole();
+      }
+    }
+    if (found.isEmpty()) {
+      return null;
+    }
+    long collections = found.get(0).section().collections();
+    Section last =
+        found.stream()
+            .map(IncrementReader::section)
+            .filter(one -> one.collections() == collections && !one.forgotten().isEmpty())
+            .findFirst()
+            .orElse(found.get(0).section());
+    SavedRows rows =
+        new MergedRows(
+            found.stream().map(IncrementReader::rows).toList(),
+            IncrementHeader.isStrong(part) ? SavedObjects::newer : Siblings::join);
+    return new Replica(
+        folder,
+        new Section(part, isWhole, collections, last.forgotten()),
+        isWhole && IncrementHeader.isStrong(part) ? new StrongRows(rows) : rows);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (IncrementReader reader : readers) {
+      reader.close();
+    }
+  }
+
+  /**
+   * Leaves out of merged objects what was deleted meanwhile: fields that the newest state of their
+   * object lacks, and objects of which nothing is left.
+   */
+  private static final class StrongRows implements SavedRows {
+    private record Found(byte[] row, Siblings siblings) {}
+
+    private final SavedRows merged;
+    private long lastChange; // of the present object
+    private Found object; // not shown yet, as it may have nothing
+    private Found field; // to be shown after its object
+    private Found shown;
+
+    StrongRows(SavedRows merged) {
+      this.merged = merged;
+    }
+
+    @Override
+    public byte[] next() throws IOException {
+      shown = field;
+      field = null;
+      while (shown == null) {
+        byte[] row = merged.next();
+        if (row == null) {
+          return null;
+        }
+        Found found = new Found(row, merged.siblings());
+        if (!StrongRowNames.keyOf(row).isPart()) {
+          lastChange = SavedObjects.lastChange(found.siblings);
+          object = found.siblings.versions().isEmpty() ? found : null;
+          shown = object == null ? found : null;
+        } else if (SavedObjects.lastChange(found.siblings) == lastChange) {
+          shown = object == null ? found : object;
+          field = object == null ? null : found;
+          object = null;
+        }
+      }
+      return shown.row;
+    }
+
+    @Override
+    public Siblings siblings() {
+      return shown.siblings;
+    }
+
+    @Override
+    public void close() {
+      merged.close();
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.server.store.backup.format.TimeSpan;
+import aitta.server.support.io.Folders;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Folder of a node's continuous backup: {@code <folder>/<backup>/<node>}. It may be a mounted
+ * object store: files are written once, under their final name, and deleted; never renamed or
+ * changed.
+ */
+public record IncrementFolder(Path path) {
+  /** Frame that readers of zstd skip, with the length of the file before it. */
+  private static final byte[] END = {0x50, 0x2a, 0x4d, 0x18, 8, 0, 0, 0};
+
+  /** Whether a folder has files of a continuous backup. */
+  public static boolean isOne(Path folder) throws IOException {
+    return Files.isDirectory(folder) && !new IncrementFolder(folder).list().isEmpty();
+  }
+
+  void create() throws IOException {
+    Folders.create(path); // it contains secrets
+  }
+
+  Path file(Increment one) {
+    return path.resolve(one.fileName());
+  }
+
+  void delete(Increment one) throws IOException {
+    Files.deleteIfExists(file(one));
+  }
+
+  /** Names of all files. */
+  List<Increment> list() throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      return files
+          .map(file -> Increment.parse(file.getFileName().toString()))
+          .flatMap(Optional::stream)
+          .toList();
+    }
+  }
+
+  /**
+   * Finds the fewest files that have everything up to a time.
+   *
+   * @param all names of all files; those that a crash has cut short are removed
+   */
+  List<Increment> path(Collection<Increment> all, Instant at) throws IOException {
+    while (true) {
+      List<Increment> path = Increment.path(Increment.byStart(all), 0, Long.MAX_VALUE, at);
+      List<Increment> cutShort = new ArrayList<>();
+      for (Increment one : path) {
+        if (!isComplete(one)) {
+          cutShort.add(one);
+        }
+      }
+      if (cutShort.isEmpty()) {
+        return path;
+      }
+      all.removeAll(cutShort);
+    }
+  }
+
+  /**
+   * Returns the most recent span in which any time can be restored. For example, if the files 0-1,
+   * 2-3, 0-4 and 4-5 exist, the span starts with 0-4, because 2-3 is useless without 1-2.
+   *
+   * @return null if nothing can be restored
+   */
+  TimeSpan span() throws IOException {
+    List<Increment> all = new ArrayList<>(list());
+    all.sort(Comparator.comparingLong(Increment::to));
+    NavigableMap<Long, Instant> restorable = new TreeMap<>(); // by Increment.to
+    for (Increment one : all) {
+      boolean hasPredecessor = one.from() == 0 || restorable.containsKey(one.from());
+      if (!one.isMark() && hasPredecessor && isComplete(one)) {
+        restorable.put(one.to(), one.until());
+      }
+    }
+    if (restorable.isEmpty()) {
+      return null;
+    }
+    long last = restorable.lastKey();
+    long first = last;
+    while (restorable.containsKey(first - 1)) {
+      first--;
+    }
+    Instant until =
+        all.stream()
+            .filter(one -> one.isMark() && one.to() == last)
+            .map(Increment::until)
+            .reduce(restorable.get(last), (one, other) -> one.isAfter(other) ? one : other);
+    return new TimeSpan(restorable.get(first), until);
+  }
+
+  /** Describes the {@link #span} for an error message. */
+  public String describeSpan() throws IOException {
+    TimeSpan span = span();
+    return path + (span == null ? " has no time that can be restored" : " covers " + span);
+  }
+
+  /**
+   * Last bytes of a file that was written to its end.
+   *
+   * @param length of what is before them
+   */
+  static ByteBuffer end(long length) {
+    return ByteBuffer.allocate(END.length + Long.BYTES).put(END).putLong(length).flip();
+  }
+
+  /** Whether a file exists and was written to its end. */
+  boolean isComplete(Increment one) throws IOException {
+    try (SeekableByteChannel channel = Files.newByteChannel(file(one))) {
+      long length = channel.size() - END.length - Long.BYTES;
+      if (length < 0) {
+        return false;
+      }
+      ByteBuffer end = ByteBuffer.allocate(END.length + Long.BYTES);
+      channel.position(length);
+      while (end.hasRemaining() && channel.read(end) >= 0) {
+        // the rest comes with the next read
+      }
+      return end.flip().equals(end(length));
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.core.model.Key;
+import aitta.core.strong.SavedObjects;
+import aitta.core.version.Siblings;
+import aitta.server.store.backup.format.BackupDamagedException;
+import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.NodeShare;
+import aitta.server.store.backup.format.SavedReplica;
+import aitta.server.store.backup.format.TimeSpan;
+import aitta.server.strong.table.SavedLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** A node's share of a continuous backup, as it was at some time. */
+public final class IncrementShare implements NodeShare {
+  /** Time within which what is acknowledged reaches the tables that are saved. */
+  private static final Duration DELAY = Duration.ofSeconds(1);
+
+  private final IncrementFolder folder;
+  private final List<Increment> path;
+  private final Instant savedUntil;
+  private final IncrementChain chain;
+
+  private IncrementShare(IncrementFolder folder, List<Increment> path, Instant savedUntil)
+      throws IOException {
+    this.folder = folder;
+    this.path = path;
+    this.savedUntil = savedUntil;
+    this.chain = new IncrementChain(folder.path(), path);
+  }
+
+  /**
+   * Opens a share.
+   *
+   * @return null if the node had not saved anything by then
+   * @throws BackupDamagedException if a file that is needed is missing or damaged
+   */
+  public static IncrementShare open(Path share, Instant at) throws IOException {
+    IncrementFolder folder = new IncrementFolder(share);
+    List<Increment> all = new ArrayList<>(folder.list());
+    List<Increment> path = folder.path(all, at);
+    long reached = path.isEmpty() ? 0 : path.get(path.size() - 1).to();
+    if (all.stream().anyMatch(one -> one.to() > reached && !one.until().isAfter(at))) {
+      throw new BackupDamagedException(
+          "the file %010d-… is missing or truncated; %s".formatted(reached, folder.describeSpan()));
+    }
+    if (path.isEmpty()) {
+      return null;
+    }
+    Instant until = savedUntil(folder, all, path.get(path.size() - 1));
+    return new IncrementShare(folder, path, until.isAfter(at) ? at : until);
+  }
+
+  /** Describes a node's first save; null if it is merged with later ones by now. */
+  public static Manifest first(Path share) throws IOException {
+    IncrementFolder folder = new IncrementFolder(share);
+    for (Increment one : folder.list()) {
+      if (one.from() == 0 && one.to() == 1) {
+        try (IncrementReader reader = new IncrementReader(folder.file(one))) {
+          return reader.header().manifest();
+        }
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Finds out up to when a file has everything. Its name says when the replicas were all open; what
+   * follows it says when the node began to look, that time or a later one that found nothing.
+   */
+  private static Instant savedUntil(IncrementFolder folder, List<Increment> all, Increment last)
+      throws IOException {
+    Instant until = null;
+    for (Increment next : Increment.byStart(all).getOrDefault(last.to(), List.of())) {
+      Instant looked = next.until();
+      if (!next.isMark()) {
+        try (IncrementReader reader = new IncrementReader(folder.file(next))) {
+          looked = Instant.parse(reader.header().manifest().started());
+        } catch (BackupDamagedException e) {
+          continue; // it is not needed
+        }
+      }
+      until = until == null || looked.isAfter(until) ? looked : until;
+    }
+    return (until == null ? last.until() : until).minus(DELAY);
+  }
+
+  @Override
+  public Manifest manifest() {
+    return chain.header().manifest();
+  }
+
+  @Override
+  public Instant savedUntil() {
+    return savedUntil;
+  }
+
+  @Override
+  public ClusterSecrets secrets() {
+    return chain.header().secrets();
+  }
+
+  @Override
+  public List<? extends SavedReplica> replicas(int part) throws IOException {
+    return Stream.ofNullable(chain.replica(part)).toList();
+  }
+
+  @Override
+  public List<SavedLog> logs() {
+    return List.of();
+  }
+
+  @Override
+  public void visit(SavedLog log, SavedObjects.Visitor<IOException> visitor) {}
+
+  @Override
+  public void hints(int range, BiConsumer<Key, Siblings> visitor) {}
+
+  @Override
+  public void verify() throws IOException {
+    for (Increment one : path) {
+      IncrementReader.verify(folder.file(one));
+    }
+  }
+
+  @Override
+  public void verifyOtherTimes() throws IOException {
+    Instant from = span().from();
+    List<Increment> all = new ArrayList<>(folder.list());
+    Set<Increment> needed = new HashSet<>(folder.path(all, from));
+    for (Increment one : all) {
+      if (!one.isMark() && one.until().isAfter(from) && folder.isComplete(one)) {
+        needed.add(one);
+      }
+    }
+    path.forEach(needed::remove);
+    for (Increment one : needed) {
+      IncrementReader.verify(folder.file(one));
+    }
+  }
+
+  @Override
+  public TimeSpan span() throws IOException {
+    TimeSpan span = folder.span();
+    if (span == null) {
+      throw new BackupDamagedException(folder.path() + " has lost files while it was being read");
+    }
+    return span;
+  }
+
+  @Override
+  public void close() throws IOException {
+    chain.close();
+  }
+
+  @Override
+  public String toString() {
+    return folder.path().toString();
+  }
+}

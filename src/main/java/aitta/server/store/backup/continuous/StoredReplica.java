@@ -1,0 +1,92 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.core.feed.Place;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.eventual.replica.table.SavedReplicas;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.persistence.state.table.TableRows;
+import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Replica of eventual buckets in the store of a running node. Its table is read while the replica
+ * goes on.
+ */
+final class StoredReplica implements LiveReplica {
+  /** Most changed keys that are looked up one by one; more are read with all others. */
+  private static final int MAX_NAMES = 50_000;
+
+  private final TableRows store;
+  private final TableId table;
+  private final SavedPlace place;
+  private final RowScan scan;
+
+  private StoredReplica(TableRows store, TableId table, SavedPlace place) {
+    this.store = store;
+    this.table = table;
+    this.place = place;
+    this.scan = store.scan(table, new byte[0], null);
+  }
+
+  /**
+   * Opens a replica.
+   *
+   * @param saved what is saved of its range; null for nothing
+   * @return null if it has not changed since
+   */
+  static StoredReplica open(TableRows store, TableId table, TableMark mark, SavedPlace saved) {
+    Place end = SavedReplicas.placeOf(store, table, mark);
+    SavedPlace now =
+        new SavedPlace(
+            IncrementHeader.part(table.range(), false),
+            table.taken(),
+            end.start(),
+            end.number(),
+            SavedReplicas.collectionsOf(mark.note()));
+    return now.equals(saved) ? null : new StoredReplica(store, table, now);
+  }
+
+  @Override
+  public SavedPlace place() {
+    return place;
+  }
+
+  @Override
+  public List<DeadKey> forgotten() {
+    byte[] row = store.get(table, SavedReplicas.collectionRow());
+    return SavedReplicas.collection(row, place.collections());
+  }
+
+  @Override
+  public List<byte[]> changedSince(SavedPlace saved) {
+    Place after = new Place(saved.start(), saved.next());
+    return SavedReplicas.changedSince(after, store, table, scan, MAX_NAMES);
+  }
+
+  @Override
+  public void visit(List<byte[]> names, Visitor visitor) throws IOException {
+    if (names == null) {
+      scan.seek(RowNames.FIRST_KEY);
+      while (scan.next()) {
+        visitor.visit(scan.row(), SiblingsFormat.decode(scan.value()));
+      }
+      return;
+    }
+    for (byte[] name : names) {
+      byte[] row = scan.get(name);
+      if (row != null) {
+        visitor.visit(name, SiblingsFormat.decode(row));
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    scan.close();
+  }
+}

@@ -1,0 +1,81 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.store.backup.NodeBackup;
+import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
+import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.format.Manifest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * All replicas of a running node, for its part of a continuous backup.
+ *
+ * @param name of the backup
+ */
+record StoredReplicas(ContinuousBackup.Source node, NodeBackup.Identity identity, String name)
+    implements IncrementSaver.Source {
+
+  /** Tables by part; the newest where there are several. */
+  private static Map<Integer, TableId> tables(Set<TableId> all) {
+    Map<Integer, TableId> newest = new TreeMap<>();
+    for (TableId table : all) { // in their order
+      if (table.kind() != TableId.HINTS) {
+        newest.put(IncrementHeader.part(table.range(), table.kind() == TableId.LOG), table);
+      }
+    }
+    return newest;
+  }
+
+  @Override
+  public List<LiveReplica> changed(Map<Integer, SavedPlace> saved) {
+    Map<TableId, TableMark> marks = node.marks();
+    List<LiveReplica> changed = new ArrayList<>();
+    try {
+      tables(marks.keySet())
+          .forEach(
+              (part, table) -> {
+                LiveReplica replica = open(table, marks.get(table), saved.get(part));
+                if (replica != null) {
+                  changed.add(replica);
+                }
+              });
+      return changed;
+    } catch (RuntimeException e) {
+      changed.forEach(LiveReplica::close);
+      throw e;
+    }
+  }
+
+  private LiveReplica open(TableId table, TableMark mark, SavedPlace saved) {
+    return table.kind() == TableId.LOG
+        ? StrongReplica.open(node.rows(), table, mark, saved)
+        : StoredReplica.open(node.rows(), table, mark, saved);
+  }
+
+  @Override
+  public Set<Integer> parts() {
+    return tables(node.tables()).keySet();
+  }
+
+  @Override
+  public ClusterSecrets secrets() {
+    return node.secrets();
+  }
+
+  @Override
+  public Manifest manifest(String fileName, Instant since) {
+    return identity.manifest(
+        name,
+        since.toString(),
+        node.members(),
+        List.of(),
+        List.of(new Manifest.SavedFile(fileName, 0)),
+        node.level());
+  }
+}

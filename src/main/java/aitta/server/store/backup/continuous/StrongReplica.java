@@ -1,0 +1,70 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.core.model.Key;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
+import aitta.server.strong.table.TableObjects;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+
+/** Objects of a range's strong buckets in the store of a running node. */
+final class StrongReplica implements LiveReplica {
+  private static final int MAX_NAMES = 50_000;
+
+  private final SavedPlace place;
+  private final TableObjects objects;
+
+  private StrongReplica(SavedPlace place, TableObjects objects) {
+    this.place = place;
+    this.objects = objects;
+  }
+
+  /**
+   * Opens a replica.
+   *
+   * @param saved what is saved of it; null for nothing
+   * @return null if it has not changed since, or has not all objects now
+   */
+  static StrongReplica open(RowStore store, TableId table, TableMark mark, SavedPlace saved) {
+    int part = IncrementHeader.part(table.range(), true);
+    SavedPlace now = new SavedPlace(part, table.taken(), 0, TableObjects.next(mark), 0);
+    return now.equals(saved) || !TableObjects.isWhole(store, table)
+        ? null
+        : new StrongReplica(now, new TableObjects(store, table));
+  }
+
+  @Override
+  public SavedPlace place() {
+    return place;
+  }
+
+  @Override
+  public List<DeadKey> forgotten() {
+    return List.of();
+  }
+
+  @Override
+  public List<byte[]> changedSince(SavedPlace saved) {
+    List<Key> keys =
+        saved.next() > place.next() ? null : objects.changedSince(saved.next(), MAX_NAMES);
+    return keys == null
+        ? null
+        : keys.stream().map(StrongRowNames::of).sorted(Arrays::compareUnsigned).toList();
+  }
+
+  @Override
+  public void visit(List<byte[]> names, Visitor visitor) throws IOException {
+    objects.<IOException>visit(
+        names == null ? null : names.stream().map(StrongRowNames::keyOf).toList(),
+        (key, siblings) -> visitor.visit(StrongRowNames.of(key), siblings));
+  }
+
+  @Override
+  public void close() {
+    objects.close();
+  }
+}

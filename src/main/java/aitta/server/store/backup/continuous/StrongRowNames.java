@@ -1,0 +1,52 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.core.codec.Output;
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Row names for strong buckets in a continuous backup. In unsigned byte order, objects sort by
+ * bucket and name, and each object is directly followed by its parts.
+ *
+ * <p>The row name of an object is the bucket, a zero byte, the object's name with a 1 inserted
+ * after each zero byte, and two zero bytes. For a part, the code of its kind and its name follow.
+ */
+public final class StrongRowNames {
+  private StrongRowNames() {}
+
+  static byte[] of(Key key) {
+    Output row = new Output(key.bucket().length() + key.name().length + key.part().length + 8);
+    row.putRaw(key.bucket().getBytes(StandardCharsets.US_ASCII)).putByte(0);
+    for (byte one : key.name()) {
+      row.putByte(one);
+      if (one == 0) {
+        row.putByte(1);
+      }
+    }
+    row.putByte(0).putByte(0);
+    if (key.isPart()) {
+      row.putByte(key.kind().code()).putRaw(key.part());
+    }
+    return row.toBytes();
+  }
+
+  public static Key keyOf(byte[] row) {
+    int at = 0;
+    while (row[at] != 0) {
+      at++;
+    }
+    String bucket = new String(row, 0, at++, StandardCharsets.US_ASCII);
+    Output name = new Output(row.length);
+    while (row[at] != 0 || row[at + 1] != 0) {
+      name.putByte(row[at]);
+      at += row[at] == 0 ? 2 : 1;
+    }
+    Key object = new Key(bucket, name.toBytes());
+    int kind = at + 2;
+    return kind == row.length
+        ? object
+        : object.part(PartKind.of(row[kind]), Arrays.copyOfRange(row, kind + 1, row.length));
+  }
+}

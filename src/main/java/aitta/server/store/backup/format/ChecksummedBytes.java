@@ -1,0 +1,40 @@
+package aitta.server.store.backup.format;
+
+import aitta.core.codec.Hashes;
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+
+/** Adds and checks the CRC-32C at the end of formats that begin with a version. */
+public final class ChecksummedBytes {
+  private ChecksummedBytes() {}
+
+  /** Content of {@code out}, followed by its checksum. */
+  public static byte[] seal(Output out) {
+    byte[] content = out.toBytes();
+    return new Output(content.length + Long.BYTES)
+        .putRaw(content)
+        .putLong(checksum(content))
+        .toBytes();
+  }
+
+  /**
+   * Verifies the checksum and the version.
+   *
+   * @param format expected version
+   * @return content after the version
+   * @throws MalformedException if checksum or version are wrong
+   */
+  public static Input open(byte[] bytes, int format) {
+    int length = Math.max(0, bytes.length - Long.BYTES);
+    byte[] content = new Input(bytes, 0, length).getRaw(length);
+    if (new Input(bytes, length, bytes.length - length).getLong() != checksum(content)) {
+      throw new MalformedException("its checksum is wrong");
+    }
+    return new Input(content).expectFormat(format, "its content");
+  }
+
+  private static long checksum(byte[] bytes) {
+    return Integer.toUnsignedLong(Hashes.crc32c(bytes));
+  }
+}

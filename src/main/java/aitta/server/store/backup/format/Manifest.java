@@ -1,0 +1,166 @@
+package aitta.server.store.backup.format;
+
+import aitta.api.Json;
+import aitta.core.codec.FeatureLevel;
+import aitta.core.codec.Hashes;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Describes a node's share of a backup. Written last: a share without it is incomplete.
+ *
+ * <p>The file has the JSON in one line, then a line with {@code crc32c} and the checksum of the
+ * first.
+ *
+ * @param format version of the whole share, including the rows and siblings in its other files
+ * @param cluster name of the cluster
+ * @param ring id of the ring
+ * @param node node that made the share
+ * @param started start of the backup, RFC 3339
+ * @param members nodes of the ring
+ * @param missing members without a share, as known when this one was completed
+ * @param files all files except the manifest
+ * @param level what a version of Aitta has to know to read it
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record Manifest(
+    int format,
+    String name,
+    String cluster,
+    String ring,
+    String node,
+    int ranges,
+    int replicas,
+    String started,
+    List<String> members,
+    List<String> missing,
+    List<SavedFile> files,
+    FeatureLevel level) {
+  public static final String FILE = "backup.json";
+  public static final int FORMAT = 2;
+  private static final String CHECKSUM = "crc32c ";
+
+  /**
+   * File of a share.
+   *
+   * @param path relative to the share's folder
+   */
+  public record SavedFile(String path, long bytes) {}
+
+  public Manifest {
+    members = List.copyOf(members);
+    missing = List.copyOf(missing);
+    files = List.copyOf(files);
+    Objects.requireNonNull(level, "level");
+  }
+
+  /** Describes a file that has the same and more. */
+  public Manifest as(String file, String since) {
+    return new Manifest(
+        format,
+        name,
+        cluster,
+        ring,
+        node,
+        ranges,
+        replicas,
+        since,
+        members,
+        missing,
+        List.of(new SavedFile(file, 0)),
+        level);
+  }
+
+  public long bytes() {
+    return files.stream().mapToLong(SavedFile::bytes).sum();
+  }
+
+  public byte[] encode() {
+    String json = Json.text(this);
+    return (json + "\n" + CHECKSUM + checksum(json) + "\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Reads the manifest of a share.
+   *
+   * @throws BackupDamagedException if it is missing or damaged
+   * @throws BackupFormatException if this version cannot read the share
+   */
+  public static Manifest read(Path share) throws IOException {
+    Path file = share.resolve(FILE);
+    if (!Files.exists(file)) {
+      throw new BackupDamagedException(
+          share + " is not a complete share of a backup: it has no " + FILE);
+    }
+    return decode(Files.readAllBytes(file), file);
+  }
+
+  /**
+   * Decodes the result of {@link #encode}.
+   *
+   * @param file where it was, for messages
+   */
+  public static Manifest decode(byte[] bytes, Path file) throws IOException {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    String[] lines = text.split("\n", -1);
+    if (lines.length != 3
+        || !lines[1].equals(CHECKSUM + checksum(lines[0]))
+        || !lines[2].isEmpty()) {
+      throw new BackupDamagedException(file + " is damaged: its checksum is wrong");
+    }
+    Manifest manifest;
+    try {
+      JsonNode json = Json.MAPPER.readTree(lines[0]);
+      checkFormat(json.path("format").asInt(), file);
+      manifest = Json.MAPPER.treeToValue(json, Manifest.class);
+    } catch (JsonProcessingException | RuntimeException e) {
+      throw new BackupDamagedException(file + " is damaged: " + e.getMessage());
+    }
+    if (!manifest.level().isKnown()) {
+      throw new BackupFormatException(file + " needs " + manifest.level().needed());
+    }
+    return manifest;
+  }
+
+  private static void checkFormat(int format, Path file) throws BackupFormatException {
+    if (format != FORMAT) {
+      String remedy =
+          format > FORMAT
+              ? "Restore it with the version that wrote it, or a newer one"
+              : "Restore it with the build that wrote it and run 'aitta export' there for each"
+                  + " bucket, then run 'aitta import' here";
+      throw new BackupFormatException(
+          "%s belongs to a backup in format %d, but this version reads only format %d. %s"
+              .formatted(file, format, FORMAT, remedy));
+    }
+  }
+
+  private static String checksum(String json) {
+    return "%08x".formatted(Hashes.crc32c(json.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /**
+   * Checks that all files exist with their full length.
+   *
+   * @throws BackupDamagedException names the first file that does not
+   */
+  void checkFiles(Path share) throws IOException {
+    for (SavedFile file : files) {
+      Path path = share.resolve(file.path());
+      if (!Files.isRegularFile(path)) {
+        throw new BackupDamagedException(path + " is missing");
+      }
+      if (Files.size(path) != file.bytes()) {
+        throw new BackupDamagedException(
+            path + " is damaged: it has " + Files.size(path) + " bytes instead of " + file.bytes());
+      }
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package aitta.server.store.backup.format;
+
+import aitta.core.model.Key;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.table.RowNames;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Keys of eventual buckets that are collected in memory and then read once, in order. */
+public final class MemoryRows implements SavedRows {
+  private final NavigableMap<byte[], Siblings> rows = new TreeMap<>(Arrays::compareUnsigned);
+  private Map.Entry<byte[], Siblings> current;
+
+  /**
+   * Returns the keys that a tombstone garbage collection has deleted, as siblings without versions.
+   * Joining them with a replica that was saved earlier deletes the keys there, too.
+   */
+  public static MemoryRows forgotten(List<DeadKey> keys) {
+    MemoryRows rows = new MemoryRows();
+    for (DeadKey dead : keys) {
+      rows.add(
+          dead.key(), new Siblings(dead.digest().context(), List.of(), dead.digest().newest()));
+    }
+    return rows;
+  }
+
+  public void add(Key key, Siblings siblings) {
+    rows.merge(RowNames.of(key), siblings, Siblings::join);
+  }
+
+  @Override
+  public byte[] next() {
+    current = rows.pollFirstEntry();
+    return current == null ? null : current.getKey();
+  }
+
+  @Override
+  public Siblings siblings() {
+    return current.getValue();
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,180 @@
+package aitta.server.store.backup.restore;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.quorum.Request.Supersedes;
+import aitta.core.version.ClientView;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.store.backup.restore.RestoreIntake.Outcome.Done;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Restores the keys of one batch. Repeating a batch is harmless.
+ *
+ * <p>A key that is new to the cluster keeps its versions, and so its ETag, modification time and
+ * contexts. Otherwise its values are written as a client would write them, because a tombstone here
+ * may cover the saved versions. In the cluster that made the backup, no key counts as new: its
+ * tombstone may have been collected, and later backups would still apply it to the old versions.
+ *
+ * @param buckets returns the properties of a bucket
+ * @param requests runs an ordinary request
+ * @param join merges siblings into the replicas of a key in an eventual bucket
+ * @param isOwnBackup whether this cluster made the backup
+ * @param merge whether keys of eventual buckets are always joined, so that newer versions and
+ *     tombstones win
+ * @param nowMillis the time by which saved values have expired
+ */
+record KeyRestorer(
+    Function<String, BucketProperties> buckets,
+    Function<Request, CompletionStage<Outcome>> requests,
+    BiFunction<Key, Siblings, CompletionStage<RestoreIntake.Outcome>> join,
+    boolean isOwnBackup,
+    boolean merge,
+    long nowMillis) {
+  /** Number of keys in progress at once, low enough that clients are served meanwhile. */
+  private static final int MAX_CONCURRENT = 100;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Done RESTORED = new Done(0);
+  private static final Done COVERED = new Done(1);
+
+  /** Restores the keys in groups, and stops after the first group with a failure. */
+  CompletionStage<RestoreIntake.Outcome> restore(List<RestoreBatch.Entry> entries) {
+    CompletionStage<RestoreIntake.Outcome> all = CompletableFuture.completedStage(RESTORED);
+    for (int from = 0; from < entries.size(); from += MAX_CONCURRENT) {
+      List<RestoreBatch.Entry> group =
+          entries.subList(from, Math.min(from + MAX_CONCURRENT, entries.size()));
+      all =
+          all.thenCompose(
+              before ->
+                  before instanceof Done
+                      ? RestoreIntake.all(group.stream().map(this::restore).toList())
+                          .thenApply(before::and)
+                      : CompletableFuture.completedStage(before));
+    }
+    return all;
+  }
+
+  private CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch.Entry entry) {
+    BucketProperties bucket = buckets.apply(entry.key().bucket());
+    return bucket.strong()
+        ? restoreStrong(entry.key(), entry.siblings())
+        : restoreEventual(entry.key(), entry.siblings(), bucket.latest());
+  }
+
+  /** A strong bucket has no siblings, so the saved value replaces the present one. */
+  private CompletionStage<RestoreIntake.Outcome> restoreStrong(Key key, Siblings saved) {
+    List<Version> values = values(saved, true);
+    if (values.isEmpty()) {
+      return CompletableFuture.completedStage(RESTORED);
+    }
+    Version value = values.get(0);
+    Supersedes supersedes =
+        isOwnBackup || value.dot().writer() == Dot.DECIDED // such a dot is not unique
+            ? Supersedes.AllKnown.INSTANCE
+            : new Supersedes.Restored(value.dot(), value.lastModifiedMillis());
+    return write(key, value, supersedes, false);
+  }
+
+  private CompletionStage<RestoreIntake.Outcome> restoreEventual(
+      Key key, Siblings saved, boolean latest) {
+    List<Version> values = values(saved, latest);
+    if (values.isEmpty()) {
+      return isOwnBackup && !merge
+          ? CompletableFuture.completedStage(RESTORED)
+          : join.apply(key, saved);
+    }
+    // All owners are read, because a tombstone on any of them would cover the saved versions.
+    return requests
+        .apply(new Request.Read(key, ConsistencyLevel.ALL, false, TIMEOUT))
+        .thenCompose(
+            outcome -> {
+              if (!(outcome instanceof Outcome.ReadDone read)) {
+                return CompletableFuture.completedStage(failure(key, outcome));
+              }
+              Siblings present = read.siblings();
+              if (!merge && (isOwnBackup || !saved.includes(present))) {
+                return rewrite(key, values, present, latest);
+              }
+              boolean isCovered =
+                  values(saved.join(present), latest).stream()
+                      .noneMatch(version -> saved.has(version.dot()));
+              return join.apply(key, saved).thenApply((isCovered ? COVERED : RESTORED)::and);
+            });
+  }
+
+  /**
+   * Writes saved values as new versions that supersede the key's tombstones. Values that an earlier
+   * attempt has written are skipped, and a key that a client has written since is left alone.
+   */
+  private CompletionStage<RestoreIntake.Outcome> rewrite(
+      Key key, List<Version> saved, Siblings present, boolean latest) {
+    List<Version> live = values(present, latest);
+    if (!live.stream().allMatch(version -> hasContentOf(saved, version))) {
+      return CompletableFuture.completedStage(COVERED);
+    }
+    Supersedes supersedes =
+        live.isEmpty() ? new Supersedes.Exactly(present.seen()) : Supersedes.Nothing.INSTANCE;
+    return RestoreIntake.all(
+        saved.stream()
+            .filter(version -> !hasContentOf(live, version))
+            .map(version -> write(key, version, supersedes, latest))
+            .toList());
+  }
+
+  /** Returns the live versions that a client would see. */
+  private List<Version> values(Siblings siblings, boolean latest) {
+    ClientView view = ClientView.of(siblings, latest, nowMillis);
+    if (view instanceof ClientView.Several several) {
+      return several.versions().stream().filter(version -> !version.deleted()).toList();
+    }
+    return view instanceof ClientView.One one ? List.of(one.version()) : List.of();
+  }
+
+  private static boolean hasContentOf(List<Version> versions, Version other) {
+    return versions.stream()
+        .anyMatch(
+            one ->
+                Arrays.equals(one.value(), other.value())
+                    && one.contentType().equals(other.contentType())
+                    && one.contentEncoding().equals(other.contentEncoding())
+                    && one.expiresAtMillis() == other.expiresAtMillis());
+  }
+
+  private CompletionStage<RestoreIntake.Outcome> write(
+      Key key, Version value, Supersedes supersedes, boolean latest) {
+    Request.Content content =
+        new Request.Content(
+            value.value(), value.contentType(), value.contentEncoding(), value.expiresAtMillis());
+    Request.Write write =
+        new Request.Write(
+            key, content, supersedes, null, ConsistencyLevel.QUORUM, true, latest, TIMEOUT);
+    return requests
+        .apply(write)
+        .thenApply(
+            outcome -> outcome instanceof Outcome.WriteDone ? RESTORED : failure(key, outcome));
+  }
+
+  private static RestoreIntake.Outcome failure(Key key, Outcome outcome) {
+    String prefix = "key " + key + " was not restored: ";
+    if (outcome instanceof Outcome.QuorumNotMet not) {
+      return new RestoreIntake.Outcome.QuorumNotMet(
+          prefix + not.detail(), not.required(), not.received());
+    }
+    return new RestoreIntake.Outcome.NotReady(
+        outcome instanceof Outcome.WrongKind kind
+            ? prefix + "it is " + kind.detail() + " in this cluster; delete it there first"
+            : prefix + outcome);
+  }
+}

@@ -1,0 +1,83 @@
+package aitta.server.store.backup.restore;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+import aitta.core.model.Key;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.store.backup.format.ChecksummedBytes;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keys with their siblings to restore into a cluster: the body of {@code POST /v1/cluster/restore}.
+ *
+ * <p>Format 2: version byte; number of secrets, each with its length; number of keys, each with
+ * bucket, name and siblings with their length; CRC-32C of all before.
+ *
+ * @param secrets keys for context tokens of the original cluster, the signing key first; sent with
+ *     each batch, so that batches are independent
+ */
+public record RestoreBatch(List<byte[]> secrets, List<Entry> entries) {
+  /** Size of the largest batch accepted; more than the siblings of one key can take. */
+  public static final int MAX_BYTES = 72 << 20;
+
+  private static final int FORMAT = 2;
+
+  /** Key with its siblings. */
+  public record Entry(Key key, Siblings siblings) {
+    /** Upper bound of the bytes that the entry takes in a batch. */
+    public int sizeBound() {
+      int names = key.bucket().length() + key.name().length + key.part().length;
+      return 40 + names + SiblingsFormat.sizeBound(siblings);
+    }
+  }
+
+  public RestoreBatch {
+    secrets = List.copyOf(secrets);
+    entries = List.copyOf(entries);
+  }
+
+  public byte[] encode() {
+    int size = 64 + 80 * secrets.size() + entries.stream().mapToInt(Entry::sizeBound).sum();
+    Output out = new Output(size).putByte(FORMAT).putVarint(secrets.size());
+    secrets.forEach(out::putBytes);
+    out.putVarint(entries.size());
+    for (Entry entry : entries) {
+      entry.key().writeTo(out);
+      out.putBytes(SiblingsFormat.encode(entry.siblings()));
+    }
+    return ChecksummedBytes.seal(out);
+  }
+
+  /**
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws MalformedException if the bytes do not begin with one
+   */
+  public static RestoreBatch decode(byte[] bytes) {
+    Input in = ChecksummedBytes.open(bytes, FORMAT);
+    List<byte[]> secrets = new ArrayList<>();
+    for (int left = in.getCount(17); left > 0; left--) {
+      byte[] secret = in.getBytes();
+      if (secret.length < 16) {
+        throw new MalformedException("a secret of " + secret.length + " bytes");
+      }
+      secrets.add(secret);
+    }
+    if (secrets.isEmpty()) {
+      throw new MalformedException("a batch without secrets");
+    }
+    List<Entry> entries = new ArrayList<>();
+    try {
+      for (int left = in.getCount(4); left > 0; left--) {
+        Key key = Key.readFrom(in);
+        entries.add(new Entry(key, SiblingsFormat.decode(in.getBytes())));
+      }
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException(e.getMessage());
+    }
+    return new RestoreBatch(secrets, entries);
+  }
+}

@@ -1,0 +1,203 @@
+package aitta.server.store.backup.restore;
+
+import aitta.api.Json;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Request;
+import aitta.core.ring.Route;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.store.backup.BackupNodes;
+import aitta.server.store.backup.BackupSteps;
+import aitta.server.support.concurrent.Stages;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Receives the batches of a restore. A batch succeeds once each key is on disk at a majority of its
+ * owners. {@link KeyRestorer} decides how each key is written. Never blocks.
+ *
+ * @param secrets keys for context tokens of this cluster, the signing key first
+ * @param buckets returns the properties of a bucket
+ * @param requests runs an ordinary request
+ */
+public record RestoreIntake(
+    Peers peers,
+    BackupNodes nodes,
+    Function<Key, Route> routes,
+    Supplier<List<byte[]>> secrets,
+    Function<String, BucketProperties> buckets,
+    Function<Request, CompletionStage<aitta.core.quorum.Outcome>> requests) {
+  /** Topic of the request to accept further secrets for context tokens. */
+  public static final String SECRETS = "restore-secrets";
+
+  private static final int TIMEOUT_MILLIS = 10_000;
+
+  /** Result of a batch. */
+  public sealed interface Outcome {
+    /** Combines the outcomes of two sets of keys. The first failure wins. */
+    default Outcome and(Outcome other) {
+      if (!(this instanceof Done done)) {
+        return this;
+      }
+      return other instanceof Done more ? new Done(done.covered() + more.covered()) : other;
+    }
+
+    /**
+     * Every key of the batch is on disk.
+     *
+     * @param covered number of keys whose saved values are hidden by newer versions or tombstones
+     */
+    record Done(int covered) implements Outcome {}
+
+    /** The batch is not completely restored. */
+    sealed interface Failed extends Outcome {
+      String detail();
+    }
+
+    /** The cluster cannot accept the batch at the moment. */
+    record NotReady(String detail) implements Failed {}
+
+    /** Only {@code received} of the {@code required} owners have stored one of the keys. */
+    record QuorumNotMet(String detail, int required, int received) implements Failed {}
+
+    /** The batch has a field, list or stream for an eventual bucket; nothing was written. */
+    record StrongBucketRequired(String bucket) implements Failed {
+      @Override
+      public String detail() {
+        return new aitta.core.quorum.Outcome.StrongBucketRequired(bucket).detail();
+      }
+    }
+  }
+
+  /** JSON document of {@link #SECRETS}. */
+  public record Secrets(List<byte[]> secrets) {}
+
+  /**
+   * Restores keys that were written in this cluster, but for those of buckets that are strong by
+   * now: their ranges have decided everything without the node that brings these.
+   */
+  public CompletionStage<Outcome> restoreOwn(List<RestoreBatch.Entry> entries) {
+    return all(
+        entries.stream()
+            .filter(entry -> !isStrong(entry))
+            .map(entry -> join(entry.key(), entry.siblings()))
+            .toList());
+  }
+
+  private boolean isStrong(RestoreBatch.Entry entry) {
+    return buckets.apply(entry.key().bucket()).strong();
+  }
+
+  /**
+   * Restores a batch.
+   *
+   * @param merge see {@link KeyRestorer#merge}
+   */
+  public CompletionStage<Outcome> restore(RestoreBatch batch, boolean merge) {
+    for (RestoreBatch.Entry entry : batch.entries()) {
+      if (entry.key().isPart() && !isStrong(entry)) {
+        return CompletableFuture.completedFuture(
+            new Outcome.StrongBucketRequired(entry.key().bucket()));
+      }
+    }
+    List<byte[]> unknown =
+        batch.secrets().stream().filter(secret -> !isAmong(secret, secrets.get())).toList();
+    CompletionStage<String> sent =
+        unknown.isEmpty() ? CompletableFuture.completedFuture(null) : sendSecrets(unknown);
+    return sent.thenCompose(
+        problem ->
+            problem == null
+                ? store(batch, merge)
+                : CompletableFuture.completedFuture(new Outcome.NotReady(problem)));
+  }
+
+  private static boolean isAmong(byte[] secret, List<byte[]> all) {
+    return all.stream().anyMatch(one -> Arrays.equals(one, secret));
+  }
+
+  /** Sends secrets to every node: all must accept the contexts of restored keys. */
+  private CompletionStage<String> sendSecrets(List<byte[]> more) {
+    String document = Json.text(new Secrets(more));
+    List<CompletableFuture<String>> problems = new ArrayList<>();
+    for (NodeId node : nodes.members()) {
+      problems.add(
+          nodes
+              .ask(node, SECRETS, document, TIMEOUT_MILLIS)
+              .thenApply(
+                  said ->
+                      said != null && said.equals("{}")
+                          ? null
+                          : node
+                              + " does not accept the secrets for context tokens of the other"
+                              + " cluster: "
+                              + (said == null ? "it cannot be reached" : said))
+              .toCompletableFuture());
+    }
+    return Stages.all(problems)
+        .thenApply(all -> all.stream().filter(Objects::nonNull).findFirst().orElse(null));
+  }
+
+  /** Parses the document of {@link #SECRETS}. */
+  public static List<byte[]> secretsOf(String document) throws IOException {
+    return BackupSteps.read(document, Secrets.class).secrets();
+  }
+
+  private CompletionStage<Outcome> store(RestoreBatch batch, boolean merge) {
+    boolean isOwnBackup = Arrays.equals(batch.secrets().get(0), secrets.get().get(0));
+    long now = System.currentTimeMillis();
+    return new KeyRestorer(buckets, requests, this::join, isOwnBackup, merge, now)
+        .restore(batch.entries());
+  }
+
+  /** Waits for all outcomes and combines them. */
+  static CompletionStage<Outcome> all(List<CompletionStage<Outcome>> outcomes) {
+    return Stages.all(outcomes.stream().map(CompletionStage::toCompletableFuture).toList())
+        .thenApply(all -> all.stream().reduce(new Outcome.Done(0), Outcome::and));
+  }
+
+  private CompletionStage<Outcome> join(Key key, Siblings siblings) {
+    Route route = routes.apply(key);
+    List<NodeId> all = route.owners();
+    int required = all.size() / 2 + 1;
+    Set<NodeId> storedBy = ConcurrentHashMap.newKeySet();
+    Set<NodeId> refusedBy = ConcurrentHashMap.newKeySet();
+    CompletableFuture<Boolean> enough = new CompletableFuture<>();
+    long id =
+        peers.open(
+            (from, reply) -> {
+              (reply instanceof PeerMessage.Stored ? storedBy : refusedBy).add(from);
+              if (storedBy.size() >= required) {
+                enough.complete(true);
+              } else if (all.size() - refusedBy.size() < required) {
+                enough.complete(false);
+              }
+            });
+    for (NodeId owner : all) {
+      peers.ask(owner, new PeerMessage.Store(id, key, siblings, route.epoch()), TIMEOUT_MILLIS);
+    }
+    return enough
+        .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .whenComplete((done, failure) -> peers.close(id))
+        .thenApply(
+            done ->
+                done
+                    ? new Outcome.Done(0)
+                    : new Outcome.QuorumNotMet(
+                        "key " + key + " is not on disk at enough of its owners " + all,
+                        required,
+                        storedBy.size()));
+  }
+}

@@ -1,0 +1,309 @@
+package aitta.server.store.backup.restore;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.cluster.settings.BucketSnapshot;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.store.backup.continuous.IncrementFolder;
+import aitta.server.store.backup.continuous.IncrementHeader;
+import aitta.server.store.backup.continuous.IncrementShare;
+import aitta.server.store.backup.continuous.StrongRowNames;
+import aitta.server.store.backup.format.BackupDamagedException;
+import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.NodeShare;
+import aitta.server.store.backup.format.SavedReplica;
+import aitta.server.store.backup.format.SavedShare;
+import aitta.server.store.backup.format.ShareFolder;
+import aitta.server.store.backup.format.TimeSpan;
+import aitta.server.strong.table.SavedLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Read-only access to a backup: the shares of all its nodes. For one thread. */
+public final class SavedCluster implements AutoCloseable {
+  private final List<NodeShare> shares = new ArrayList<>();
+
+  /** When nodes that had just joined began to save, by their names. */
+  private final Map<String, Instant> newcomers = new TreeMap<>();
+
+  private SavedCluster() {}
+
+  /**
+   * Opens a backup.
+   *
+   * @param folders each a node's share, or a folder with shares
+   * @param at time of which a running backup is wanted; null for the last one
+   * @throws BackupDamagedException if a share is unreadable, or they are of different backups
+   * @throws aitta.server.store.backup.format.BackupFormatException if another version of Aitta is
+   *     needed to read a share
+   */
+  public static SavedCluster open(List<Path> folders, Instant at) throws IOException {
+    SavedCluster cluster = new SavedCluster();
+    List<Path> unused = new ArrayList<>();
+    try {
+      for (Path folder : folders) {
+        for (Path share : sharesIn(folder)) {
+          NodeShare opened = open(share, at);
+          if (opened != null) {
+            cluster.shares.add(opened);
+          } else {
+            unused.add(share);
+            cluster.addNewcomer(IncrementShare.first(share), at);
+          }
+        }
+      }
+      if (cluster.shares.isEmpty()) {
+        StringBuilder message =
+            new StringBuilder(
+                "nothing was saved " + (at == null ? "yet" : "before " + at) + " in " + folders);
+        for (Path share : unused) {
+          message.append("; ").append(new IncrementFolder(share).describeSpan());
+        }
+        throw new BackupDamagedException(message.toString());
+      }
+      cluster.checkSameBackup();
+      // What all nodes know is taken from the newest share.
+      cluster.shares.sort(Comparator.comparing(NodeShare::savedUntil).reversed());
+      return cluster;
+    } catch (IOException | RuntimeException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  private static NodeShare open(Path share, Instant at) throws IOException {
+    if (!Files.exists(share.resolve(Manifest.FILE)) && IncrementFolder.isOne(share)) {
+      return IncrementShare.open(share, at == null ? Instant.MAX : at);
+    }
+    if (at != null) {
+      throw new BackupDamagedException(
+          "%s has one time only, %s, and not %s; restore it without --at"
+              .formatted(share, Manifest.read(share).started(), at));
+    }
+    return SavedShare.open(share);
+  }
+
+  private void addNewcomer(Manifest first, Instant at) {
+    if (first != null) { // else what it had then is not kept any more
+      Instant begun = Instant.parse(first.started());
+      newcomers.put(first.node(), begun.isBefore(at) ? begun : at);
+    }
+  }
+
+  private static List<Path> sharesIn(Path folder) throws IOException {
+    if (isShare(folder) || ShareFolder.isUnfinished(folder)) {
+      return List.of(folder);
+    }
+    if (!Files.isDirectory(folder)) {
+      throw new BackupDamagedException(folder + " is not a folder");
+    }
+    List<Path> shares = new ArrayList<>();
+    try (Stream<Path> inside = Files.list(folder)) {
+      for (Path path : inside.sorted().toList()) {
+        if (isShare(path)) {
+          shares.add(path);
+        }
+      }
+    }
+    if (shares.isEmpty()) {
+      throw new BackupDamagedException(
+          "there is no complete share of a backup in " + folder + ": no " + Manifest.FILE);
+    }
+    return shares.stream().filter(share -> !ShareFolder.isUnfinished(share)).toList();
+  }
+
+  private static boolean isShare(Path folder) throws IOException {
+    return Files.exists(folder.resolve(Manifest.FILE)) || IncrementFolder.isOne(folder);
+  }
+
+  private void checkSameBackup() throws IOException {
+    Manifest one = first();
+    TreeSet<String> nodes = new TreeSet<>();
+    for (NodeShare share : shares) {
+      Manifest other = share.manifest();
+      if (!other.ring().equals(one.ring()) || !other.name().equals(one.name())) {
+        throw new BackupDamagedException(
+            String.format(
+                "%s is of backup '%s' of ring %s, and %s of '%s' of ring %s",
+                share, other.name(), other.ring(), shares.get(0), one.name(), one.ring()));
+      }
+      if (!nodes.add(other.node())) {
+        throw new BackupDamagedException("the share of node " + other.node() + " is given twice");
+      }
+    }
+  }
+
+  private Manifest first() {
+    return shares.get(0).manifest();
+  }
+
+  public String name() {
+    return first().name();
+  }
+
+  public int ranges() {
+    return first().ranges();
+  }
+
+  /** Members of the ring without a share here. */
+  public List<String> missing() {
+    TreeSet<String> missing = new TreeSet<>();
+    shares.forEach(share -> missing.addAll(share.manifest().members()));
+    shares.forEach(share -> missing.remove(share.manifest().node()));
+    missing.removeAll(newcomers.keySet());
+    return List.copyOf(missing);
+  }
+
+  public int shares() {
+    return shares.size();
+  }
+
+  /** RFC 3339 time up to which each node's share has everything; without nodes that had left. */
+  public Map<String, String> savedUntil() {
+    Map<String, String> all = new TreeMap<>();
+    newcomers.forEach((node, until) -> all.put(node, until.toString()));
+    for (NodeShare share : shares) {
+      all.put(share.manifest().node(), share.savedUntil().toString());
+    }
+    all.keySet()
+        .removeIf(node -> !node.equals(first().node()) && !first().members().contains(node));
+    return all;
+  }
+
+  /** The most recent span in which any time can be restored, by the name of the node. */
+  public Map<String, TimeSpan> spans() throws IOException {
+    Map<String, TimeSpan> spans = new TreeMap<>();
+    for (NodeShare share : shares) {
+      spans.put(share.manifest().node(), share.span());
+    }
+    return spans;
+  }
+
+  /** The span from the earliest to the latest time in {@link #spans}. */
+  public TimeSpan span() throws IOException {
+    return spans().values().stream().reduce(TimeSpan::union).orElseThrow();
+  }
+
+  /** Ranges whose strong objects every node with a share here was still copying. */
+  public Set<Integer> incompleteRanges() {
+    List<SavedLog> logs = shares.stream().flatMap(share -> share.logs().stream()).toList();
+    Set<Integer> ranges = new TreeSet<>();
+    logs.forEach(log -> ranges.add(log.range()));
+    logs.stream().filter(SavedLog::isWhole).forEach(log -> ranges.remove(log.range()));
+    return ranges;
+  }
+
+  /** Keys for context tokens, the signing key first. */
+  public List<byte[]> secrets() {
+    return shares.get(0).secrets().secrets();
+  }
+
+  /** Properties of buckets that differ from the defaults. */
+  public Map<String, BucketProperties> buckets() throws IOException {
+    try {
+      return BucketSnapshot.of(shares.stream().map(share -> share.secrets().settings()).toList())
+          .properties();
+    } catch (MalformedException e) {
+      throw new BackupDamagedException("bucket properties are damaged: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Reads a whole share to check it.
+   *
+   * @throws BackupDamagedException if a file is damaged; names it
+   */
+  public void verify(int share) throws IOException {
+    shares.get(share).verify();
+  }
+
+  /**
+   * Reads the files of a share that only other times in its span need.
+   *
+   * @throws BackupDamagedException if a file is damaged; names it
+   */
+  public void verifyOtherTimes(int share) throws IOException {
+    shares.get(share).verifyOtherTimes();
+  }
+
+  /**
+   * Visits each key of a range once. A key of an eventual bucket has the merged siblings of all its
+   * replicas and hints. A key of a strong bucket has its state in the newest Raft log of the range.
+   */
+  public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
+    SavedRange eventual = new SavedRange(replicas(IncrementHeader.part(range, false)), warnings);
+    for (NodeShare share : shares) {
+      share.hints(range, eventual::addHint);
+    }
+    eventual.visit(RowNames::keyOf, visitor);
+    List<SavedReplica> newest =
+        replicas(IncrementHeader.part(range, true)).stream()
+            .sorted(Comparator.comparingLong(SavedReplica::collections).reversed())
+            .limit(1)
+            .toList();
+    new SavedRange(newest, warnings)
+        .visit(StrongRowNames::keyOf, entry -> visitor.visit(withoutChangeId(entry)));
+    visitLog(range, warnings, visitor);
+  }
+
+  /** Removes the change id by which a continuous backup orders the states of a strong object. */
+  private static RestoreBatch.Entry withoutChangeId(RestoreBatch.Entry entry) {
+    return new RestoreBatch.Entry(entry.key(), Siblings.of(entry.siblings().versions().get(0)));
+  }
+
+  private List<SavedReplica> replicas(int part) throws IOException {
+    List<SavedReplica> replicas = new ArrayList<>();
+    for (NodeShare share : shares) {
+      replicas.addAll(share.replicas(part));
+    }
+    return replicas;
+  }
+
+  private void visitLog(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
+    SavedLog newest = null;
+    NodeShare in = null;
+    boolean isAnyLeftOut = false;
+    for (NodeShare share : shares) {
+      for (SavedLog log : share.logs()) {
+        if (log.range() == range && !log.isWhole()) {
+          isAnyLeftOut = true;
+        } else if (log.range() == range && (newest == null || log.isNewerThan(newest))) {
+          newest = log;
+          in = share;
+        }
+      }
+    }
+    if (newest != null) {
+      in.visit(newest, (key, version) -> visitor.visit(new RestoreBatch.Entry(key, version)));
+    } else if (isAnyLeftOut) {
+      warnings.accept(
+          "objects of strong buckets in range "
+              + range
+              + " are missing: no share has them whole, as its node was still copying them");
+    }
+  }
+
+  /** Receives the keys. */
+  public interface Visitor {
+    void visit(RestoreBatch.Entry entry) throws IOException;
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (NodeShare share : shares) {
+      share.close();
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package aitta.server.store.backup.restore;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.model.Key;
+import aitta.core.version.Siblings;
+import aitta.server.store.backup.format.MemoryRows;
+import aitta.server.store.backup.format.MergedRows;
+import aitta.server.store.backup.format.SavedReplica;
+import aitta.server.store.backup.format.SavedRows;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Merges all saved replicas of one range: each key once, with the siblings of all.
+ *
+ * <p>A replica that misses more than the last tombstone garbage collection is skipped, since it
+ * could bring deleted values back. All acknowledged writes are in the others.
+ */
+final class SavedRange {
+
+  private final List<SavedReplica> replicas = new ArrayList<>();
+  private final MemoryRows hints = new MemoryRows();
+
+  /**
+   * @param all saved replicas of the range
+   * @param warnings receives a message for each skipped replica
+   */
+  SavedRange(List<? extends SavedReplica> all, Consumer<String> warnings) {
+    long newest = all.stream().mapToLong(SavedReplica::collections).max().orElse(0);
+    for (SavedReplica replica : all) {
+      if (replica.collections() >= newest - 1) {
+        replicas.add(replica);
+      } else {
+        warnings.accept(
+            replica + " is skipped: it is older than deletes that were collected since");
+      }
+    }
+  }
+
+  /** Adds a hint for a key of the range, which is merged like the row of another replica. */
+  void addHint(Key key, Siblings siblings) {
+    hints.add(key, siblings);
+  }
+
+  /**
+   * Visits all keys in order. Only the hints and the current key are held in memory.
+   *
+   * @param keyOfRow decodes the name of a row
+   */
+  void visit(Function<byte[], Key> keyOfRow, SavedCluster.Visitor visitor) throws IOException {
+    try (SavedRows rows = rows()) {
+      for (byte[] row = rows.next(); row != null; row = rows.next()) {
+        Siblings joined = rows.siblings();
+        if (!joined.versions().isEmpty()) {
+          visitor.visit(new RestoreBatch.Entry(keyOfRow.apply(row), joined));
+        }
+      }
+    } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+      throw new MalformedException("a row whose name is not a key: " + e.getMessage());
+    }
+  }
+
+  private SavedRows rows() throws IOException {
+    List<SavedRows> sources = new ArrayList<>(List.of(hints));
+    try {
+      for (SavedReplica replica : replicas) {
+        sources.add(replica.rows());
+      }
+      return new MergedRows(sources);
+    } catch (IOException | RuntimeException e) {
+      sources.forEach(SavedRows::close);
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,414 @@
+package aitta.server.store.feed;
+
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.FeedMessage;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Actor that follows buckets for all clients of this node: sends what {@link FollowedBucket}
+ * decides, and has each other node tell when something has changed there.
+ */
+public final class Feeds extends AbstractBehavior<Feeds.Command> {
+  public sealed interface Command {}
+
+  /** Opens a feed. Completes within the timeout of the request. */
+  public record Open(FeedRequest request, CompletableFuture<FeedOutcome> done) implements Command {}
+
+  private record Take(Client client, CompletableFuture<Feed.News> news) implements Command {}
+
+  private record Close(Client client) implements Command {}
+
+  private record Replied(Followed followed, Ask ask, PeerMessage.Reply reply) implements Command {}
+
+  private record Noticed(NodeId node, long question, PeerMessage.Reply reply) implements Command {}
+
+  private record WatchAgain(NodeId node) implements Command {}
+
+  private record Due(Client client) implements Command {}
+
+  private enum Tick implements Command {
+    LOOK,
+    RETRY
+  }
+
+  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration RETRY = Duration.ofMillis(200);
+
+  /** Pause between two answers of a node, in which changes gather. */
+  private static final Duration GATHER = Duration.ofMillis(10);
+
+  /** Time for an owner to answer; then another one is asked. */
+  private static final int PATIENCE_MILLIS = 2_000;
+
+  /** The same while a feed opens, so that another owner can still respond within the timeout. */
+  private static final int OPENING_MILLIS = 1_000;
+
+  /** Time for a node to say that it is there; then the owners in its place are asked. */
+  private static final int SILENCE_MILLIS = 3_000;
+
+  private record Name(String bucket, boolean strong, boolean values) {}
+
+  private record Followed(Name name, FollowedBucket bucket) {}
+
+  /** A client as this actor knows it. */
+  private static final class Client {
+    private final Followed followed;
+    private final Reader reader;
+    private CompletableFuture<FeedOutcome> opening; // null once it is open
+    private CompletableFuture<Feed.News> taking; // null while the client has enough
+
+    Client(Followed followed, Reader reader, CompletableFuture<FeedOutcome> opening) {
+      this.followed = followed;
+      this.reader = reader;
+      this.opening = opening;
+    }
+  }
+
+  private final FeedSetup setup;
+  private final TimerScheduler<Command> timers;
+  private final Map<Name, Followed> buckets = new HashMap<>();
+  private final Map<Reader, Client> clients = new HashMap<>();
+  private final WatchedNodes watched = new WatchedNodes();
+  private final HeldBytes memory;
+
+  private Feeds(ActorContext<Command> context, TimerScheduler<Command> timers, FeedSetup setup) {
+    super(context);
+    this.timers = timers;
+    this.setup = setup;
+    this.memory = new HeldBytes(setup.maxBytes());
+    timers.startTimerWithFixedDelay(Tick.LOOK, LOOK);
+  }
+
+  public static Behavior<Command> create(FeedSetup setup) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new Feeds(context, timers, setup)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Open.class, this::onOpen)
+        .onMessage(Take.class, this::onTake)
+        .onMessage(Close.class, this::onClose)
+        .onMessage(Replied.class, this::onReplied)
+        .onMessage(Noticed.class, this::onNoticed)
+        .onMessage(WatchAgain.class, this::onWatchAgain)
+        .onMessage(Due.class, this::onDue)
+        .onMessageEquals(Tick.LOOK, this::onLook)
+        .onMessageEquals(Tick.RETRY, this::onRetry)
+        .onSignal(PreRestart.class, signal -> onEnd())
+        .onSignal(PostStop.class, signal -> onEnd())
+        .build();
+  }
+
+  // Clients
+
+  private Behavior<Command> onOpen(Open message) {
+    FeedRequest request = message.request();
+    if (clients.size() >= setup.max()) {
+      message
+          .done()
+          .complete(
+              new FeedOutcome.Overloaded(
+                  "this node already has " + setup.max() + " feeds, its limit"));
+      return this;
+    }
+    Name name = new Name(request.bucket(), request.strong(), request.values());
+    Followed followed = buckets.get(name);
+    if (followed == null) {
+      followed = new Followed(name, new FollowedBucket(owners(name), name.strong(), name.values()));
+      buckets.put(name, followed);
+      followedHaveChanged();
+    }
+    Client client = new Client(followed, new Reader(request, memory), message.done());
+    clients.put(client.reader, client);
+    setup.statistics().opened(clients.size());
+    if (client.reader.waits()) {
+      watch();
+    }
+    timers.startSingleTimer(client, new Due(client), request.timeout());
+    followed.bucket().open(client.reader, now());
+    return follow(followed);
+  }
+
+  private IntFunction<List<NodeId>> owners(Name name) {
+    return name.strong() ? setup.strongOwners() : setup.eventualOwners();
+  }
+
+  private Behavior<Command> onTake(Take message) {
+    if (clients.containsKey(message.client().reader)) {
+      message.client().taking = message.news();
+      serve(message.client());
+      return follow(message.client().followed);
+    }
+    message.news().completeExceptionally(new Feed.CutException("the feed has ended"));
+    return this;
+  }
+
+  private Behavior<Command> onClose(Close message) {
+    close(message.client());
+    return this;
+  }
+
+  private void close(Client client) {
+    if (clients.remove(client.reader) == null) {
+      return;
+    }
+    timers.cancel(client);
+    setup.statistics().opened(clients.size());
+    client.followed.bucket().close(client.reader);
+    if (client.followed.bucket().isUnused()) {
+      buckets.remove(client.followed.name());
+      followedHaveChanged();
+    }
+  }
+
+  private void followedHaveChanged() {
+    watched.follow(buckets.keySet().stream().map(Name::bucket));
+  }
+
+  /** Time has passed in which a client was told nothing, or was to be opened. */
+  private Behavior<Command> onDue(Due message) {
+    Client client = message.client();
+    if (client.opening != null && !client.reader.isOpen()) {
+      int range = client.followed.bucket().unanswered(client.reader);
+      end(client, new FeedOutcome.Incomplete("no owner of range " + range + " can answer for it"));
+    } else if (clients.containsKey(client.reader)) {
+      serve(client);
+    }
+    return follow(client.followed);
+  }
+
+  private void serve(Client client) {
+    if (client.reader.failure() != null) {
+      Reader.Failure failure = client.reader.failure();
+      end(
+          client,
+          failure.trouble() == Course.Trouble.EXPIRED
+              ? FeedOutcome.Expired.INSTANCE
+              : new FeedOutcome.Incomplete("no owner of range " + failure.range() + " answers"));
+      return;
+    }
+    if (client.opening != null && client.reader.isOpen()) {
+      client.opening.complete(new FeedOutcome.Opened(feedOf(client)));
+      client.opening = null;
+    }
+    if (client.taking == null) {
+      return;
+    }
+    Feed.News news = client.followed.bucket().take(client.reader, now());
+    if (news == null) {
+      Duration quiet = Duration.ofNanos(client.reader.quietNanos(now()));
+      timers.startSingleTimer(client, new Due(client), quiet);
+      return;
+    }
+    setup.statistics().told(news.lines().stream().filter(Feed.Change.class::isInstance).count());
+    client.taking.complete(news);
+    client.taking = null;
+    if (news.isLast()) {
+      close(client);
+    }
+  }
+
+  /** Ends a feed that cannot go on: refuses it if it has not begun, else cuts it. */
+  private void end(Client client, FeedOutcome outcome) {
+    close(client);
+    if (client.opening != null) {
+      client.opening.complete(outcome);
+      return;
+    }
+    setup.statistics().cut();
+    if (client.taking != null) {
+      client.taking.completeExceptionally(new Feed.CutException("a feed was cut: " + outcome));
+    }
+  }
+
+  private Feed feedOf(Client client) {
+    var self = getContext().getSelf();
+    return new Feed() {
+      @Override
+      public CompletionStage<News> next() {
+        CompletableFuture<News> news = new CompletableFuture<>();
+        self.tell(new Take(client, news));
+        return news;
+      }
+
+      @Override
+      public void close() {
+        self.tell(new Close(client));
+      }
+    };
+  }
+
+  // Owners
+
+  private Behavior<Command> onReplied(Replied message) {
+    FollowedBucket bucket = message.followed().bucket();
+    if (message.reply() instanceof RangeMessage.Changes changes) {
+      bucket.answered(message.ask(), changes, now());
+    } else {
+      if (message.reply() instanceof OwnerMessage.ReplicaSetIs newer) {
+        setup.shared().owners().learn(newer.replicaSet());
+      }
+      bucket.refused(message.ask(), failureOf(message.reply()), now());
+    }
+    return follow(message.followed());
+  }
+
+  private static FollowedBucket.Failure failureOf(PeerMessage.Reply reply) {
+    if (reply == null) {
+      return FollowedBucket.Failure.TIMEOUT;
+    }
+    if (!(reply instanceof PeerMessage.Refused refused)) {
+      return FollowedBucket.Failure.UNAVAILABLE;
+    }
+    return switch (refused.reason()) {
+      case FORGOTTEN -> FollowedBucket.Failure.FORGOTTEN;
+      case ROLLED_BACK -> FollowedBucket.Failure.ROLLED_BACK;
+      default -> FollowedBucket.Failure.UNAVAILABLE;
+    };
+  }
+
+  /** Does what a bucket has decided. */
+  private Behavior<Command> follow(Followed followed) {
+    FollowedBucket bucket = followed.bucket();
+    for (Set<Reader> woken = bucket.woken(); !woken.isEmpty(); woken = bucket.woken()) {
+      woken.stream().map(clients::get).filter(client -> client != null).forEach(this::serve);
+    }
+    bucket.asks().forEach(ask -> send(followed, ask));
+    if (bucket.hasFailed() && !timers.isTimerActive(Tick.RETRY)) {
+      timers.startSingleTimer(Tick.RETRY, RETRY);
+    }
+    return this;
+  }
+
+  private void send(Followed followed, Ask ask) {
+    var self = getContext().getSelf();
+    Name name = followed.name();
+    int epoch = setup.epochs().applyAsInt(ask.range());
+    boolean latest = setup.latest().test(name.bucket());
+    setup
+        .requests()
+        .request(
+            ask.owner(),
+            id -> ask.message(id, epoch, name.bucket(), name.strong(), latest, name.values()),
+            ask.course().isKnown() ? PATIENCE_MILLIS : OPENING_MILLIS)
+        .thenAccept(reply -> self.tell(new Replied(followed, ask, reply)));
+  }
+
+  private Behavior<Command> onRetry() {
+    each(bucket -> bucket.retry(now()));
+    return this;
+  }
+
+  private void each(Consumer<FollowedBucket> fact) {
+    for (Followed followed : List.copyOf(buckets.values())) {
+      fact.accept(followed.bucket());
+      follow(followed);
+    }
+  }
+
+  // Nodes that tell of changes
+
+  /** Asks all nodes that do not know yet what is followed here, or are not asked. */
+  private void watch() {
+    watched.toAsk(setup.nodes().get()).forEach(this::watch);
+  }
+
+  private void watch(NodeId node) {
+    var self = getContext().getSelf();
+    WatchedNode there = watched.ask(node);
+    long question = there.question();
+    setup
+        .requests()
+        .request(node, there::message, SILENCE_MILLIS)
+        .thenAccept(reply -> self.tell(new Noticed(node, question, reply)));
+  }
+
+  private Behavior<Command> onNoticed(Noticed message) {
+    NodeId node = message.node();
+    WatchedNode there = watched.of(node, message.question());
+    if (there == null) {
+      return this; // another question has taken its place
+    }
+    if (!(message.reply() instanceof FeedMessage.Noticed noticed)) {
+      watched.forget(node); // asked again with the next look
+      each(bucket -> bucket.gone(node, now()));
+      return this;
+    }
+    Map<Integer, BitSet> changed = there.answered(noticed);
+    for (Followed followed : List.copyOf(buckets.values())) {
+      int slot = Watchers.slotOf(followed.name().bucket());
+      if (changed.containsKey(slot)) {
+        followed.bucket().changed(node, changed.get(slot), now());
+        follow(followed);
+      }
+    }
+    timers.startSingleTimer(node, new WatchAgain(node), GATHER);
+    return this;
+  }
+
+  private Behavior<Command> onWatchAgain(WatchAgain message) {
+    if (watched.isWorthwhile() && setup.nodes().get().contains(message.node())) {
+      watch(message.node());
+    } else {
+      watched.forget(message.node());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onLook() {
+    watch();
+    Map<Integer, List<NodeId>> strong = new HashMap<>();
+    Map<Integer, List<NodeId>> eventual = new HashMap<>();
+    for (Followed followed : List.copyOf(buckets.values())) {
+      Map<Integer, List<NodeId>> known = followed.name().strong() ? strong : eventual;
+      IntFunction<List<NodeId>> owners = owners(followed.name());
+      followed.bucket().look(range -> known.computeIfAbsent(range, owners::apply), now());
+      follow(followed);
+    }
+    if (memory.hasRoomAgain()) {
+      each(bucket -> bucket.goOn(now()));
+    }
+    for (Followed followed : List.copyOf(buckets.values())) {
+      if (setup.strong().test(followed.name().bucket()) == followed.name().strong()) {
+        followed.bucket().endAfter(setup.stall().toNanos(), now());
+        follow(followed);
+      } else {
+        List.copyOf(followed.bucket().readers())
+            .forEach(reader -> end(clients.get(reader), FeedOutcome.Expired.INSTANCE));
+      }
+    }
+    return this;
+  }
+
+  private Behavior<Command> onEnd() {
+    List.copyOf(clients.values())
+        .forEach(client -> end(client, new FeedOutcome.Incomplete("this node is stopping")));
+    return this;
+  }
+
+  private long now() {
+    return setup.shared().clock().nanos();
+  }
+}

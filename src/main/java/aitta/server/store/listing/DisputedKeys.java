@@ -1,0 +1,92 @@
+package aitta.server.store.listing;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.version.ClientView;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Reads the keys of a page of which its owners did not say the same: one of them has missed a write
+ * or a delete, or it came between their answers.
+ *
+ * @param submit reads a key
+ * @param left time for the next read
+ */
+record DisputedKeys(
+    ListRequest request,
+    Function<Request, CompletionStage<Outcome>> submit,
+    Supplier<Duration> left,
+    long nowMillis) {
+
+  /** Returns the page as a quorum has it. */
+  CompletionStage<ListOutcome> settle(ListOutcome.Page page, Set<String> disputed) {
+    Map<String, ListEntry> open = new HashMap<>();
+    page.entries().stream()
+        .filter(entry -> disputed.contains(entry.name()))
+        .forEach(entry -> open.put(entry.name(), entry));
+    Map<String, Optional<ListEntry>> settled = new ConcurrentHashMap<>();
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    return Lanes.each(
+            List.copyOf(open.values()),
+            entry ->
+                hasFailed.get()
+                    ? CompletableFuture.completedStage(null)
+                    : read(entry)
+                        .thenAccept(
+                            outcome -> {
+                              if (outcome instanceof Outcome.ReadDone done) {
+                                settled.put(entry.name(), Optional.ofNullable(shown(entry, done)));
+                              } else {
+                                hasFailed.set(true);
+                              }
+                            }))
+        .thenApply(
+            done ->
+                hasFailed.get()
+                    ? new ListOutcome.Incomplete(
+                        "too few owners of some keys answer, of which they do not say the same")
+                    : new ListOutcome.Page(
+                        page.entries().stream()
+                            .flatMap(
+                                entry ->
+                                    settled.getOrDefault(entry.name(), Optional.of(entry)).stream())
+                            .toList(),
+                        page.next()));
+  }
+
+  private CompletionStage<Outcome> read(ListEntry entry) {
+    String row = request.rowOf(entry);
+    int end = row.indexOf('\0');
+    byte[] name = row.substring(end + 1).getBytes(StandardCharsets.ISO_8859_1);
+    Key key = new Key(row.substring(0, end), name);
+    return submit.apply(new Request.Read(key, ConsistencyLevel.QUORUM, true, left.get()));
+  }
+
+  /** Returns what is there now; null for nothing. */
+  private ListEntry shown(ListEntry listed, Outcome.ReadDone read) {
+    ClientView view = ClientView.of(read.siblings(), request.latest(), nowMillis);
+    if (view instanceof ClientView.One one) {
+      return ListEntry.of(listed.name(), List.of(one.version()), request.show());
+    }
+    return view instanceof ClientView.Several several
+        ? ListEntry.of(listed.name(), several.versions(), request.show())
+        : null;
+  }
+}

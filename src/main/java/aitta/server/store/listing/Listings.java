@@ -1,0 +1,159 @@
+package aitta.server.store.listing;
+
+import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.ring.Route;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.strong.routing.Leaders;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+
+/** Actor that starts a {@link PageCoordinator} for each page, up to a limit. */
+public final class Listings extends AbstractBehavior<Listings.Submit> {
+  private static final int MAX_RUNNING = 64;
+
+  /** Pages without values that one with values counts for: it may take some MiB. */
+  private static final int WITH_VALUES = 8;
+
+  /**
+   * Requests a page.
+   *
+   * @param done called once, on a coordinator's thread
+   */
+  public record Submit(ListRequest request, Consumer<ListOutcome> done) {}
+
+  private final SharedContext shared;
+  private final Supplier<List<Route>> routes;
+  private final Supplier<Map<NodeId, Long>> lacking;
+  private final Function<String, Spread> spreads;
+  private final Leaders leaders;
+  private final Function<Request, CompletionStage<Outcome>> submit;
+  private final Map<ActorRef<?>, Integer> running = new HashMap<>(); // what each counts for
+
+  private Listings(
+      ActorContext<Submit> context,
+      SharedContext shared,
+      Supplier<List<Route>> routes,
+      Supplier<Map<NodeId, Long>> lacking,
+      Function<String, Spread> spreads,
+      Leaders leaders,
+      Function<Request, CompletionStage<Outcome>> submit) {
+    super(context);
+    this.shared = shared;
+    this.routes = routes;
+    this.lacking = lacking;
+    this.spreads = spreads;
+    this.leaders = leaders;
+    this.submit = submit;
+  }
+
+  /**
+   * @param routes current routes of all ranges, in ring order
+   * @param lacking number of acknowledged versions that each node is known to lack; absent for none
+   * @param spreads of each bucket; all but {@link Spread#APART} are of strong ones
+   * @param submit reads a key
+   */
+  public static Behavior<Submit> create(
+      SharedContext shared,
+      Supplier<List<Route>> routes,
+      Supplier<Map<NodeId, Long>> lacking,
+      Function<String, Spread> spreads,
+      Leaders leaders,
+      Function<Request, CompletionStage<Outcome>> submit) {
+    return Behaviors.setup(
+        context -> new Listings(context, shared, routes, lacking, spreads, leaders, submit));
+  }
+
+  @Override
+  public Receive<Submit> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Submit.class, this::onList)
+        .onSignal(Terminated.class, this::onEnded)
+        .build();
+  }
+
+  private Behavior<Submit> onList(Submit message) {
+    ListRequest request = message.request();
+    int weight = request.show() == ListRequest.Show.VALUES ? WITH_VALUES : 1;
+    if (running.values().stream().mapToInt(Integer::intValue).sum() + weight > MAX_RUNNING) {
+      message
+          .done()
+          .accept(
+              new ListOutcome.Overloaded(
+                  "this node has " + running.size() + " listings in progress already"));
+      return this;
+    }
+    ListingRound.Plan plan =
+        new ListingRound.Plan(request.from(), request.limit(), request.maxBytes());
+    String bucket = request.bucket();
+    Spread spread = bucket == null ? Spread.APART : spreads.apply(bucket);
+    boolean ledOnly = spread != Spread.APART;
+    ActorRef<?> page =
+        getContext()
+            .spawnAnonymous(
+                PageCoordinator.create(
+                    shared,
+                    request,
+                    ledOnly,
+                    () ->
+                        new ListingRound(
+                            plan, ledOnly ? leadersFirst(bucket, spread) : owners(request.r())),
+                    submit,
+                    message.done()));
+    running.put(page, weight);
+    getContext().watch(page);
+    return this;
+  }
+
+  private Behavior<Submit> onEnded(Terminated signal) {
+    running.remove(signal.getRef());
+    return this;
+  }
+
+  /**
+   * Owners of each range, one of which is to answer if the bucket can have keys there: first the
+   * one that led when last heard of.
+   */
+  private List<ListingRound.RangeOwners> leadersFirst(String bucket, Spread spread) {
+    List<Route> all = routes.get();
+    Set<Integer> its = Set.copyOf(spread.rangesOf(bucket, all.size()));
+    return all.stream()
+        .map(
+            route ->
+                ListingRound.RangeOwners.of(
+                    route,
+                    Comparator.comparing(owner -> !owner.equals(leaders.of(route.range()))),
+                    its.contains(route.range()) ? 1 : 0))
+        .toList();
+  }
+
+  /** Owners of each range: those that lack least first, then this node. */
+  private List<ListingRound.RangeOwners> owners(ConsistencyLevel r) {
+    Map<NodeId, Long> lacks = lacking.get();
+    Comparator<NodeId> order =
+        Comparator.comparing((NodeId owner) -> lacks.getOrDefault(owner, 0L))
+            .thenComparing(owner -> !owner.equals(shared.self()));
+    return routes.get().stream()
+        .map(route -> ListingRound.RangeOwners.of(route, order, r.of(route.owners().size())))
+        .toList();
+  }
+}

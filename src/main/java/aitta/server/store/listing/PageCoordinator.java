@@ -1,0 +1,227 @@
+package aitta.server.store.listing;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Coordinates one page: sends what {@link ListingRound} decides, and answers by the deadline.
+ * Starts over while a range is moving to other owners.
+ */
+final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
+  sealed interface Command {}
+
+  private record Replied(PeerMessage.Reply reply) implements Command {}
+
+  private enum Begin implements Command {
+    INSTANCE
+  }
+
+  private enum Restart implements Command {
+    INSTANCE
+  }
+
+  private enum Slow implements Command {
+    INSTANCE
+  }
+
+  private enum Late implements Command {
+    INSTANCE
+  }
+
+  /** Fraction of the timeout after which other nodes are asked. */
+  private static final int PATIENCE = 4;
+
+  /** Usual time until new owners are decided and known. */
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private final SharedContext shared;
+  private final ListRequest request;
+  private final boolean ledOnly;
+  private final Supplier<ListingRound> rounds;
+  private final Function<Request, CompletionStage<Outcome>> submit;
+  private final Consumer<ListOutcome> done;
+  private final TimerScheduler<Command> timers;
+  private final long deadlineNanos;
+  private final Map<Long, Integer> open = new HashMap<>(); // portions by question
+  private ListingRound round;
+  private boolean isAnswered;
+
+  private PageCoordinator(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      SharedContext shared,
+      ListRequest request,
+      boolean ledOnly,
+      Supplier<ListingRound> rounds,
+      Function<Request, CompletionStage<Outcome>> submit,
+      Consumer<ListOutcome> done) {
+    super(context);
+    this.shared = shared;
+    this.request = request;
+    this.ledOnly = ledOnly;
+    this.rounds = rounds;
+    this.round = rounds.get();
+    this.submit = submit;
+    this.done = done;
+    this.timers = timers;
+    this.deadlineNanos = shared.clock().nanos() + request.timeout().toNanos();
+    context.getSelf().tell(Begin.INSTANCE); // an actor that fails while it is made gets no signal
+    timers.startSingleTimer(Late.INSTANCE, request.timeout());
+    timers.startTimerWithFixedDelay(Slow.INSTANCE, patience(request.timeout()));
+  }
+
+  private static Duration patience(Duration timeout) {
+    Duration patience = timeout.dividedBy(PATIENCE);
+    return patience.toMillis() < 1 ? Duration.ofMillis(1) : patience;
+  }
+
+  /**
+   * @param ledOnly whether only the leader of a range answers for it
+   * @param rounds creates a round with the owners at that time
+   * @param submit reads a key
+   */
+  static Behavior<Command> create(
+      SharedContext shared,
+      ListRequest request,
+      boolean ledOnly,
+      Supplier<ListingRound> rounds,
+      Function<Request, CompletionStage<Outcome>> submit,
+      Consumer<ListOutcome> done) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new PageCoordinator(
+                        context, timers, shared, request, ledOnly, rounds, submit, done)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Replied.class, this::onReplied)
+        .onMessage(Begin.class, message -> follow())
+        .onMessage(Restart.class, message -> onRestart())
+        .onMessage(Slow.class, message -> onSlow())
+        .onMessage(Late.class, message -> end(round.late()))
+        .onSignal(PostStop.class, signal -> onStop())
+        .build();
+  }
+
+  private Behavior<Command> onReplied(Replied message) {
+    PeerMessage.Reply reply = message.reply();
+    Integer portion = open.remove(reply.id());
+    if (portion == null) {
+      return this;
+    }
+    shared.peers().close(reply.id());
+    if (reply instanceof ListingMessage.Rows rows) {
+      round.answered(portion, rows);
+    } else {
+      round.failed(portion);
+    }
+    return follow();
+  }
+
+  private Behavior<Command> onSlow() {
+    if (ledOnly) { // others refuse what a slow leader has, and each time the page would start over
+      timers.cancel(Slow.INSTANCE);
+    }
+    return round.slow() ? follow() : this;
+  }
+
+  private Behavior<Command> follow() {
+    ListingRound.Step step = round.step();
+    if (step instanceof ListingRound.Done over) {
+      return round.isMoving() ? pause() : end(over.outcome());
+    }
+    round.asks().forEach(this::ask);
+    return this;
+  }
+
+  /**
+   * Pauses before a new round. If the time ends first, the outcome is that of the present round.
+   */
+  private Behavior<Command> pause() {
+    forget();
+    timers.startSingleTimer(Restart.INSTANCE, PAUSE);
+    return this;
+  }
+
+  private Behavior<Command> onRestart() {
+    round = rounds.get();
+    return follow();
+  }
+
+  private void ask(ListingRound.Ask ask) {
+    var self = getContext().getSelf();
+    long id = shared.peers().open((from, reply) -> self.tell(new Replied(reply)));
+    open.put(id, ask.portion());
+    NodeId node = ask.node();
+    ListingMessage.ListRows question =
+        new ListingMessage.ListRows(
+            id,
+            ask.ranges(),
+            ask.from(),
+            request.to(),
+            ask.limit(),
+            ask.maxBytes(),
+            request.show(),
+            request.latest(),
+            ledOnly);
+    shared.peers().ask(node, question, (int) left().toMillis());
+  }
+
+  /** Time until the deadline, at least 1 ms. */
+  private Duration left() {
+    long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - shared.clock().nanos());
+    return Duration.ofMillis(Math.max(1, left));
+  }
+
+  private Behavior<Command> end(ListOutcome outcome) {
+    timers.cancelAll();
+    isAnswered = true;
+    if (outcome instanceof ListOutcome.Page page && !round.disputed().isEmpty()) {
+      new DisputedKeys(request, submit, this::left, shared.clock().millis())
+          .settle(page, round.disputed())
+          .thenAccept(done);
+    } else {
+      done.accept(outcome);
+    }
+    return Behaviors.stopped();
+  }
+
+  /** Stops listening for replies, and answers also where a defect has ended it. */
+  private Behavior<Command> onStop() {
+    forget();
+    if (!isAnswered) {
+      done.accept(new ListOutcome.Incomplete("the listing has failed; this node's log says why"));
+    }
+    return this;
+  }
+
+  private void forget() {
+    open.keySet().forEach(shared.peers()::close);
+    open.clear();
+  }
+}

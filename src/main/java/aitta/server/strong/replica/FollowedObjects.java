@@ -1,0 +1,74 @@
+package aitta.server.strong.replica;
+
+import aitta.core.feed.KnownPlaces;
+import aitta.core.feed.Place;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListRequest.Show;
+import aitta.core.strong.NewestChanges;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.Changed;
+import aitta.server.strong.table.DecidedRows;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Answers readers that follow a strong bucket. Changes have the same numbers at every owner: those
+ * of their entries.
+ */
+final class FollowedObjects {
+  private static final int MAX_LOOKED = 512;
+
+  private FollowedObjects() {}
+
+  /**
+   * @param rows as the decided entries left them
+   */
+  static PeerMessage.Reply answer(RangeMessage.FetchChanges fetch, DecidedRows rows) {
+    long next = NewestChanges.next(rows, Place.behind(rows.decided()));
+    KnownPlaces places = NewestChanges.places(rows);
+    Place given = fetch.after();
+    if (given.start() != 0 && !places.contains(given, next)) {
+      return new PeerMessage.Refused(
+          fetch.id(), Reason.ROLLED_BACK, "range " + fetch.range() + " is older than the cursor");
+    }
+    Place from = places.goOn(fetch.bucket(), given.movedTo(given.complete()), next);
+    if (from == null) {
+      return new PeerMessage.Refused(
+          fetch.id(),
+          Reason.FORGOTTEN,
+          "deletes in range " + fetch.range() + " are forgotten that were not told yet");
+    }
+    Show show = fetch.values() ? Show.VALUES : Show.META;
+    List<Changed> changes = new ArrayList<>();
+    int looked = 0;
+    long bytes = 0;
+    for (NewestChanges.Changed one : NewestChanges.of(rows, fetch.bucket(), from.number(), show)) {
+      if (looked++ == MAX_LOOKED
+          || changes.size() >= fetch.max()
+          || bytes >= RangeMessage.MAX_CHANGES_BYTES) {
+        // The page omits keys that changed again before next, so a rollback to before next must
+        // expire the cursor too. The reader continues from complete().
+        Place at = from.movedTo(one.number()).pausedAt(next);
+        return new RangeMessage.Changes(fetch.id(), changes, at, true);
+      }
+      byte[] name = one.key().name();
+      byte[] prefix = fetch.prefix();
+      if (name.length >= prefix.length
+          && Arrays.equals(name, 0, prefix.length, prefix, 0, prefix.length)) {
+        ListEntry entry = one.entry() == null ? deleted(one) : one.entry();
+        bytes += entry.sizes().stream().mapToLong(Long::longValue).sum();
+        changes.add(new Changed(one.key(), entry));
+      }
+    }
+    return new RangeMessage.Changes(fetch.id(), changes, from.movedTo(next), false);
+  }
+
+  private static ListEntry deleted(NewestChanges.Changed one) {
+    String name = new String(one.key().name(), StandardCharsets.ISO_8859_1);
+    return new ListEntry(one.key().bucket() + '\0' + name, List.of(), List.of());
+  }
+}

@@ -1,0 +1,179 @@
+package aitta.server.strong.replica;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+import aitta.core.feed.Place;
+import aitta.core.raft.HardState;
+import aitta.core.raft.Position;
+import aitta.core.strong.NewestChanges;
+import aitta.core.strong.Salvage;
+import aitta.core.strong.row.EntryEffects;
+import aitta.core.strong.row.Overlay;
+import aitta.core.strong.row.Rows.Row;
+import aitta.server.persistence.RowsChanged;
+import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.strong.execution.Change;
+import aitta.server.strong.table.LogFormat;
+import aitta.server.strong.table.LogTable;
+import aitta.server.strong.table.StoredRows;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Fills a log's table with what can be read of the damaged one before it, event by event. That one
+ * is dropped at the end; a salvage that a crash has broken off begins again. Only for the single
+ * owner of a range: others would have other objects as of the same entry. Waits for the disk.
+ */
+final class LogSalvage {
+  // Entries and terms may be lost. Their numbers must not come again, as versions are made of them.
+  private static final long ENTRIES_SKIPPED = 1 << 20;
+  private static final long TERMS_SKIPPED = 1 << 8;
+
+  /** Stands for a term that cannot be read: half of all there are, and more for each table. */
+  private static final long UNKNOWN_TERM = 1 << 26;
+
+  /** The same for an index. */
+  private static final long UNKNOWN_INDEX = 1L << 42;
+
+  private enum Phase {
+    BEGIN,
+    FLUSH,
+    COPY,
+    OVER
+  }
+
+  private final TableId table;
+  private final TableId damaged;
+  private final LogSetup shared;
+  private final RowStore store;
+  private final StoredRows stored;
+  private final Overlay rows; // with the entries that were not applied yet
+  private final Salvage objects;
+  private Phase phase;
+
+  LogSalvage(TableId table, LogSetup shared) {
+    this.table = table;
+    this.shared = shared;
+    damaged = new TableId(table.kind(), table.range(), table.taken() - 1);
+    store = shared.store();
+    stored = new StoredRows(damaged, store);
+    rows = new Overlay(stored);
+    objects = new Salvage(rows, this::isDamage);
+    phase = exists(store, damaged) ? Phase.BEGIN : Phase.COPY;
+  }
+
+  /** The table after this one if a salvage is known to have begun: that is not taken back. */
+  static TableId tableInUse(RowStore store, TableId table) {
+    try {
+      return store.mark(table.next()).isPresent() ? table.next() : table;
+    } catch (CorruptionException e) {
+      return table;
+    }
+  }
+
+  /** Whether a table is being filled in this way. */
+  static boolean isUnfinished(RowStore store, TableId table) {
+    return store.get(table, LogTable.SALVAGED) != null;
+  }
+
+  /** Makes the next event, once the table has the one before; null after the last one. */
+  RowsChanged next() {
+    try (stored;
+        StoredRows copy = new StoredRows(table, store)) {
+      if (phase == Phase.OVER) {
+        return null;
+      } else if (phase == Phase.BEGIN) {
+        phase = Phase.FLUSH;
+        return first();
+      } else if (phase == Phase.FLUSH) {
+        store.flush(); // else a crash brings the damaged table back into use
+        phase = Phase.COPY;
+      }
+      List<RowChange> changes = new ArrayList<>();
+      if (objects.isOver()) {
+        shared.lost().replace(damaged, filled -> {});
+        store.flush(); // else a crash brings it back, and nobody drops it again
+        changes.add(RowChange.put(LogTable.STATE, copy.get(LogTable.SALVAGED)));
+        changes.add(RowChange.delete(LogTable.SALVAGED));
+        phase = Phase.OVER;
+      } else {
+        objects.next(copy).forEach(row -> changes.add(new RowChange(row.name(), row.value())));
+      }
+      long applied = LogTable.appliedAt(store.mark(table).orElseThrow());
+      return LogTable.event(changes, applied, applied);
+    }
+  }
+
+  /** A single owner has decided all entries on its disk: those that can be read count. */
+  private RowsChanged first() {
+    long last = applied(store, damaged);
+    long millis = LogTable.millisIn(readable(LogTable.MILLIS));
+    for (byte[] entry; (entry = readable(LogTable.row(last + 1))) != null; last++) {
+      if (LogFormat.readEntry(new Input(entry)).content() instanceof Change change) {
+        EntryEffects effects = change.takeEffects();
+        rows.apply(effects);
+        millis = effects.millis();
+      }
+    }
+    byte[] state = readable(LogTable.STATE);
+    long term =
+        state == null
+            ? UNKNOWN_TERM + ((long) table.taken() << 16)
+            : LogFormat.readState(new Input(state)).term() + TERMS_SKIPPED;
+    int epoch = shared.members().apply(table.range()).epoch();
+    Position base = new Position(epoch, term, last + ENTRIES_SKIPPED);
+    Row places =
+        NewestChanges.forgetBefore(Place.behind(base.index())); // no delete tells of a loss
+    List<RowChange> changes =
+        List.of(
+            RowChange.put(places.name(), places.value()),
+            RowChange.put(LogTable.STATE, state(base, HardState.Table.COPYING)),
+            RowChange.put(LogTable.SALVAGED, state(base, HardState.Table.WHOLE)),
+            RowChange.put(LogTable.BASE, LogFormat.encode(base)),
+            RowChange.put(LogTable.MILLIS, new Output(10).putVarint(millis).toBytes()));
+    return LogTable.event(changes, base.index(), base.index());
+  }
+
+  private static byte[] state(Position base, HardState.Table table) {
+    return LogFormat.encode(
+        new HardState(base.epoch(), base.term(), null, Position.START, table, false));
+  }
+
+  /** Whether a table has had an event, even if its mark cannot be read. */
+  static boolean exists(RowStore store, TableId table) {
+    try {
+      return store.mark(table).orElse(TableMark.NONE).seqNr() > 0;
+    } catch (CorruptionException e) {
+      return true;
+    }
+  }
+
+  /** Index of the last entry that a table has applied; one behind it if that cannot be read. */
+  static long applied(RowStore store, TableId table) {
+    try {
+      return LogTable.appliedAt(store.mark(table).orElse(TableMark.NONE));
+    } catch (CorruptionException e) {
+      return UNKNOWN_INDEX + ((long) table.taken() << 32);
+    }
+  }
+
+  /** Reads a row of the damaged table; null if there is none, or it cannot be read. */
+  private byte[] readable(byte[] row) {
+    try {
+      return store.get(damaged, row);
+    } catch (CorruptionException e) {
+      return null;
+    }
+  }
+
+  private boolean isDamage(RuntimeException e) {
+    stored.close(); // a scan that has failed is of no more use
+    return e instanceof MalformedException
+        || e instanceof CorruptionException damage && damage.tables().contains(damaged);
+  }
+}

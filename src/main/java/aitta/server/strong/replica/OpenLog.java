@@ -1,0 +1,422 @@
+package aitta.server.strong.replica;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.raft.Effects;
+import aitta.core.raft.Entry;
+import aitta.core.raft.Fact;
+import aitta.core.raft.Members;
+import aitta.core.raft.Message;
+import aitta.core.raft.Position;
+import aitta.core.raft.RangeLog;
+import aitta.core.raft.Saved;
+import aitta.core.strong.NewestChanges;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.persistence.RowLog;
+import aitta.server.persistence.RowsChanged;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.execution.Change;
+import aitta.server.strong.execution.Cleaning;
+import aitta.server.strong.execution.EntryClock;
+import aitta.server.strong.execution.Judging;
+import aitta.server.strong.execution.PendingAnswers;
+import aitta.server.strong.table.DecidedRows;
+import aitta.server.strong.table.LogFormat;
+import aitta.server.strong.table.LogTable;
+import aitta.server.strong.table.StoredRows;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * A log whose table has all events: does what {@link RangeLog} wants, and where it leads, has
+ * {@link Judging} run what waits. For the thread of its {@link LogReplica}.
+ */
+final class OpenLog {
+  /** Time in which decided entries find company on their way to the table. */
+  private static final Duration APPLY_DELAY = Duration.ofMillis(200);
+
+  private static final Duration COPY_LIFE = Duration.ofSeconds(30);
+
+  /** Time between two looks at requests that wait for a long one. */
+  private static final long REFUSE_MILLIS = 50;
+
+  private static final long HAND_OVER_MILLIS = 2_000;
+
+  private final TableId table;
+  private final LogSetup shared;
+  private final ActorContext<LogReplica.Command> context;
+  private final TimerScheduler<LogReplica.Command> timers;
+  private final RowLog events;
+  private final RangeLog log;
+  private final LogTable rows;
+  private final TableEvents writes;
+  private final EntryClock clock;
+  private final PendingAnswers pending;
+  private final Judging judging;
+  private final CopiedObjects copied;
+  private final ServedCopies served;
+  private final AppliedEntries applied;
+  private DecidedRows decided;
+  private NodeId doubted; // leader that did not answer somebody, nor this node since; null for none
+  private NodeId lastLeader; // null for none
+  private boolean isDiskFull;
+  private long handOverAtMillis = Long.MIN_VALUE;
+  private long tickAtMillis = RangeLog.NEVER;
+
+  /**
+   * @param members of the range's newest epoch
+   * @param saved what {@code rows} have read
+   */
+  OpenLog(
+      TableId table,
+      LogSetup shared,
+      ActorContext<LogReplica.Command> context,
+      TimerScheduler<LogReplica.Command> timers,
+      RowLog events,
+      Members members,
+      LogTable rows,
+      Saved saved) {
+    this.table = table;
+    this.shared = shared;
+    this.context = context;
+    this.timers = timers;
+    this.events = events;
+    this.rows = rows;
+    log = new RangeLog(shared.self(), members, saved, shared.random());
+    writes = new TableEvents(table, shared.store(), rows, saved.applied());
+    decided = new DecidedRows(new StoredRows(table, shared.store()), saved.applied());
+    clock = new EntryClock(shared.clock());
+    clock.decided(rows.lastMillis());
+    Cleaning cleaning =
+        new Cleaning(shared.grace().toMillis(), millis -> startTimer(LogReplica.Due.CLEAN, millis));
+    pending = new PendingAnswers(shared.judge(), members.owners().size());
+    judging =
+        new Judging(
+            shared,
+            members.owners().size(),
+            pending,
+            cleaning,
+            () -> shared.starts().next(table.range()),
+            millis -> startTimer(LogReplica.Due.SILENT, millis),
+            context.getSelf()::tell);
+    served = new ServedCopies(table, shared.store());
+    applied = new AppliedEntries(saved.applied());
+    ActorRef<LogReplica.Command> self = context.getSelf();
+    copied =
+        new CopiedObjects(
+            table.range(),
+            shared.peers(),
+            (from, reply) -> self.tell(new LogReplica.Given(from, reply)),
+            () -> startTimer(LogReplica.Due.COPY, CopiedObjects.PART_MILLIS));
+  }
+
+  /** Begins to vote, and perhaps to lead. */
+  void begin(Set<NodeId> reachable) {
+    tell(Fact.Signal.TICK);
+    for (NodeId owner : shared.members().apply(table.range()).all()) {
+      if (!reachable.contains(owner)) {
+        tell(new Fact.PeerGone(owner));
+      }
+    }
+    goOn();
+  }
+
+  /** Learns which nodes can be reached, and perhaps of new owners. */
+  void reach(Set<NodeId> before, Set<NodeId> nodes) {
+    Members members = shared.members().apply(table.range());
+    tell(new Fact.Reconfigured(members));
+    for (NodeId owner : members.all()) {
+      if (before.contains(owner) != nodes.contains(owner)) {
+        tell(nodes.contains(owner) ? new Fact.PeerBack(owner) : new Fact.PeerGone(owner));
+      }
+    }
+    judging.reach(before, nodes);
+  }
+
+  void take(LogReplica.Command message) {
+    if (message instanceof LogRequest request) {
+      judging.add(request);
+    } else if (message instanceof LogReplica.Hear hear) {
+      doubted = hear.from().equals(doubted) ? null : doubted;
+      tell(new Fact.Received(hear.from(), hear.message()));
+    } else if (message instanceof LogReplica.Doubt doubt) {
+      if (log.leader().filter(doubt.leader()::equals).isPresent()) {
+        doubted = doubt.leader();
+        tell(Fact.Signal.LEADER_SILENT);
+      }
+    } else if (message == LogReplica.Order.HAND_OVER) {
+      tell(Fact.Signal.HAND_OVER);
+    } else if (message == LogReplica.Order.ACCEPT_LOSS) {
+      tell(Fact.Signal.LOSS_ACCEPTED);
+    } else if (message == LogReplica.Due.TICK) {
+      tickAtMillis = RangeLog.NEVER;
+      tell(Fact.Signal.TICK);
+    } else if (message == LogReplica.Due.APPLY) {
+      writes.apply();
+    } else if (message instanceof LogReplica.Learn learn) {
+      tell(new Fact.Reconfigured(learn.members()));
+    } else if (message instanceof LogReplica.Serve serve) {
+      served.add(serve);
+      writes.apply();
+    } else if (message instanceof LogReplica.Apply apply) {
+      applied.await(decided.decided(), clock.millis(), apply.then());
+      writes.apply();
+    } else if (message instanceof LogReplica.Follow follow) {
+      serveFeed(follow);
+    } else if (message instanceof LogReplica.Given given) {
+      copied.take(given.from(), given.reply());
+    } else if (message == LogReplica.Due.COPY) {
+      copied.retry();
+    } else if (message == LogReplica.Due.CLEAN) {
+      judging.clean();
+    } else if (message == LogReplica.Due.SILENT) {
+      judging.silent();
+    } else if (message instanceof LogReplica.Ran ran) {
+      judging.ran(ran.run(), ran.outcome());
+    } else if (message == LogReplica.Due.BUSY) {
+      follow(judging.refuseLate(decided));
+    } else if (message == LogReplica.Due.REST) {
+      served.close();
+    }
+  }
+
+  /**
+   * Serves a feed once a majority has confirmed this node as the leader. Any other owner refuses
+   * immediately rather than wait for a leader, because the feed tries all owners anyway.
+   */
+  private void serveFeed(LogReplica.Follow follow) {
+    if (log.leader().filter(shared.self()::equals).isEmpty()) {
+      follow.refuse();
+    } else if (follow.isConfirmed()) {
+      follow.reply().accept(FollowedObjects.answer(follow.fetch(), decided));
+    } else {
+      ActorRef<LogReplica.Command> self = context.getSelf();
+      judging.add(
+          RangeLogs.confirmation(
+              follow.deadlineNanos(), () -> self.tell(follow.confirmed()), follow::refuse));
+    }
+  }
+
+  private void tell(Fact fact) {
+    boolean wasWhole = log.isWhole();
+    Effects effects = log.on(fact, nowMillis());
+    if (!wasWhole && log.isWhole()) { // also by an accepted loss: no late part may overwrite it
+      copied.end();
+      writes.clear(false);
+    }
+    log.keepAtMost(shared.room().allow(table.range(), log.bytes(), log.isOwnerAway()));
+    follow(effects);
+  }
+
+  private long nowMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(shared.clock().nanos());
+  }
+
+  private void follow(Effects effects) {
+    if (effects.write() != null) {
+      writes.add(effects.write());
+    }
+    Message last = null;
+    byte[] encoded = null;
+    for (Effects.Sending one : effects.messages()) {
+      if (!one.message().equals(last)) { // followers mostly get the same
+        last = one.message();
+        encoded = LogFormat.encode(last);
+      }
+      shared.peers().ask(one.to(), new PeerMessage.OfLog(0, table.range(), encoded), 0);
+    }
+    shared.statistics().decided(effects.decided().size());
+    for (Entry entry : effects.decided()) {
+      aitta.core.strong.row.EntryEffects changes =
+          entry.content() instanceof Change change ? change.takeEffects() : null;
+      decided.add(entry.at().index(), changes);
+      if (changes != null) {
+        clock.decided(changes.millis());
+        tell(changes);
+      }
+      judging.decided();
+      pending.decided(entry.at());
+    }
+    effects.answers().forEach(this::answer);
+    long wakeAt = effects.wakeAtMillis();
+    if (wakeAt < tickAtMillis) { // a tick that comes too early does no harm
+      tickAtMillis = wakeAt;
+      startTimer(LogReplica.Due.TICK, Math.max(0, wakeAt - nowMillis()));
+    }
+  }
+
+  private void tell(aitta.core.strong.row.EntryEffects changes) {
+    if (shared.signals().isListenedTo()) {
+      for (Key key : NewestChanges.in(changes)) {
+        shared.signals().changed(table.range(), key);
+      }
+    }
+  }
+
+  private void startTimer(LogReplica.Due due, long millis) {
+    timers.startSingleTimer(due, Duration.ofMillis(millis));
+  }
+
+  private void answer(Effects.Answer answer) {
+    NodeId leader = log.leader().orElse(null);
+    if (answer instanceof Effects.Fresh fresh) {
+      pending.confirmed(fresh.number());
+    } else if (answer instanceof Effects.NotFresh reads) {
+      pending.unconfirmed(reads.number(), leader);
+    } else if (answer instanceof Effects.NotDecided not) {
+      pending.lost(not.at(), false, leader);
+    } else if (answer instanceof Effects.MayBeDecided may) {
+      pending.lost(may.at(), true, leader);
+    } else if (answer instanceof Effects.Left) {
+      copied.end();
+      writes.clear(true);
+    } else {
+      writes.clear(false);
+      copied.begin(((Effects.CopyFrom) answer).leader());
+    }
+  }
+
+  /** Runs what waits, if this node leads, and writes what there is to write. */
+  void goOn() {
+    followDisk();
+    Optional<Position> turn = log.turn();
+    judging.keepTurn(log.leader().filter(shared.self()::equals).isPresent(), turn.orElse(null));
+    while (judging.isWaiting() && turn.isPresent()) {
+      judging.forget(shared.clock().nanos());
+      if (judging.isWaiting()) {
+        follow(judging.run(turn.get(), decided, clock.millis()));
+      }
+      turn = log.turn();
+    }
+    NodeId leader = log.leader().orElse(null);
+    if (!Objects.equals(leader, lastLeader)) {
+      context.getLog().debug("range {} is led by {}", table.range(), leader);
+      lastLeader = leader;
+    }
+    if (leader != null && !leader.equals(shared.self()) && !leader.equals(doubted)) {
+      judging.refer(leader); // else they wait until there is one
+    }
+    if (judging.isHeldUp() && !timers.isTimerActive(LogReplica.Due.BUSY)) {
+      startTimer(LogReplica.Due.BUSY, REFUSE_MILLIS);
+    }
+    write();
+    serve();
+    if (shared.self().equals(leader)) {
+      shared.statistics().leads(table.range(), judging.open());
+    } else if (leader != null) { // until then, those that wait here can be sent nowhere
+      shared.statistics().leadsNot(table.range());
+    }
+    shared
+        .states()
+        .note(
+            table.range(), log.canReconfigure() ? log.epoch() : 0, log.isWaiting(), !log.isWhole());
+  }
+
+  /** Leaves the lead to others while the disk is full. Theirs may be, too: so it asks again. */
+  private void followDisk() {
+    if (isDiskFull != shared.room().isDiskFull()) {
+      isDiskFull = !isDiskFull;
+      tell(isDiskFull ? Fact.Signal.HAND_OVER : Fact.Signal.MAY_LEAD);
+    } else if (isDiskFull && log.turn().isPresent() && nowMillis() >= handOverAtMillis) {
+      handOverAtMillis = nowMillis() + HAND_OVER_MILLIS;
+      tell(Fact.Signal.HAND_OVER);
+    }
+  }
+
+  /**
+   * @param step null for none
+   */
+  private void follow(Judging.Step step) {
+    if (step instanceof Judging.Decide decide) {
+      tell(new Fact.Propose(decide.at(), new Change(decide.effects())));
+    } else if (step instanceof Judging.Confirm confirm) {
+      tell(new Fact.Read(confirm.read()));
+    }
+  }
+
+  /**
+   * Writes the next event. Decided entries reach the table with it; where there is none, with one
+   * of their own, after a while.
+   */
+  private void write() {
+    if (writes.isWriting()) {
+      return;
+    }
+    RowsChanged event = writes.next(decided.decided(), copied.part(), log.promises());
+    if (event != null) {
+      timers.cancel(LogReplica.Due.APPLY);
+      events.append(event);
+    } else if (decided.decided() > writes.applied()
+        && !timers.isTimerActive(LogReplica.Due.APPLY)) {
+      timers.startSingleTimer(LogReplica.Due.APPLY, APPLY_DELAY);
+    }
+    decided.rest();
+  }
+
+  /**
+   * Answers questions for a copy as soon as the table has everything that is decided. One that is
+   * not whole any more refuses: A led and was asked by the new owner D, but has left the range
+   * since and deletes its rows. D would take what is left for everything.
+   */
+  private void serve() {
+    if (!log.hasItsTable()) {
+      served.refuse();
+    } else if (served.isAsked() && !writes.isWriting() && writes.applied() == decided.decided()) {
+      served.answer(log.applied());
+      timers.startSingleTimer(LogReplica.Due.REST, COPY_LIFE);
+    }
+  }
+
+  /** See {@link RangeLog#isReplicated}. */
+  boolean isReplicated() {
+    return log.isReplicated();
+  }
+
+  /** What a decided entry does that the table lacks; null if that is not known any more. */
+  aitta.core.strong.row.EntryEffects effects(long index) {
+    return decided.effects(index);
+  }
+
+  /** Goes on after an event is on disk; false if the log has to be read from its table again. */
+  boolean written() {
+    TableEvents.Writing written = writes.written();
+    if (copied.hasGivenUpLast(written.part())) {
+      return false;
+    }
+    decided.stored(writes.applied());
+    applied.reached(writes.applied());
+    if (written.part() != null && copied.isCompleteWith(written.part())) {
+      replaced(written.part().at());
+    }
+    if (written.write() != null) {
+      shared.lost().noted(table.range());
+      tell(new Fact.Persisted(written.write().number()));
+    }
+    goOn();
+    return true;
+  }
+
+  /** Goes on with the table that was copied from the leader, as of an entry. */
+  private void replaced(Position at) {
+    clock.decided(rows.lastMillis());
+    decided = new DecidedRows(new StoredRows(table, shared.store()), at.index());
+    tell(new Fact.Copied(at));
+  }
+
+  /** Fails what waits: whether the last event is on disk is unknown. */
+  void fail() {
+    pending.fail();
+    judging.fail();
+    shared.statistics().leadsNot(table.range());
+    shared.room().release(table.range());
+    decided.rest();
+    served.close();
+    copied.end();
+  }
+}

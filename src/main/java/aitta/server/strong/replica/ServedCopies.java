@@ -1,0 +1,92 @@
+package aitta.server.strong.replica;
+
+import aitta.core.model.NodeId;
+import aitta.core.raft.Position;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.table.ObjectRows;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Parts of this owner's objects for others, who copy all of them as of one entry. An open copy
+ * keeps deleted rows on disk, so {@link #close} them when nobody asks any more. For the log's
+ * thread.
+ */
+final class ServedCopies {
+  private record Copy(RowScan scan, Position at) {}
+
+  private final TableId table;
+  private final RowStore store;
+  private final Map<NodeId, Copy> copies = new HashMap<>();
+  private final List<LogReplica.Serve> asked = new ArrayList<>();
+
+  ServedCopies(TableId table, RowStore store) {
+    this.table = table;
+    this.store = store;
+  }
+
+  /** Takes in a question for a part. */
+  void add(LogReplica.Serve question) {
+    asked.add(question);
+  }
+
+  boolean isAsked() {
+    return !asked.isEmpty();
+  }
+
+  /**
+   * Answers all questions.
+   *
+   * @param at entry as of which the table is now
+   */
+  void answer(Position at) {
+    asked.forEach(one -> one.reply().accept(part(one.from(), one.question(), at)));
+    asked.clear();
+  }
+
+  /** Refuses all questions. */
+  void refuse() {
+    for (LogReplica.Serve one : asked) {
+      one.reply()
+          .accept(
+              new PeerMessage.Refused(
+                  one.question().id(), PeerMessage.Reason.NOT_CAUGHT_UP, "its table is not whole"));
+    }
+    asked.clear();
+  }
+
+  private PeerMessage.Reply part(NodeId to, PeerMessage.FetchObjects question, Position at) {
+    if (question.from().length == 0) {
+      end(to);
+      copies.put(to, new Copy(ObjectRows.scan(store, table), at));
+    }
+    Copy copy = copies.get(to);
+    if (copy == null) {
+      return new PeerMessage.Refused(
+          question.id(), PeerMessage.Reason.LATE, "this copy is over; begin a new one");
+    }
+    ObjectRows part = ObjectRows.read(copy.scan(), copy.at(), question.from());
+    if (part.next().length == 0) {
+      end(to);
+    }
+    return new PeerMessage.Objects(question.id(), part.encode());
+  }
+
+  private void end(NodeId to) {
+    Copy copy = copies.remove(to);
+    if (copy != null) {
+      copy.scan().close();
+    }
+  }
+
+  void close() {
+    copies.values().forEach(copy -> copy.scan().close());
+    copies.clear();
+    asked.clear();
+  }
+}

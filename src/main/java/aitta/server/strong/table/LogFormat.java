@@ -1,0 +1,201 @@
+package aitta.server.strong.table;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+import aitta.core.model.NodeId;
+import aitta.core.raft.Entry;
+import aitta.core.raft.HardState;
+import aitta.core.raft.Message;
+import aitta.core.raft.Position;
+import aitta.core.raft.Promise;
+import aitta.server.strong.execution.Change;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Encoding of what logs write and send. A position is epoch, term and index; an entry its position
+ * and its content with its length, which is 0 for that of a leader's first entry.
+ */
+public final class LogFormat {
+  private static final Message.Signal[] SIGNALS = Message.Signal.values();
+  private static final int FIRST_SIGNAL = 32;
+
+  private LogFormat() {}
+
+  public static byte[] encode(Position position) {
+    return write(position, new Output(20)).toBytes();
+  }
+
+  private static Output write(Position position, Output out) {
+    return out.putVarint(position.epoch()).putVarint(position.term()).putVarint(position.index());
+  }
+
+  static Position readPosition(Input in) {
+    return new Position((int) in.getVarint(), in.getVarint(), in.getVarint());
+  }
+
+  static byte[] encode(Entry entry) {
+    return write(entry, new Output(30 + entry.content().sizeBytes())).toBytes();
+  }
+
+  private static Output write(Entry entry, Output out) {
+    write(entry.at(), out);
+    return entry.content() instanceof Change change
+        ? out.putBytes(change.bytes())
+        : out.putVarint(0);
+  }
+
+  public static Entry readEntry(Input in) {
+    Position at = readPosition(in);
+    byte[] content = in.getBytes();
+    return new Entry(at, content.length == 0 ? Entry.Content.NONE : new Change(content));
+  }
+
+  public static byte[] encode(HardState state) {
+    Output out = new Output(64).putVarint(state.epoch()).putVarint(state.term());
+    out.putString(state.vote() == null ? "" : state.vote().value());
+    write(state.floor(), out).putByte(state.table().ordinal());
+    return out.putByte(state.isLost() ? 1 : 0).toBytes();
+  }
+
+  public static HardState readState(Input in) {
+    int epoch = (int) in.getVarint();
+    long term = in.getVarint();
+    String vote = in.getString();
+    return new HardState(
+        epoch,
+        term,
+        vote.isEmpty() ? null : new NodeId(vote),
+        readPosition(in),
+        HardState.Table.values()[in.getByte()],
+        in.getByte() == 1);
+  }
+
+  static byte[] encode(Map<NodeId, Promise> promises) {
+    Output out = new Output(16 + 24 * promises.size()).putVarint(promises.size());
+    new TreeMap<>(promises)
+        .forEach(
+            (owner, promise) ->
+                out.putString(owner.value())
+                    .putVarint(promise.term())
+                    .putByte(promise.isVote() ? 1 : 0)
+                    .putVarint(promise.index()));
+    return out.toBytes();
+  }
+
+  static Map<NodeId, Promise> readPromises(Input in) {
+    Map<NodeId, Promise> promises = new HashMap<>();
+    for (int left = in.getCount(4); left > 0; left--) {
+      promises.put(
+          new NodeId(in.getString()),
+          new Promise(in.getVarint(), in.getByte() == 1, in.getVarint()));
+    }
+    return promises;
+  }
+
+  public static byte[] encode(Message message) {
+    int size = 40;
+    if (message.body() instanceof Message.Append append) {
+      for (Entry entry : append.entries()) {
+        size += 30 + entry.content().sizeBytes();
+      }
+    }
+    Output out = new Output(size).putVarint(message.epoch()).putVarint(message.term());
+    write(message.body(), out);
+    return out.toBytes();
+  }
+
+  private static void write(Message.Body body, Output out) {
+    if (body instanceof Message.Append append) {
+      write(append.before(), out.putByte(1)).putVarint(append.entries().size());
+      append.entries().forEach(entry -> write(entry, out));
+      out.putVarint(append.decided()).putVarint(append.everywhere());
+    } else if (body instanceof Message.Appended appended) {
+      out.putByte(2).putVarint(appended.index());
+    } else if (body instanceof Message.Decided decided) {
+      write(decided.last(), out.putByte(3));
+    } else if (body instanceof Message.Confirm confirm) {
+      out.putByte(4).putVarint(confirm.read());
+    } else if (body instanceof Message.Confirmed confirmed) {
+      out.putByte(5).putVarint(confirmed.read());
+    } else if (body instanceof Message.RequestVote request) {
+      write(request.last(), out.putByte(6)).putByte(request.isTrial() ? 1 : 0);
+    } else if (body instanceof Message.Vote vote) {
+      out.putByte(7).putByte(vote.isTrial() ? 1 : 0);
+    } else if (body instanceof Message.Lacks lacks) {
+      out.putByte(8).putVarint(lacks.index()).putVarint(lacks.last());
+    } else if (body instanceof Message.CopyNeeded needed) {
+      write(needed.base(), out.putByte(9));
+    } else if (body instanceof Message.Recalled recalled) {
+      write(recalled.has(), write(recalled.newest(), out.putByte(10).putLong(recalled.id())));
+      out.putByte((recalled.isForgotten() ? 1 : 0) + (recalled.isLost() ? 2 : 0));
+    } else if (body instanceof Message.Recall recall) {
+      write(recall.newest(), out.putByte(11).putLong(recall.id()))
+          .putByte(recall.hasVoted() ? 1 : 0);
+    } else {
+      out.putByte(FIRST_SIGNAL + ((Message.Signal) body).ordinal());
+    }
+  }
+
+  /**
+   * @throws MalformedException if the bytes are damaged, or of an unknown kind
+   */
+  public static Message decodeMessage(byte[] bytes) {
+    Input in = new Input(bytes);
+    return new Message((int) in.getVarint(), in.getVarint(), readBody(in));
+  }
+
+  private static Message.Body readBody(Input in) {
+    int kind = in.getByte();
+    switch (kind) {
+      case 1:
+        return readAppend(in);
+      case 2:
+        return new Message.Appended(in.getVarint());
+      case 3:
+        return new Message.Decided(readPosition(in));
+      case 4:
+        return new Message.Confirm(in.getVarint());
+      case 5:
+        return new Message.Confirmed(in.getVarint());
+      case 6:
+        return new Message.RequestVote(readPosition(in), in.getByte() == 1);
+      case 7:
+        return new Message.Vote(in.getByte() == 1);
+      case 8:
+        return new Message.Lacks(in.getVarint(), in.getVarint());
+      case 9:
+        return new Message.CopyNeeded(readPosition(in));
+      case 10:
+        long asked = in.getLong();
+        Position newest = readPosition(in);
+        Position has = readPosition(in);
+        int known = in.getByte();
+        return new Message.Recalled(asked, newest, has, (known & 1) != 0, (known & 2) != 0);
+      case 11:
+        long id = in.getLong();
+        Position last = readPosition(in);
+        return new Message.Recall(id, in.getByte() == 1, last);
+      default:
+        int signal = kind - FIRST_SIGNAL;
+        if (signal < 0 || signal >= SIGNALS.length) {
+          throw new MalformedException("a message of a log of kind " + kind);
+        }
+        return SIGNALS[signal];
+    }
+  }
+
+  private static Message.Append readAppend(Input in) {
+    Position before = readPosition(in);
+    int count = in.getCount(3);
+    List<Entry> entries = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      entries.add(readEntry(in));
+    }
+    return new Message.Append(before, entries, in.getVarint(), in.getVarint());
+  }
+}

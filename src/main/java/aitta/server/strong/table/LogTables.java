@@ -1,0 +1,97 @@
+package aitta.server.strong.table;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.model.Key;
+import aitta.core.raft.HardState;
+import aitta.core.strong.BucketSize;
+import aitta.core.strong.RangeListing;
+import aitta.core.strong.SavedObjects;
+import aitta.core.version.Siblings;
+import aitta.server.eventual.replica.table.RangeStatistics;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.StorageException;
+import aitta.server.persistence.state.table.TableId;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.IntFunction;
+
+/**
+ * Reads the tables of a node's range logs beside their owners. Safe for use by many threads.
+ *
+ * @param tables names the table of a range: another one after damage
+ * @param ledAtMillis times of the logs that this node leads, by range, as far as they are known
+ */
+public record LogTables(
+    RowStore store, IntFunction<TableId> tables, Map<Integer, Long> ledAtMillis) {
+  public LogTables(RowStore store, IntFunction<TableId> tables) {
+    this(store, tables, Map.of());
+  }
+
+  /**
+   * The same tables at the times that {@link aitta.server.strong.replica.RangeLogs#led} has told.
+   */
+  public LogTables at(Map<Integer, Long> ledAtMillis) {
+    return new LogTables(store, tables, ledAtMillis);
+  }
+
+  /**
+   * Time of a range's log, ms since 1970. Only its leader knows how much has passed since the last
+   * entry, so for others it is that entry's.
+   */
+  public long millis(int range) {
+    Long led = ledAtMillis.get(range);
+    return led == null ? LogTable.millisIn(store.get(of(range), LogTable.MILLIS)) : led;
+  }
+
+  /** Table of a range, whether it has rows or not. */
+  public TableId of(int range) {
+    return tables.apply(range);
+  }
+
+  /** Finds an object as this node has it, perhaps older than the leader's; empty for none. */
+  public Siblings find(int range, Key object) {
+    try (StoredRows rows = new StoredRows(of(range), store)) {
+      return SavedObjects.find(rows, object);
+    }
+  }
+
+  /**
+   * Whether a range has its objects here, or none: not while they are being copied from another
+   * owner, or may be older than this node's promises.
+   */
+  public boolean isWhole(int range) {
+    byte[] row = store.get(of(range), LogTable.STATE);
+    HardState state = row == null ? HardState.fresh() : LogFormat.readState(new Input(row));
+    return state.table() == HardState.Table.WHOLE && !state.isLost();
+  }
+
+  /**
+   * Whether this owner has acknowledged no entry of a range, and has forgotten none. Only the first
+   * owners can say so: later ones may still have to fetch what those have decided.
+   */
+  public boolean isUnused(int range, int epoch, LostLogs lost) {
+    // In this order, as a loss is named until the table knows it.
+    return epoch == 1 && !lost.has(range) && store.mark(of(range)).isEmpty();
+  }
+
+  /** Number and size of the objects of some ranges, without those that cannot be read now. */
+  public RangeStatistics size(Collection<Integer> ranges) {
+    byte[] from = RangeListing.SIZES.getBytes(StandardCharsets.ISO_8859_1);
+    RangeStatistics sum = RangeStatistics.NONE;
+    for (int range : ranges) {
+      try (RowScan scan = store.scan(of(range), from, RowNames.endOf(from))) {
+        while (scan.next()) {
+          BucketSize bucket = BucketSize.decode(scan.value());
+          sum = sum.plus(new RangeStatistics(bucket.keys(), bucket.bytes()));
+        }
+      } catch (StorageException | MalformedException e) {
+        // The status has to go out all the same; damage is for the log to deal with.
+      }
+    }
+    return sum;
+  }
+}

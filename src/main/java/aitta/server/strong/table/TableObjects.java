@@ -1,0 +1,91 @@
+package aitta.server.strong.table;
+
+import aitta.core.codec.Input;
+import aitta.core.feed.Place;
+import aitta.core.model.Key;
+import aitta.core.strong.NewestChanges;
+import aitta.core.strong.SavedObjects;
+import aitta.core.strong.row.Rows;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.persistence.state.table.TableRows;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Objects of a range's strong buckets in the table of a running log, as one decided entry left
+ * them. Read without the log, as for backups. For one thread.
+ */
+public final class TableObjects implements AutoCloseable {
+  private final RowScan scan;
+  private final Rows rows =
+      new Rows() {
+        @Override
+        public byte[] get(byte[] row) {
+          Row found = ceiling(row);
+          return found != null && Arrays.equals(found.name(), row) ? found.value() : null;
+        }
+
+        @Override
+        public Row ceiling(byte[] row) {
+          scan.seek(row);
+          return scan.next() ? new Row(scan.row(), scan.value()) : null;
+        }
+
+        @Override
+        public Row lower(byte[] row) {
+          scan.seek(row);
+          return scan.previous() ? new Row(scan.row(), scan.value()) : null;
+        }
+      };
+
+  public TableObjects(TableRows store, TableId table) {
+    scan = store.scan(table, new byte[0], null);
+  }
+
+  /**
+   * Whether the table has all objects of its range.
+   *
+   * @see LogTables#isWhole
+   */
+  public static boolean isWhole(RowStore store, TableId table) {
+    return new LogTables(store, range -> table).isWhole(table.range());
+  }
+
+  /**
+   * Number of the next change, the same at all owners.
+   *
+   * @param mark of the table
+   */
+  public static long next(TableMark mark) {
+    return Place.behind(mark.note().length == 0 ? 0 : new Input(mark.note()).getVarint());
+  }
+
+  /** See {@link NewestChanges#since}. */
+  public List<Key> changedSince(long next, int max) {
+    return NewestChanges.since(rows, next, max);
+  }
+
+  /**
+   * Visits objects as {@link SavedObjects#visitForJoin} does.
+   *
+   * @param objects null for all
+   */
+  public <E extends Exception> void visit(List<Key> objects, SavedObjects.Visitor<E> visitor)
+      throws E {
+    if (objects == null) {
+      SavedObjects.visitAllForJoin(rows, visitor);
+      return;
+    }
+    for (Key object : objects) {
+      SavedObjects.visitForJoin(rows, object, visitor);
+    }
+  }
+
+  @Override
+  public void close() {
+    scan.close();
+  }
+}

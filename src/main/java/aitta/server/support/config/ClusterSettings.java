@@ -1,0 +1,101 @@
+package aitta.server.support.config;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Addresses of this node and its peers.
+ *
+ * @param name nodes of clusters with another name are refused
+ * @param host at which peers and clients reach the node; a name or an address, IPv6 without
+ *     brackets
+ * @param bind address to listen on, in the same form; may be a wildcard
+ * @param port for the peers
+ * @param seeds distinct, in the order given; never empty, the node itself if none were named
+ * @param initialNodes members that a new cluster waits for before it makes its ring
+ * @param fallbackPorts tried when the configured port cannot be used to rejoin; empty: any free
+ *     port
+ * @param joinTimeout for a join on the configured port, before a fallback port is tried
+ */
+public record ClusterSettings(
+    String name,
+    String host,
+    String bind,
+    int port,
+    List<HostPort> seeds,
+    int initialNodes,
+    Optional<PortRange> fallbackPorts,
+    Duration joinTimeout) {
+
+  private static final String AUTO = "auto";
+  private static final String ANY = "any";
+
+  public ClusterSettings {
+    checkHost("aitta.cluster.host", host);
+    InvalidSettingException.unless(
+        !HostPort.isWildcard(host),
+        "aitta.cluster.host",
+        host,
+        "must be an address at which others reach this node; to listen on all addresses set"
+            + " aitta.cluster.bind (AITTA_BIND) to "
+            + host);
+    checkHost("aitta.cluster.bind", bind);
+    seeds = seeds.stream().distinct().toList();
+    for (HostPort seed : seeds) {
+      InvalidSettingException.unless(
+          !HostPort.isWildcard(seed.host()),
+          "aitta.cluster.seeds",
+          seed,
+          "must be an address at which this node reaches the seed");
+    }
+    InvalidSettingException.unless(
+        !seeds.isEmpty(), "aitta.cluster.seeds", "", "must name at least one seed");
+  }
+
+  /** Address at which peers reach this node, as long as it uses its configured port. */
+  public HostPort address() {
+    return new HostPort(host, port);
+  }
+
+  static ClusterSettings read(SettingReader reader) {
+    String host = HostPort.canonical(reader.text("aitta.cluster.host"));
+    checkHost("aitta.cluster.host", host);
+    int port = reader.port("aitta.cluster.port");
+    List<HostPort> seeds = seeds(reader, new HostPort(host, port));
+    return new ClusterSettings(
+        reader.name("aitta.cluster.name"),
+        host,
+        HostPort.canonical(reader.text("aitta.cluster.bind")),
+        port,
+        seeds,
+        reader.text("aitta.cluster.initial-nodes").equals(AUTO)
+            ? seeds.size()
+            : reader.integer("aitta.cluster.initial-nodes", 1, 1000),
+        reader.text("aitta.cluster.fallback-ports").equals(ANY)
+            ? Optional.empty()
+            : Optional.of(reader.as("aitta.cluster.fallback-ports", PortRange::parse)),
+        reader.duration("aitta.cluster.join-timeout", "1s", "60s"));
+  }
+
+  private static List<HostPort> seeds(SettingReader reader, HostPort itself) {
+    List<HostPort> seeds = new ArrayList<>();
+    for (String word : reader.words("aitta.cluster.seeds")) {
+      try {
+        seeds.add(HostPort.parse(word));
+      } catch (IllegalArgumentException e) {
+        throw new InvalidSettingException("aitta.cluster.seeds", word, e.getMessage());
+      }
+    }
+    return seeds.isEmpty() ? List.of(itself) : seeds.stream().distinct().toList();
+  }
+
+  private static void checkHost(String setting, String host) {
+    InvalidSettingException.unless(
+        HostPort.isWildcard(host) || HostPort.isHost(host),
+        setting,
+        host,
+        "must be " + HostPort.HOST + " or an address, without a port");
+  }
+}

@@ -1,0 +1,97 @@
+package aitta.server.support.config;
+
+import aitta.core.model.NearestName;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Environment variables that override a setting, or have another purpose. */
+public enum EnvironmentVariable {
+  AITTA_NODE_ID("aitta.node.id"),
+  AITTA_ZONE("aitta.node.zone"),
+  AITTA_WEIGHT("aitta.node.weight"),
+  AITTA_DATA_DIR("aitta.node.data-dir"),
+  AITTA_CLUSTER("aitta.cluster.name"),
+  AITTA_HOST("aitta.cluster.host"),
+  AITTA_BIND("aitta.cluster.bind"),
+  AITTA_PORT("aitta.cluster.port"),
+  AITTA_SEEDS("aitta.cluster.seeds"),
+  AITTA_INITIAL_NODES("aitta.cluster.initial-nodes"),
+  AITTA_FALLBACK_PORTS("aitta.cluster.fallback-ports"),
+  AITTA_RANGES("aitta.ring.ranges"),
+  AITTA_REPLICAS("aitta.ring.replicas"),
+  AITTA_HTTP_PORT("aitta.http.port"),
+  AITTA_SERVER_NAMES("aitta.http.server-names"),
+  AITTA_REDIS_PORT("aitta.redis.port"),
+  AITTA_REDIS_CLUSTER_PORT("aitta.redis.cluster-port"),
+  AITTA_DURABILITY("aitta.storage.durability"),
+  AITTA_HINT_MAX_AGE("aitta.hint.max-age"),
+  AITTA_REPAIR_INTERVAL("aitta.repair.interval"),
+  AITTA_TOMBSTONE_GRACE("aitta.tombstone.grace"),
+  AITTA_BACKUP_DIR("aitta.backup.dir"),
+  AITTA_INSECURE("aitta.security.insecure"),
+  AITTA_SECRET_FILE("aitta.security.secret-file"),
+  AITTA_TOKENS_FILE("aitta.security.tokens-file"),
+  AITTA_TLS_CERT("aitta.security.tls-cert"),
+  AITTA_TLS_KEY("aitta.security.tls-key"),
+  AITTA_TLS_CA("aitta.security.tls-ca"),
+  AITTA_LOG_LEVEL("aitta.log.level"),
+  AITTA_LOG_FILE("aitta.log.file");
+
+  private static final String PREFIX = "AITTA_";
+
+  // For clients, which may share an environment with a node.
+  private static final Set<String> NOT_SETTINGS = Set.of("AITTA_TOKEN", "AITTA_URL");
+
+  // Kubernetes tells each pod where a service is, in the name of the service: "aitta" or "aitta-x".
+  private static final Pattern SERVICE =
+      Pattern.compile(
+          "AITTA_(\\w+_)?(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_\\w+|PORT=\\w+://.*)(=.*)?");
+
+  private final String setting;
+
+  EnvironmentVariable(String setting) {
+    this.setting = setting;
+  }
+
+  /** Key of the setting that the variable overrides. */
+  public String setting() {
+    return setting;
+  }
+
+  /** Its value with surrounding blanks removed; a blank one, or a service's, counts as unset. */
+  Optional<String> in(Map<String, String> environment) {
+    return Optional.ofNullable(environment.get(name()))
+        .map(String::strip)
+        .filter(v -> !v.isEmpty() && !SERVICE.matcher(name() + "=" + v).matches());
+  }
+
+  static boolean isVariable(String name) {
+    return Arrays.stream(values()).anyMatch(variable -> variable.name().equals(name));
+  }
+
+  /** One line for each variable with our prefix and no effect. */
+  static List<String> unknownIn(Map<String, String> environment) {
+    Set<String> known = Arrays.stream(values()).map(Enum::name).collect(Collectors.toSet());
+    return environment.keySet().stream()
+        .filter(name -> name.startsWith(PREFIX))
+        .filter(name -> !known.contains(name) && !NOT_SETTINGS.contains(name))
+        .filter(name -> !SERVICE.matcher(name + "=" + environment.get(name)).matches())
+        .sorted()
+        .map(name -> "environment variable " + name + " has no effect" + hint(name))
+        .toList();
+  }
+
+  private static String hint(String name) {
+    // Compared without the prefix, which all of them share.
+    List<String> known =
+        Arrays.stream(values()).map(v -> v.name().substring(PREFIX.length())).toList();
+    return NearestName.nearest(name.substring(PREFIX.length()), known)
+        .map(near -> "; did you mean " + PREFIX + near + "?")
+        .orElse("");
+  }
+}

@@ -1,0 +1,64 @@
+package aitta.server.support.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Settings of the log.
+ *
+ * @param file empty: all to the console; else the console shows only warnings and errors
+ * @param maxFileBytes at which the file is rotated
+ * @param maxFiles rotated files that are kept
+ * @param slowRequest requests that take at least this long are logged with their trace
+ */
+public record LogSettings(
+    Level level, Optional<Path> file, long maxFileBytes, int maxFiles, Duration slowRequest) {
+  /** Log levels, from the most verbose to the least. */
+  public enum Level {
+    TRACE,
+    DEBUG,
+    INFO,
+    WARN,
+    ERROR
+  }
+
+  static LogSettings read(SettingReader reader) {
+    return new LogSettings(
+        reader.choice("aitta.log.level", Level.class),
+        reader.path("aitta.log.file"),
+        reader.size("aitta.log.max-file-size", "64KiB", "1GiB"),
+        reader.integer("aitta.log.max-files", 1, 20),
+        reader.duration("aitta.log.slow-request", "1ms", "1d"));
+  }
+
+  /**
+   * System properties that {@code logback.xml} refers to; to be set before the first log line.
+   *
+   * @throws InvalidSettingException if the file cannot be written
+   */
+  public Map<String, String> systemProperties() {
+    file.ifPresent(LogSettings::refuseUnwritable);
+    Map<String, String> properties = new TreeMap<>();
+    properties.put("aitta.log.level", level.name().toLowerCase(Locale.ROOT));
+    properties.put("aitta.log.max-file-bytes", Long.toString(maxFileBytes));
+    properties.put("aitta.log.max-files", Integer.toString(maxFiles));
+    file.ifPresent(path -> properties.put("aitta.log.file", path.toString()));
+    return properties;
+  }
+
+  private static void refuseUnwritable(Path file) {
+    try {
+      Files.createDirectories(file.toAbsolutePath().getParent());
+      Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
+    } catch (IOException e) {
+      throw new InvalidSettingException("aitta.log.file", file, "cannot be written");
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package aitta.server.support.config;
+
+import aitta.api.DurationText;
+import aitta.core.model.NodeId;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueType;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Reads typed values from the merged layers, and records which keys were read. */
+final class SettingReader {
+  private final Config merged;
+  private final Set<String> read = new LinkedHashSet<>();
+
+  SettingReader(Config merged) {
+    this.merged = merged;
+  }
+
+  /** Keys read so far. */
+  Set<String> keys() {
+    return read;
+  }
+
+  SettingOrigin origin(String key) {
+    return merged.hasPath(key)
+        ? SettingOrigin.of(merged.getValue(key).origin())
+        : SettingOrigin.DEFAULT;
+  }
+
+  String text(String key) {
+    read.add(key);
+    try {
+      return merged.getString(key).strip();
+    } catch (ConfigException.Missing e) {
+      throw new InvalidSettingException(key, null, "must have a value");
+    } catch (ConfigException.WrongType e) {
+      throw new InvalidSettingException(
+          key, merged.getValue(key).unwrapped(), "must be a single value");
+    }
+  }
+
+  /** Reads a list, or one text with commas; blank entries are dropped. */
+  List<String> words(String key) {
+    read.add(key);
+    if (merged.hasPath(key) && merged.getValue(key).valueType() == ConfigValueType.LIST) {
+      try {
+        return merged.getStringList(key);
+      } catch (ConfigException.WrongType e) {
+        throw new InvalidSettingException(
+            key, merged.getValue(key).unwrapped(), "must be a list of strings");
+      }
+    }
+    return Arrays.stream(text(key).split(","))
+        .map(String::strip)
+        .filter(w -> !w.isEmpty())
+        .toList();
+  }
+
+  /** Reads a name; node ids, zones and cluster names follow one rule. */
+  String name(String key) {
+    String name = text(key);
+    String wanted = "must be 1 to 64 characters of A-Z a-z 0-9 . _ -";
+    InvalidSettingException.unless(NodeId.isLegal(name), key, name, wanted);
+    return name;
+  }
+
+  int integer(String key) {
+    return as(key, SettingReader::parseInteger);
+  }
+
+  /** Reads an integer; all bounds are inclusive. */
+  int integer(String key, int least, int most) {
+    return within(key, integer(key), least, most, String::valueOf);
+  }
+
+  int port(String key) {
+    return integer(key, 1, 65535);
+  }
+
+  double number(String key, double least, double most) {
+    return within(key, as(key, SettingReader::parseNumber), least, most, SettingReader::plain);
+  }
+
+  private static String plain(double number) {
+    return number == Math.rint(number) ? Long.toString((long) number) : Double.toString(number);
+  }
+
+  private static <T extends Comparable<T>> T within(
+      String key, T value, T least, T most, Function<T, String> text) {
+    InvalidSettingException.unless(
+        value.compareTo(least) >= 0 && value.compareTo(most) <= 0,
+        key,
+        text.apply(value),
+        "must be from " + text.apply(least) + " to " + text.apply(most));
+    return value;
+  }
+
+  boolean flag(String key) {
+    return choice(key, Flag.class) == Flag.TRUE;
+  }
+
+  Duration duration(String key, String least, String most) {
+    Duration duration = as(key, SettingReader::parseDuration);
+    return within(
+        key, duration, DurationText.parse(least), DurationText.parse(most), DurationText::format);
+  }
+
+  /** Reads a size in bytes. */
+  long size(String key, String least, String most) {
+    return within(key, as(key, Sizes::parse), Sizes.parse(least), Sizes.parse(most), Sizes::format);
+  }
+
+  /** Reads a size whose largest value is below 2 GiB. */
+  int smallSize(String key, String least, String most) {
+    return Math.toIntExact(size(key, least, most));
+  }
+
+  /** Reads the path of a file; empty for none. */
+  Optional<Path> path(String key) {
+    return as(key, text -> text.isEmpty() ? Optional.empty() : Optional.of(parsePath(text)));
+  }
+
+  Path folder(String key) {
+    return path(key)
+        .orElseThrow(() -> new InvalidSettingException(key, "", "must be the name of a folder"));
+  }
+
+  private static Path parsePath(String text) {
+    try {
+      return Path.of(text);
+    } catch (InvalidPathException e) {
+      throw new IllegalArgumentException("is not a path: " + e.getReason(), e);
+    }
+  }
+
+  /** Reads one of the constants of {@code type}, written in lower case. */
+  <E extends Enum<E>> E choice(String key, Class<E> type) {
+    return as(
+        key,
+        text -> {
+          for (E constant : type.getEnumConstants()) {
+            if (constant.name().toLowerCase(Locale.ROOT).equals(text)) {
+              return constant;
+            }
+          }
+          throw new IllegalArgumentException(
+              Arrays.stream(type.getEnumConstants())
+                  .map(constant -> constant.name().toLowerCase(Locale.ROOT))
+                  .collect(Collectors.joining(", ", "must be one of ", "")));
+        });
+  }
+
+  /**
+   * Reads text through {@code parser}; an {@link IllegalArgumentException} becomes an error about
+   * this setting.
+   */
+  <T> T as(String key, Function<String, T> parser) {
+    String text = text(key);
+    try {
+      return parser.apply(text);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidSettingException(key, text, e.getMessage());
+    }
+  }
+
+  private static Duration parseDuration(String text) {
+    Duration duration = DurationText.parse(text);
+    if (duration == null) {
+      throw new IllegalArgumentException(
+          "must be an integer and one of ms, s, m, h, d, such as 250ms or 30s");
+    }
+    return duration;
+  }
+
+  private static int parseInteger(String text) {
+    try {
+      return Integer.parseInt(text);
+    } catch (NumberFormatException e) {
+      boolean isNumber = text.matches("-?\\d+");
+      throw new IllegalArgumentException(isNumber ? "is too large" : "must be a whole number", e);
+    }
+  }
+
+  private static double parseNumber(String text) {
+    try {
+      return Double.parseDouble(text);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException("must be a number, such as 1.5", e);
+    }
+  }
+
+  private enum Flag {
+    TRUE,
+    FALSE
+  }
+}

@@ -1,0 +1,77 @@
+package aitta.server.support.metrics;
+
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.Arrays;
+import java.util.Map;
+
+/** Metrics that are read from their parts at a scrape. */
+public class Readings {
+  private final MetricSnapshots.Builder all = MetricSnapshots.builder();
+
+  public MetricSnapshots done() {
+    return all.build();
+  }
+
+  /** Adds a count since the start; its name gets {@code _total}. */
+  protected final void counter(String name, String help, double value) {
+    CounterDataPointSnapshot point = CounterDataPointSnapshot.builder().value(value).build();
+    all.metricSnapshot(CounterSnapshot.builder().name(name).help(help).dataPoint(point).build());
+  }
+
+  /** Adds a count for each value of the label. */
+  protected final void counters(String name, String help, String label, Map<?, Long> values) {
+    CounterSnapshot.Builder counters = CounterSnapshot.builder().name(name).help(help);
+    values.forEach(
+        (of, value) ->
+            counters.dataPoint(
+                new CounterDataPointSnapshot(value, Labels.of(label, of.toString()), null, 0)));
+    all.metricSnapshot(counters.build());
+  }
+
+  /** Adds a value as it is now. */
+  protected final void gauge(String name, String help, double value) {
+    GaugeDataPointSnapshot point = GaugeDataPointSnapshot.builder().value(value).build();
+    all.metricSnapshot(GaugeSnapshot.builder().name(name).help(help).dataPoint(point).build());
+  }
+
+  protected final void gauge(String name, String help, boolean value) {
+    gauge(name, help, value ? 1 : 0);
+  }
+
+  /** Adds a value for each value of the label. */
+  protected final void gauges(String name, String help, String label, Map<?, Long> values) {
+    GaugeSnapshot.Builder gauges = GaugeSnapshot.builder().name(name).help(help);
+    values.forEach(
+        (of, value) ->
+            gauges.dataPoint(
+                new GaugeDataPointSnapshot(value, Labels.of(label, of.toString()), null)));
+    all.metricSnapshot(gauges.build());
+  }
+
+  /**
+   * Adds a histogram of times.
+   *
+   * @param bounds upper bounds of the buckets, ns
+   * @param counts for each bucket, and one more for all that took longer
+   */
+  protected final void times(String name, String help, long[] bounds, long[] counts, long sum) {
+    double[] seconds = Arrays.stream(bounds).mapToDouble(nanos -> nanos / 1e9).toArray();
+    double[] all = Arrays.copyOf(seconds, counts.length);
+    all[bounds.length] = Double.POSITIVE_INFINITY;
+    HistogramDataPointSnapshot point =
+        HistogramDataPointSnapshot.builder()
+            .classicHistogramBuckets(ClassicHistogramBuckets.of(all, counts))
+            .sum(sum / 1e9)
+            .build();
+    this.all.metricSnapshot(
+        HistogramSnapshot.builder().name(name).help(help).dataPoint(point).build());
+  }
+}

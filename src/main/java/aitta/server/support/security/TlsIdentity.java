@@ -1,0 +1,185 @@
+package aitta.server.support.security;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * TLS certificate, key and trusted authorities of this node. Immutable; changed files make a new
+ * instance, and open connections keep the old one.
+ */
+final class TlsIdentity {
+  private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+  private static final char[] NO_PASSWORD = new char[0];
+
+  private final SSLContext context;
+  private final List<X509Certificate> authorities;
+  private final Instant expires;
+
+  private TlsIdentity(SSLContext context, List<X509Certificate> authorities, Instant expires) {
+    this.context = context;
+    this.authorities = List.copyOf(authorities);
+    this.expires = expires;
+  }
+
+  /**
+   * Checks certificate and key, and prepares them for use.
+   *
+   * @param chain the node's own certificate, then those that lead to an authority
+   * @param authorities that must have signed the certificates of peers and of this node
+   * @param now time at which the certificates must be valid
+   */
+  static TlsIdentity of(
+      List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities, Instant now)
+      throws BadCredentialsException {
+    for (X509Certificate certificate : chain) {
+      checkTime(certificate, now);
+    }
+    checkPair(chain.get(0).getPublicKey(), key);
+    try {
+      TrustManager[] trust = trust(authorities);
+      checkTrusted(chain, trust);
+      KeyStore own = KeyStore.getInstance("PKCS12");
+      own.load(null, null);
+      own.setKeyEntry("node", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+      KeyManagerFactory keys =
+          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+      keys.init(own, NO_PASSWORD);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys.getKeyManagers(), trust, new SecureRandom());
+      Instant expires =
+          chain.stream().map(one -> one.getNotAfter().toInstant()).min(Instant::compareTo).get();
+      return new TlsIdentity(context, authorities, expires);
+    } catch (GeneralSecurityException | java.io.IOException e) {
+      throw new BadCredentialsException("certificate and key can't be used: " + e.getMessage());
+    }
+  }
+
+  private static void checkTime(X509Certificate certificate, Instant now)
+      throws BadCredentialsException {
+    Instant from = certificate.getNotBefore().toInstant();
+    Instant to = certificate.getNotAfter().toInstant();
+    String subject = certificate.getSubjectX500Principal().getName();
+    if (now.isAfter(to)) {
+      throw new BadCredentialsException("the certificate of " + subject + " expired at " + to);
+    }
+    if (now.isBefore(from)) {
+      throw new BadCredentialsException(
+          "the certificate of "
+              + subject
+              + " is not valid before "
+              + from
+              + "; is the clock right?");
+    }
+  }
+
+  private static void checkPair(PublicKey certified, PrivateKey key)
+      throws BadCredentialsException {
+    String algorithm =
+        switch (key.getAlgorithm()) {
+          case "RSA" -> "SHA256withRSA";
+          case "EC" -> "SHA256withECDSA";
+          default -> key.getAlgorithm();
+        };
+    byte[] challenge = {1, 2, 3};
+    try {
+      Signature signing = Signature.getInstance(algorithm);
+      signing.initSign(key);
+      signing.update(challenge);
+      Signature checking = Signature.getInstance(algorithm);
+      checking.initVerify(certified);
+      checking.update(challenge);
+      if (checking.verify(signing.sign())) {
+        return;
+      }
+    } catch (GeneralSecurityException e) {
+      // An unreadable signature also means that the key belongs to another certificate.
+      throw new BadCredentialsException("the key does not belong to the certificate");
+    }
+    throw new BadCredentialsException("the key does not belong to the certificate");
+  }
+
+  private static TrustManager[] trust(List<X509Certificate> authorities)
+      throws GeneralSecurityException, java.io.IOException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    for (int i = 0; i < authorities.size(); i++) {
+      store.setCertificateEntry("authority-" + i, authorities.get(i));
+    }
+    TrustManagerFactory factory =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init(store);
+    return factory.getTrustManagers();
+  }
+
+  /** Checks that peers would accept the node's own certificate. */
+  private static void checkTrusted(List<X509Certificate> chain, TrustManager[] trust)
+      throws BadCredentialsException {
+    X509Certificate[] array = chain.toArray(X509Certificate[]::new);
+    String kind = chain.get(0).getPublicKey().getAlgorithm();
+    for (TrustManager manager : trust) {
+      if (manager instanceof X509TrustManager x509) {
+        try {
+          x509.checkServerTrusted(array, "UNKNOWN");
+          x509.checkClientTrusted(array, kind);
+        } catch (CertificateException e) {
+          throw new BadCredentialsException(
+              "peers would refuse the certificate; it must be signed by an authority of the CA"
+                  + " file, and be valid for servers and clients: "
+                  + e.getMessage());
+        }
+      }
+    }
+  }
+
+  /** Whether an authority has signed for the holder of a chain that was valid once. */
+  boolean hasAuthorityOf(Certificate[] chain) {
+    return Arrays.stream(chain)
+        .anyMatch(one -> authorities.stream().anyMatch(by -> by.equals(one) || isSigned(one, by)));
+  }
+
+  private static boolean isSigned(Certificate certificate, X509Certificate by) {
+    try {
+      certificate.verify(by.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false; // signed by another
+    }
+  }
+
+  Instant expires() {
+    return expires;
+  }
+
+  /** Engine for an accepted connection. */
+  SSLEngine server(boolean wantsCertificate) {
+    SSLEngine engine = context.createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setEnabledProtocols(PROTOCOLS);
+    engine.setNeedClientAuth(wantsCertificate);
+    return engine;
+  }
+
+  /** Engine for a connection to a peer. */
+  SSLEngine client(String host, int port) {
+    SSLEngine engine = context.createSSLEngine(host, port);
+    engine.setUseClientMode(true);
+    engine.setEnabledProtocols(PROTOCOLS);
+    return engine;
+  }
+}

@@ -1,0 +1,67 @@
+package aitta.core.raft;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Copies logs. All that a log's fields hold is immutable, so a copy of the fields is enough. */
+final class Clones {
+  private static final List<Field> FIELDS =
+      Stream.of(RangeLog.class.getDeclaredFields())
+          .filter(field -> !Modifier.isStatic(field.getModifiers()))
+          .peek(field -> field.setAccessible(true))
+          .toList();
+  private static final List<Field> COMPARED =
+      FIELDS.stream()
+          .filter(
+              f ->
+                  !List.of(
+                          "random",
+                          "wakeAt",
+                          "trials",
+                          "disk",
+                          "held",
+                          "reaction",
+                          "formerOwnerHas")
+                      .contains(f.getName()))
+          .toList();
+
+  private Clones() {}
+
+  static RangeLog of(RangeLog log) {
+    if (log == null) {
+      return null;
+    }
+    try {
+      RangeLog clone = new RangeLog(log.self, log.members, Saved.of(HardState.fresh()), () -> 0);
+      for (Field field : FIELDS) {
+        field.set(clone, field.get(log));
+      }
+      return clone;
+    } catch (IllegalAccessException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Hash of all that decides what a log does, but for the time: a timer may fire at any. */
+  static int hash(RangeLog log) {
+    if (log == null) {
+      return 0;
+    }
+    try {
+      int hash = log.wakeAt == RangeLog.NEVER ? 1 : 2;
+      DiskLag disk = log.disk; // without the number of its last write
+      hash =
+          31 * hash
+              + new DiskLag(0, disk.isBusy(), disk.state(), disk.handed(), disk.safe()).hashCode();
+      for (Field field : COMPARED) {
+        hash = 31 * hash + Objects.hashCode(field.get(log));
+      }
+      return hash;
+    } catch (IllegalAccessException e) {
+      throw new AssertionError(e);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package aitta.core.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.raft.Message.Recall;
+import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.Vote;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** D has replaced C beside A and B. The epoch has no entry yet, and B reaches neither A nor C. */
+class DepartedOwnerTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+  private static final NodeId D = new NodeId("d");
+  private static final Saved EMPTY = Saved.of(HardState.fresh());
+  private static final Saved UP_TO_SIX =
+      new Saved(
+          HardState.fresh().epoch(1).vote(1, A), new Position(1, 1, 6), List.of(), 6, Map.of());
+
+  private RangeLog log;
+  private long now;
+  private long wakeAt;
+
+  /** B may have been cut off while A and C decided all that there is. */
+  @Test
+  void emptyOwnersDoNotBeginAnew() {
+    start(EMPTY);
+    departed(C);
+    assertThat(log.leader()).isEmpty();
+  }
+
+  /** A and C may have decided more since. */
+  @Test
+  void aLossThatWasAcceptedBeforeDoesNotCountForAnother() {
+    HardState afterLoss = HardState.fresh().epoch(1).vote(1 << 21, A);
+    start(new Saved(afterLoss, new Position(1, 1, 6), List.of(), 6, Map.of()));
+    departed(A, C);
+    assertThat(log.leader()).isEmpty();
+  }
+
+  @Test
+  void aLogWithEntriesWaitsForTheOwnerThatMayHaveMore() {
+    start(UP_TO_SIX);
+    departed(C);
+    assertThat(log.leader()).isEmpty();
+    assertThat(log.isWaiting()).as("A may come back").isFalse();
+  }
+
+  @Test
+  void onceThatIsRemovedTooItGoesOnAtTheWordOfAnOperator() {
+    start(UP_TO_SIX);
+    departed(A, C);
+    assertThat(log.leader()).isEmpty();
+    assertThat(log.isWaiting()).isTrue();
+
+    tell(Fact.Signal.LOSS_ACCEPTED);
+    runTimers();
+    assertThat(log.leader()).contains(B);
+  }
+
+  private void start(Saved saved) {
+    log = new RangeLog(B, members(Set.of()), saved, () -> 1L << 33);
+    tell(new Fact.PeerGone(A));
+    tell(new Fact.PeerGone(C));
+    runTimers();
+  }
+
+  private void departed(NodeId... nodes) {
+    tell(new Fact.Reconfigured(members(Set.of(nodes))));
+    runTimers();
+  }
+
+  private static Members members(Set<NodeId> departed) {
+    return new Members(2, List.of(A, B, D), List.of(A, B, C), departed);
+  }
+
+  private void runTimers() {
+    while (wakeAt != RangeLog.NEVER && log.leader().isEmpty()) {
+      now = Math.max(now, wakeAt);
+      tell(Fact.Signal.TICK);
+    }
+  }
+
+  /** Writes reach the disk at once. D is empty, and votes for whoever asks. */
+  private void tell(Fact fact) {
+    Effects effects = log.on(fact, now);
+    wakeAt = effects.wakeAtMillis();
+    if (effects.write() != null) {
+      tell(new Fact.Persisted(effects.write().number()));
+    }
+    for (Effects.Sending sent : effects.messages()) {
+      Message.Body answer = sent.to().equals(D) ? answerTo(sent.message().body()) : null;
+      if (answer != null) {
+        tell(new Fact.Received(D, new Message(2, sent.message().term(), answer)));
+      }
+    }
+  }
+
+  private static Message.Body answerTo(Message.Body body) {
+    if (body instanceof Recall recall) {
+      return new Recalled(recall.id(), Position.START, Position.START, false, false);
+    }
+    return body instanceof Message.RequestVote request ? new Vote(request.isTrial()) : null;
+  }
+}

@@ -1,0 +1,84 @@
+package aitta.core.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.raft.Message.Append;
+import aitta.core.raft.Message.Recall;
+import aitta.core.raft.Message.Recalled;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** When an owner of a new log stands, while the others are too busy to vote. */
+class ElectionTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+
+  private RangeLog log;
+  private long now;
+
+  private void start(NodeId self) {
+    Members members = new Members(1, List.of(A, B, C), List.of());
+    log = new RangeLog(self, members, StoredLog.EMPTY.saved(), () -> 1L << 33);
+    for (Effects.Sending sent : tell(Fact.Signal.TICK).messages()) {
+      long id = ((Recall) sent.message().body()).id();
+      Recalled nothing = new Recalled(id, Position.START, Position.START, false, false);
+      tell(new Fact.Received(sent.to(), new Message(1, 0, nothing)));
+    }
+  }
+
+  private Effects tell(Fact fact) {
+    Effects effects = log.on(fact, now);
+    if (effects.write() != null) {
+      tell(new Fact.Persisted(effects.write().number()));
+    }
+    return effects;
+  }
+
+  /** Wakes the log so often, and returns how long it slept each time, in ms. */
+  private List<Long> pauses(int count) {
+    List<Long> pauses = new ArrayList<>();
+    while (pauses.size() < count) {
+      pauses.add(log.wakeAt - now);
+      now = log.wakeAt;
+      tell(Fact.Signal.TICK);
+    }
+    return pauses;
+  }
+
+  @Test
+  void theFirstOwnerStandsAtOnceAndThenLessAndLessOften() {
+    start(A);
+    assertThat(pauses(6)).containsExactly(0L, 51L, 102L, 204L, 408L, 408L);
+  }
+
+  @Test
+  void theNextOwnerLeavesItMoreTimeThanInALogThatIsInUse() {
+    start(B);
+    assertThat(pauses(1)).containsExactly(250L);
+  }
+
+  @Test
+  void anOwnerThatHasHadALeaderIsQuickAgain() {
+    start(A);
+    pauses(6);
+    tell(new Fact.Received(B, new Message(1, 1, new Append(Position.START, List.of(), 0, 0))));
+    tell(new Fact.PeerGone(B));
+    assertThat(pauses(3)).containsExactly(1L, 51L, 102L);
+  }
+
+  @Test
+  void aSplitVoteIsRepeatedSoonUnlessAThirdOwnerMayDecideIt() {
+    start(A);
+    pauses(1);
+    tell(new Fact.Received(B, new Message(1, 0, new Message.Vote(true))));
+    Message rival = new Message(1, 1, new Message.RequestVote(Position.START, false));
+    tell(new Fact.Received(B, rival));
+    assertThat(log.wakeAt - now).isGreaterThanOrEqualTo(RangeLog.ANSWER_MILLIS);
+    tell(new Fact.PeerGone(C));
+    tell(new Fact.Received(B, rival));
+    assertThat(log.wakeAt - now).isLessThan(100);
+  }
+}

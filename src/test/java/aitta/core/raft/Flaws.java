@@ -1,0 +1,223 @@
+package aitta.core.raft;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Lists the deliberate mistakes that the search has to find. */
+final class Flaws {
+  private Flaws() {}
+
+  static Map<String, Flaw> all() {
+    Map<String, Flaw> all = new TreeMap<>();
+    all.put("the leader's own disk is enough", new OwnDiskIsEnough());
+    all.put("an owner acknowledges an entry after a gap", new AcknowledgesAfterGap());
+    all.put("a read shows what is not decided", new ReadsUndecided());
+    all.put("a leader answers reads from memory", new ReadsFromMemory());
+    all.put("an owner with a lost disk counts as a new one", new ForgetsLoss(false));
+    all.put("an owner with a lost disk hears terms alone", new ForgetsLoss(true));
+    all.put("an owner with an older disk counts as before", new ForgetsPromises());
+    all.put("an entry of an earlier term is counted", new CountsOldTerms());
+    all.put("a proposal that may be decided is sent again", new SendsAgain());
+    all.put("the owners before are not asked", new AsksNewOwnersAlone());
+    all.put("two epochs begin without a leader between them", new ReconfiguresTooEarly());
+    all.put("a sealed owner acknowledges an entry", new AcknowledgesSealed());
+    return all;
+  }
+
+  private static Effects with(Effects effects, List<Entry> decided, List<Effects.Answer> answers) {
+    return new Effects(
+        effects.write(), effects.messages(), decided, answers, effects.wakeAtMillis());
+  }
+
+  private static final class OwnDiskIsEnough extends Flaw {
+    @Override
+    Effects effects(World world, int node, Fact fact, Effects effects) {
+      RangeLog log = world.logs[node];
+      if (!(fact instanceof Fact.Persisted) || !(log.phase instanceof Leader)) {
+        return effects;
+      }
+      List<Entry> decided = new ArrayList<>(effects.decided());
+      decided.addAll(log.entries.between(log.delivered, log.disk.safe()));
+      return with(effects, decided, effects.answers());
+    }
+  }
+
+  /** The refusal of an entry that does not follow the last one becomes an acknowledgement. */
+  private static final class AcknowledgesAfterGap extends Flaw {
+    @Override
+    Effects effects(World world, int node, Fact fact, Effects effects) {
+      List<Effects.Sending> messages = new ArrayList<>();
+      for (Effects.Sending sending : effects.messages()) {
+        Message message = sending.message();
+        boolean isGap =
+            message.body() instanceof Message.Lacks
+                && fact instanceof Fact.Received received
+                && received.message().body() instanceof Message.Append append
+                && !append.entries().isEmpty();
+        if (isGap) {
+          Message.Lacks lacks = (Message.Lacks) message.body();
+          Message told =
+              new Message(message.epoch(), message.term(), new Message.Appended(lacks.index() + 1));
+          messages.add(new Effects.Sending(sending.to(), told));
+        } else {
+          messages.add(sending);
+        }
+      }
+      return new Effects(
+          effects.write(), messages, effects.decided(), effects.answers(), effects.wakeAtMillis());
+    }
+  }
+
+  private static final class ReadsUndecided extends Flaw {
+    @Override
+    Position shown(RangeLog log) {
+      return log.entries.last();
+    }
+  }
+
+  private static final class ReadsFromMemory extends Flaw {
+    @Override
+    Effects effects(World world, int node, Fact fact, Effects effects) {
+      RangeLog log = world.logs[node];
+      if (!(fact instanceof Fact.Read read) || log.turn().isEmpty()) {
+        return effects;
+      }
+      return with(effects, effects.decided(), List.of(new Effects.Fresh(read.number())));
+    }
+  }
+
+  /** Nobody remembers what an owner had promised, nor does that owner. */
+  private static class ForgetsPromises extends Flaw {
+    @Override
+    Effects effects(World world, int node, Fact fact, Effects effects) {
+      List<Effects.Sending> messages = new ArrayList<>();
+      for (Effects.Sending sending : effects.messages()) {
+        Message message = sending.message();
+        messages.add(
+            message.body() instanceof Message.Recalled told
+                ? new Effects.Sending(
+                    sending.to(),
+                    new Message(
+                        message.epoch(),
+                        message.term(),
+                        new Message.Recalled(
+                            told.id(), told.newest(), told.has(), false, told.isLost())))
+                : sending);
+      }
+      return new Effects(
+          effects.write(), messages, effects.decided(), effects.answers(), effects.wakeAtMillis());
+    }
+
+    @Override
+    StoredLog found(World world, StoredLog disk) {
+      HardState state = disk.state();
+      return new StoredLog(
+          state.recalled(state.term(), state.vote(), state.floor(), state.table()),
+          disk.base(),
+          disk.entries(),
+          disk.applied(),
+          disk.promises());
+    }
+  }
+
+  private static final class ForgetsLoss extends ForgetsPromises {
+    private final boolean knowsTerm;
+
+    private ForgetsLoss(boolean knowsTerm) {
+      this.knowsTerm = knowsTerm;
+    }
+
+    @Override
+    StoredLog found(World world, StoredLog disk) {
+      if (!disk.state().isLost()) {
+        return disk;
+      }
+      long term =
+          Arrays.stream(world.disks).mapToLong(other -> other.state().term()).max().orElseThrow();
+      HardState state =
+          HardState.fresh().epoch(disk.state().epoch()).vote(knowsTerm ? term + 1 : 0, null);
+      return new StoredLog(state, Position.START, List.of(), 0, Map.of());
+    }
+  }
+
+  /** Raft, figure 3.7: a majority has an entry of an earlier term, and it is overwritten. */
+  private static final class CountsOldTerms extends Flaw {
+    @Override
+    Effects effects(World world, int node, Fact fact, Effects effects) {
+      RangeLog log = world.logs[node];
+      if (!(log.phase instanceof Leader leader)) {
+        return effects;
+      }
+      long[] has = leader.peers().values().stream().mapToLong(FollowerProgress::has).toArray();
+      has = Arrays.copyOf(has, has.length + 1);
+      has[has.length - 1] = log.disk.safe();
+      Arrays.sort(has);
+      long byMajority = has[(has.length - 1) / 2];
+      if (byMajority <= log.delivered) {
+        return effects;
+      }
+      List<Entry> decided = new ArrayList<>(effects.decided());
+      decided.addAll(log.entries.between(log.delivered, byMajority));
+      return with(effects, decided, effects.answers());
+    }
+  }
+
+  private static final class AsksNewOwnersAlone extends Flaw {
+    @Override
+    Members learnt(Members members) {
+      return new Members(members.epoch(), members.owners(), List.of());
+    }
+  }
+
+  private static final class ReconfiguresTooEarly extends Flaw {
+    @Override
+    boolean canReconfigure(RangeLog log) {
+      return true;
+    }
+  }
+
+  /** An owner that has gone on to the next epoch still answers the leader of the last one. */
+  private static final class AcknowledgesSealed extends Flaw {
+    @Override
+    Effects effects(World world, int node, Fact fact, Effects effects) {
+      boolean isOld =
+          fact instanceof Fact.Received received
+              && received.message().epoch() < world.logs[node].state.epoch()
+              && received.message().body() instanceof Message.Append;
+      if (!isOld) {
+        return effects;
+      }
+      Fact.Received received = (Fact.Received) fact;
+      Message message = received.message();
+      Message.Append append = (Message.Append) message.body();
+      long last = append.before().index() + append.entries().size();
+      Message told = new Message(message.epoch(), message.term(), new Message.Appended(last));
+      return new Effects(
+          effects.write(),
+          List.of(new Effects.Sending(received.from(), told)),
+          effects.decided(),
+          effects.answers(),
+          effects.wakeAtMillis());
+    }
+  }
+
+  private static final class SendsAgain extends Flaw {
+    @Override
+    boolean isSentAgain(Effects.Answer answer) {
+      return answer instanceof Effects.MayBeDecided || super.isSentAgain(answer);
+    }
+  }
+
+  /** A vote is sent, and never gets to the disk. */
+  static final class ForgetsVotes extends Flaw {
+    @Override
+    StoredLog written(StoredLog before, StoredLog now) {
+      HardState state = now.state();
+      HardState forgotten = state.vote(state.term(), null);
+      return new StoredLog(forgotten, now.base(), now.entries(), now.applied(), now.promises());
+    }
+  }
+}

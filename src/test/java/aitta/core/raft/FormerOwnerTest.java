@@ -1,0 +1,67 @@
+package aitta.core.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.raft.Message.Append;
+import aitta.core.raft.Message.Recall;
+import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RequestVote;
+import aitta.core.raft.Message.Vote;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/**
+ * B was an owner in epoch 2, and has nine entries up to term 5. Then A was left alone by force, in
+ * epoch 17, with less of both.
+ */
+class FormerOwnerTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final Position OF_A = new Position(17, 2, 3);
+  private static final Members OWNER_AGAIN = new Members(18, List.of(A, B), List.of(A));
+
+  private RangeLog log;
+
+  @Test
+  void votesForTheLogThatHasGoneOn() {
+    start(OWNER_AGAIN);
+    assertThat(hear(new RequestVote(OF_A, true)).messages())
+        .extracting(sent -> sent.message().body())
+        .containsExactly(new Vote(true));
+  }
+
+  @Test
+  void copiesTheLogThatHasGoneOn() {
+    start(OWNER_AGAIN);
+    Entry first = new Entry(new Position(18, 5, 4), Entry.Content.NONE);
+    assertThat(hear(new Append(OF_A, List.of(first), 3, 0)).answers())
+        .containsExactly(new Effects.CopyFrom(A));
+  }
+
+  /** Nobody would answer, and it would ask for ever. */
+  @Test
+  void looksForNoLeaderWhileItIsNoOwner() {
+    start(new Members(17, List.of(A), List.of(A)));
+    long wakeAt = log.on(new Fact.PeerBack(A), 0).wakeAtMillis();
+    Effects effects = log.on(Fact.Signal.TICK, wakeAt);
+    assertThat(effects.messages()).isEmpty();
+    assertThat(effects.wakeAtMillis()).isEqualTo(RangeLog.NEVER);
+  }
+
+  private void start(Members members) {
+    HardState state = HardState.fresh().epoch(2).vote(5, B);
+    Saved saved = new Saved(state, new Position(2, 5, 9), List.of(), 9, Map.of());
+    log = new RangeLog(B, members, saved, () -> 1L << 33);
+    Effects effects = log.on(Fact.Signal.TICK, 0);
+    log.on(new Fact.Persisted(effects.write().number()), 0);
+    for (Effects.Sending sent : effects.messages()) {
+      hear(new Recalled(((Recall) sent.message().body()).id(), OF_A, OF_A, false, false));
+    }
+  }
+
+  private Effects hear(Message.Body body) {
+    return log.on(new Fact.Received(A, new Message(18, 5, body)), 0);
+  }
+}

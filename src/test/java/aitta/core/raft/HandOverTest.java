@@ -1,0 +1,99 @@
+package aitta.core.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.raft.Message.Append;
+import aitta.core.raft.Message.Appended;
+import aitta.core.raft.Message.Body;
+import aitta.core.raft.Message.Recall;
+import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RequestVote;
+import aitta.core.raft.Message.Signal;
+import aitta.core.raft.Message.Vote;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** {A,B,C} has become {A,B,D}. Idle logs have no timers, so each has to get past that by itself. */
+class HandOverTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+  private static final NodeId D = new NodeId("d");
+  private static final Members MEMBERS = new Members(2, List.of(A, B, D), List.of(A, B, C));
+  private static final Position LAST = new Position(1, 1, 1);
+  private static final Position BEGUN = new Position(2, 2, 2);
+  private static final HardState KEPT = HardState.fresh().epoch(1).vote(1, A);
+
+  private RangeLog log;
+  private long now;
+
+  @Test
+  void aFormerOwnerOffersTheLeadAgainWhereAllOffersWereLost() {
+    start(C, KEPT);
+    wake();
+    hear(A, 1, new Vote(true));
+    hear(B, 1, new Vote(true));
+    hear(A, 2, new Vote(false));
+    hear(B, 2, new Vote(false));
+    MEMBERS.owners().forEach(owner -> hear(owner, 2, new Appended(BEGUN.index())));
+    assertThat(log.leader()).contains(C);
+    for (int i = 0; i < 2 * MEMBERS.owners().size(); i++) {
+      assertThat(wake()).contains(Signal.TAKE_OVER);
+    }
+  }
+
+  @Test
+  void anOwnerWithAFullDiskTakesTheLeadFromAFormerOwner() {
+    start(A, KEPT);
+    tell(Fact.Signal.HAND_OVER);
+    assertThat(hear(B, 2, Signal.TAKE_OVER)).containsExactly(Signal.FIND_LEADER);
+    assertThat(hear(C, 3, Signal.TAKE_OVER)).contains(new RequestVote(LAST, false));
+  }
+
+  /** B and D have answered before the epoch began, so A needed C, which has left since. */
+  @Test
+  void anOwnerThatHasLostItsTableAsksTheLeaderAgainInsteadOfAFormerOwner() {
+    long id = start(A, HardState.fresh().lost());
+    assertThat(log.phase).isInstanceOf(Recalling.class);
+    assertThat(hear(B, 2, new Append(BEGUN, List.of(), 2, 0)))
+        .singleElement()
+        .isInstanceOf(Recall.class);
+    hear(B, 2, new Recalled(id, BEGUN, BEGUN, false, false));
+    tell(new Fact.PeerGone(C));
+    assertThat(log.phase).isInstanceOf(Follower.class);
+  }
+
+  /** Starts a log, to which the other owners say what they have. Returns the id of its question. */
+  private long start(NodeId self, HardState state) {
+    Position base = state.isLost() ? Position.START : LAST;
+    Saved saved = new Saved(state, base, List.of(), base.index(), Map.of());
+    log = new RangeLog(self, MEMBERS, saved, () -> 1L << 33);
+    long id = ((Recall) tell(Fact.Signal.TICK).get(0)).id();
+    MEMBERS.owners().forEach(owner -> hear(owner, 1, new Recalled(id, LAST, LAST, false, false)));
+    return id;
+  }
+
+  private List<Body> wake() {
+    assertThat(log.wakeAt).isNotEqualTo(RangeLog.NEVER);
+    now = log.wakeAt;
+    return tell(Fact.Signal.TICK);
+  }
+
+  private List<Body> hear(NodeId from, long term, Body body) {
+    return tell(new Fact.Received(from, new Message(MEMBERS.epoch(), term, body)));
+  }
+
+  /** Returns what the log sends, with a disk that takes no time. */
+  private List<Body> tell(Fact fact) {
+    Effects effects = log.on(fact, now);
+    List<Body> sent = new ArrayList<>();
+    effects.messages().forEach(one -> sent.add(one.message().body()));
+    if (effects.write() != null) {
+      sent.addAll(tell(new Fact.Persisted(effects.write().number())));
+    }
+    return sent;
+  }
+}

@@ -1,0 +1,51 @@
+package aitta.core.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Collection;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests that the search finds every deliberate mistake. */
+class LogFlawsTest {
+  private static final int WALKS = Integer.getInteger("aitta.log.flaw-walks", 20_000);
+
+  /** Seeds known to find a mistake, tried first. */
+  private static final Map<String, Long> KNOWN =
+      Map.ofEntries(
+          Map.entry("a leader answers reads from memory", 1056L),
+          Map.entry("a proposal that may be decided is sent again", 25L),
+          Map.entry("a read shows what is not decided", 230L),
+          Map.entry("a sealed owner acknowledges an entry", 235L),
+          Map.entry("an entry of an earlier term is counted", 143L),
+          Map.entry("an owner acknowledges an entry after a gap", 226L),
+          Map.entry("an owner with a lost disk counts as a new one", 211L),
+          Map.entry("an owner with a lost disk hears terms alone", 346L),
+          Map.entry("the leader's own disk is enough", 31L),
+          Map.entry("the owners before are not asked", 105L),
+          Map.entry("two epochs begin without a leader between them", 21975L));
+
+  static Collection<String> names() {
+    return Flaws.all().keySet();
+  }
+
+  @ParameterizedTest
+  @MethodSource("names")
+  void isFound(String name) {
+    Flaw flaw = Flaws.all().get(name);
+    String found = Walk.of(KNOWN.getOrDefault(name, 0L), 300, flaw);
+    for (long seed = 0; found.isEmpty() && seed < WALKS; seed++) {
+      found = Walk.of(seed, 300, flaw);
+    }
+    assertThat(found).as(name).isNotEmpty();
+  }
+
+  @Test
+  void aForgottenVoteIsFound() {
+    World scene = Scenes.twoCandidates(new Flaws.ForgetsVotes());
+    Search.Result result = Search.from(scene, Map.of(Step.Kind.CRASH, 1), 100_000);
+    assertThat(result.wrong()).contains("two lead in term 1");
+  }
+}

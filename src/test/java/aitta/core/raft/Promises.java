@@ -1,0 +1,113 @@
+package aitta.core.raft;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What must hold in a {@link World}, and what has to be remembered to check it. */
+final class Promises {
+  final List<Entry> chain;
+  private final List<Long> terms; // in which each entry of the chain was decided, or a later one
+  private final Map<Long, Integer> leaders;
+  private final Map<Long, Position> shown; // entries that reads were answered from, by index
+  long seen; // newest entry that an answer rested on
+
+  Promises() {
+    chain = new ArrayList<>();
+    terms = new ArrayList<>();
+    leaders = new HashMap<>();
+    shown = new HashMap<>();
+  }
+
+  Promises(Promises other) {
+    chain = new ArrayList<>(other.chain);
+    terms = new ArrayList<>(other.terms);
+    leaders = new HashMap<>(other.leaders);
+    shown = new HashMap<>(other.shown);
+    seen = other.seen;
+  }
+
+  /** Thrown when a promise was broken. */
+  static final class Broken extends AssertionError {
+    private static final long serialVersionUID = 1;
+
+    Broken(String what) {
+      super(what);
+    }
+  }
+
+  private static void expect(boolean holds, String otherwise, Object... values) {
+    if (!holds) {
+      throw new Broken(String.format(otherwise, values));
+    }
+  }
+
+  /** State machine safety: all owners apply the same entries in the same order, each once. */
+  void applied(Entry entry, long term) {
+    int index = (int) entry.at().index();
+    expect(index <= chain.size() + 1, "%s was applied before %s", entry, chain.size() + 1);
+    if (index <= chain.size()) {
+      expect(chain.get(index - 1).equals(entry), "%s after %s", entry, chain.get(index - 1));
+      return;
+    }
+    Position read = shown.getOrDefault(entry.at().index(), entry.at());
+    expect(read.equals(entry.at()), "%s after a read of %s", entry, read);
+    boolean isNew = chain.stream().noneMatch(e -> e.content().equals(entry.content()));
+    expect(isNew || entry.content() == Entry.Content.NONE, "%s was done before", entry);
+    chain.add(entry);
+    terms.add(term);
+  }
+
+  void answered(long index) {
+    seen = Math.max(seen, index);
+  }
+
+  void read(World.Waiting read, Position last) {
+    expect(last.index() >= read.seen(), "%s was answered as of %s", read, last);
+    answered(last.index());
+    if (last.index() > chain.size()) {
+      shown.put(last.index(), last);
+    }
+  }
+
+  void check(int node, RangeLog[] logs) {
+    RangeLog log = logs[node];
+    if (log.phase instanceof Leader) {
+      Integer other = leaders.putIfAbsent(log.state.term(), node);
+      expect(other == null || other == node, "two lead in term %s", log.state.term());
+      if (other == null) {
+        for (int i = 0; i < chain.size(); i++) {
+          boolean isDue = terms.get(i) < log.state.term();
+          Position at = chain.get(i).at();
+          expect(!isDue || isIn(at, log.entries), "%s leads without %s", log, at);
+        }
+      }
+    }
+    for (RangeLog another : logs) {
+      if (another != null && another != log) {
+        checkMatch(log.entries, another.entries);
+      }
+    }
+  }
+
+  private static boolean isIn(Position at, Entries entries) {
+    return at.index() < entries.base().index() || entries.has(at);
+  }
+
+  /** Log matching: where two logs have the same position, all before it is the same. */
+  private static void checkMatch(Entries one, Entries other) {
+    boolean isSame = false;
+    long low = Math.max(one.base().index(), other.base().index());
+    for (long i = Math.min(one.lastIndex(), other.lastIndex()); i >= low; i--) {
+      boolean matches = one.at(i).equals(other.at(i));
+      expect(matches || !isSame, "%s and %s match after %s", one, other, i);
+      isSame |= matches;
+    }
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * chain.hashCode() + leaders.hashCode()) + (int) seen;
+  }
+}

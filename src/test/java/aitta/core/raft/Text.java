@@ -1,0 +1,65 @@
+package aitta.core.raft;
+
+import java.util.Locale;
+
+/** Content of an entry in tests. */
+record Text(String text) implements Entry.Content {
+  @Override
+  public int sizeBytes() {
+    return text.length();
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+
+  /** Describes the body of a message in a line. */
+  static String of(Message.Body body) {
+    if (body instanceof Message.RequestVote request) {
+      return (request.isTrial()
+              ? "would you vote for me? my last entry is "
+              : "vote for me, my last entry is ")
+          + request.last();
+    }
+    if (body instanceof Message.Vote vote) {
+      return vote.isTrial() ? "I would" : "you have my vote";
+    }
+    if (body instanceof Message.Append append) {
+      return "after "
+          + append.before()
+          + " come "
+          + append.entries()
+          + ", decided up to "
+          + append.decided();
+    }
+    if (body instanceof Message.Appended appended) {
+      return "I have all up to " + appended.index();
+    }
+    if (body instanceof Message.Lacks lacks) {
+      return "I lack " + lacks.index() + ", try after " + lacks.last();
+    }
+    if (body instanceof Message.Decided decided) {
+      return "decided up to " + decided.last();
+    }
+    if (body instanceof Message.CopyNeeded needed) {
+      return "copy my table, I have entries after " + needed.base() + " alone";
+    }
+    if (body instanceof Message.Confirm confirm) {
+      return "do I lead? asks read " + confirm.read();
+    }
+    if (body instanceof Message.Confirmed confirmed) {
+      return "you lead, for read " + confirmed.read();
+    }
+    if (body instanceof Message.Recalled recalled) {
+      return (recalled.isForgotten() ? "you promised more" : "that is all")
+          + ", my newest entry is "
+          + recalled.newest()
+          + (recalled.isLost() ? ", but I may have forgotten" : "");
+    }
+    if (body instanceof Message.Recall recall) {
+      return "have I forgotten anything? my newest entry is " + recall.newest();
+    }
+    return ((Enum<?>) body).name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+}

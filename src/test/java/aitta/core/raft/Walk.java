@@ -1,0 +1,165 @@
+package aitta.core.raft;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/** A long random story of one world, then a quiet time in which it must recover. */
+final class Walk {
+  private static final Step.Kind[] KINDS = Step.Kind.values();
+
+  private final Random random;
+  private final int faults; // in a hundred steps
+  private final int wakes;
+  private final int disorder; // messages in a hundred that are not the oldest
+  private final Step.Kind favourite; // half of all faults
+  private int frozen; // owner that stands still, A at first; a number of no owner for none
+  private final World world;
+  private final List<Step> steps = new ArrayList<>();
+
+  private Walk(long seed, Flaw flaw) {
+    random = new Random(seed);
+    faults = 1 + random.nextInt(20);
+    wakes = 1 + random.nextInt(15);
+    disorder = random.nextInt(100);
+    favourite = KINDS[random.nextInt(KINDS.length)];
+    int number = (int) (seed % 10);
+    frozen = number == 4 || number == 6 ? 0 : -1;
+    world = scene(number, seed % 20 < 10, flaw);
+  }
+
+  private World scene(int number, boolean isOther, Flaw flaw) {
+    return switch (number) {
+      case 0 -> new World(1, 1, flaw, random);
+      case 1 -> new World(2, isOther ? 4 : 2, flaw, random);
+      case 2 -> new World(isOther ? 4 : 5, 5, flaw, random);
+      case 3 -> new World(3, 5, flaw, random);
+      case 4 -> Scenes.newOwners(true, flaw, random);
+      case 5 -> Scenes.newOwners(false, flaw, random);
+      case 6 -> Scenes.lostLeader(flaw, random);
+      default -> new World(3, 3, flaw, random);
+    };
+  }
+
+  /** What went wrong, and the steps before it; empty if all was well. */
+  static String of(long seed, int length, Flaw flaw) {
+    Walk walk = new Walk(seed, flaw);
+    try {
+      for (int i = 0; i < length; i++) {
+        walk.step();
+      }
+      if (flaw == Flaw.NONE) {
+        walk.recover();
+      }
+      return "";
+    } catch (Promises.Broken | IllegalStateException e) {
+      return "seed " + seed + ": " + e + "\n" + walk.steps;
+    }
+  }
+
+  private void play(Step.Kind kind, int node, int other) {
+    Step step = new Step(kind, node, other);
+    if (world.allows(step)) {
+      steps.add(step);
+      world.play(step);
+    }
+  }
+
+  private void step() {
+    int node = random.nextInt(world.logs.length);
+    int packets = world.packets.size();
+    if (random.nextInt(200) == 0) {
+      frozen = random.nextInt(2 * world.logs.length);
+    }
+    int dice = random.nextInt(100);
+    if (dice < faults) {
+      Step.Kind kind = random.nextBoolean() ? favourite : KINDS[random.nextInt(KINDS.length)];
+      if (!kind.isOfPacket()) {
+        play(kind, node, random.nextInt(world.logs.length));
+      } else if (packets > 0) {
+        play(kind, 0, random.nextInt(packets));
+      }
+    } else if (dice > 94) {
+      play(Step.Kind.READ, node, 0);
+    } else if (dice < 55 && packets > 0) {
+      int packet = random.nextInt(100) < disorder ? random.nextInt(packets) : 0;
+      if (world.packets.get(packet).to() != frozen) {
+        play(Step.Kind.HEAR, 0, packet);
+      }
+    } else if (node != frozen && random.nextInt(4) == 0) {
+      play(Step.Kind.LEARN, node, 0);
+    } else if (node != frozen) {
+      Step.Kind kind =
+          dice < 75 ? Step.Kind.WRITE : dice < 75 + wakes ? Step.Kind.WAKE : Step.Kind.PROPOSE;
+      play(world.logs[node] == null ? Step.Kind.START : kind, node, 0);
+    }
+  }
+
+  /** Ends all faults. A leader has to come, decide something, bring it to all, and be quiet. */
+  private void recover() {
+    int owners = world.logs.length;
+    world.drop();
+    for (int i = 0; i < owners; i++) {
+      play(Step.Kind.START, i, 0);
+      play(Step.Kind.LEARN, i, 0);
+      for (int j = 0; j < owners; j++) {
+        play(Step.Kind.MEND, i, j);
+      }
+    }
+    for (int i = 0; i < owners; i++) {
+      for (int j = 0; j < owners; j++) {
+        play(Step.Kind.FIND_BACK, i, j);
+      }
+    }
+    long before = world.length();
+    boolean isProposed = false;
+    for (int i = 0; i < 1000; i++) {
+      settle();
+      int turn =
+          IntStream.range(0, owners)
+              .filter(n -> world.allows(new Step(Step.Kind.PROPOSE, n, 0)))
+              .findAny()
+              .orElse(-1);
+      if (turn >= 0 && !isProposed) {
+        isProposed = true;
+        play(Step.Kind.PROPOSE, turn, 0);
+        continue;
+      }
+      Optional<Integer> first =
+          IntStream.range(0, owners)
+              .filter(n -> world.allows(new Step(Step.Kind.WAKE, n, 0)))
+              .boxed()
+              .min(Comparator.comparingLong(n -> world.logs[n].wakeAt));
+      if (first.isEmpty()) {
+        break;
+      }
+      play(Step.Kind.WAKE, first.get(), 0);
+    }
+    if (world.length() == before || !world.isEqual() || !world.packets.isEmpty()) {
+      throw new Promises.Broken("no progress, or no quiet: " + Arrays.toString(world.logs));
+    }
+  }
+
+  private void settle() {
+    for (int i = 0; i < 10_000; i++) {
+      boolean isDone = world.packets.isEmpty();
+      if (!isDone) {
+        play(Step.Kind.HEAR, 0, 0);
+      }
+      for (int node = 0; node < world.logs.length; node++) {
+        isDone &= world.writes[node] == null;
+        isDone &= !world.allows(new Step(Step.Kind.COPY, node, 0));
+        play(Step.Kind.WRITE, node, 0);
+        play(Step.Kind.COPY, node, 0);
+      }
+      if (isDone) {
+        return;
+      }
+    }
+    throw new Promises.Broken("messages without end: " + Arrays.toString(world.logs));
+  }
+}

@@ -1,0 +1,77 @@
+package aitta.core.strong.row;
+
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.ListRequest.Show;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.RangeListing;
+import aitta.core.strong.StoredObject;
+import aitta.core.strong.row.Rows.Row;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists a range within a transaction, as a node lists its table. */
+public final class RangePages {
+  /** Most bytes that are read for a page: values count also where only names are wanted. */
+  private static final long MAX_READ_BYTES = 16L << 20;
+
+  private RangePages() {}
+
+  /**
+   * Lists a page.
+   *
+   * @return shorter than asked for where it would read too much, and empty then at times
+   */
+  public static ListOutcome.Page page(ObjectStore objects, ListRequest request) {
+    List<ListEntry> entries = new ArrayList<>();
+    if (request.show() == Show.CONFLICTS) {
+      return new ListOutcome.Page(entries, null); // there are never any
+    }
+    boolean ofBuckets = request.show() == Show.BUCKETS || request.show() == Show.SIZES;
+    byte[] index = ofBuckets ? Layout.SIZES : Layout.OBJECTS;
+    byte[] to =
+        request.to().isEmpty()
+            ? Layout.behind(index)
+            : Layout.joined(index, RangeListing.bytes(request.to()));
+    long bytes = 0;
+    long read = 0;
+    for (Row row :
+        new Scan<>(
+            objects.rows(),
+            Layout.joined(index, RangeListing.bytes(request.from())),
+            to,
+            false,
+            one -> one)) {
+      String name = RangeListing.text(row.name()).substring(index.length);
+      if (entries.size() >= request.limit()
+          || bytes >= request.maxBytes()
+          || read >= MAX_READ_BYTES) {
+        return new ListOutcome.Page(entries, name);
+      }
+      ListEntry entry =
+          ofBuckets
+              ? bucket(name, row, request.show())
+              : object(name, row, objects, request.show());
+      read += row.value().length;
+      if (entry != null) {
+        entries.add(entry);
+        bytes += entry.bytes();
+      }
+    }
+    return new ListOutcome.Page(entries, null);
+  }
+
+  private static ListEntry bucket(String name, Row row, Show show) {
+    if (show == Show.BUCKETS) {
+      return new ListEntry(name.substring(0, name.length() - 1), List.of(), List.of());
+    }
+    return RangeListing.entry(name, row.value(), show, 0);
+  }
+
+  /** Makes the entry of an object; null if it has just ended. */
+  private static ListEntry object(String name, Row row, ObjectStore objects, Show show) {
+    StoredObject object = objects.live(Layout.keyOf(row.name()), row.value());
+    return object == null ? null : RangeListing.of(name, object, show);
+  }
+}

@@ -1,0 +1,107 @@
+package aitta.server.cluster.handoff;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.peer.Envelope;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.support.clock.NodeClock;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** C leaves; {A,B,C} has become {A,B,D}. */
+class LogHandoffTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+  private static final NodeId D = new NodeId("d");
+  private static final ReplicaSet SET = new ReplicaSet(0, 2, List.of(A, B, D), List.of(A, B, C));
+  private static final Ring RING =
+      Ring.create(
+              "ring", Stream.of(A, B, C, D).map(id -> new RingMember(id, "z", 1)).toList(), 16, 3)
+          .withReplicaSets(List.of(SET));
+
+  private final Set<NodeId> reachable = new HashSet<>(Set.of(A, B, D));
+  private final Set<NodeId> caughtUp = new HashSet<>(Set.of(A, B));
+  private final Peers peers =
+      new Peers(
+          C,
+          new NodeClock(() -> 1, () -> 1, Duration.ofDays(1)),
+          (from, question, deadline, reply) -> {},
+          this::answer);
+  private final LogHandoff handoff =
+      new LogHandoff(new Owners(C, () -> RING, reachable::contains), peers::request);
+
+  private boolean answer(NodeId owner, Envelope envelope) {
+    if (envelope.message() instanceof OwnerMessage.AskStands ask) {
+      OwnerMessage.Stands stands =
+          new OwnerMessage.Stands(ask.id(), SET, false, caughtUp.contains(owner), 0, 0, List.of());
+      peers.received(new Envelope(owner, 1, 1, 0, stands));
+    }
+    return true;
+  }
+
+  private boolean isDone() {
+    handoff.isDone(List.of(0)); // asks
+    return handoff.isDone(List.of(0));
+  }
+
+  @Test
+  void waitsWhileTheNewOwnerCopies() {
+    assertThat(isDone()).isFalse();
+    caughtUp.add(D);
+    assertThat(isDone()).isTrue();
+  }
+
+  /** What this thread logs in so many looks. */
+  private List<String> saidIn(int looks) {
+    Logger logger = (Logger) LoggerFactory.getLogger(LogHandoff.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    String thread = Thread.currentThread().getName();
+    log.start();
+    logger.addAppender(log);
+    try {
+      for (int look = 0; look < looks; look++) {
+        handoff.isDone(List.of(0));
+      }
+    } finally {
+      logger.detachAppender(log);
+    }
+    synchronized (log) { // nodes of other tests may still be writing to it
+      return log.list.stream()
+          .filter(event -> event.getThreadName().equals(thread))
+          .map(ILoggingEvent::getFormattedMessage)
+          .toList();
+    }
+  }
+
+  @Test
+  void saysOnceForWhomItWaits() {
+    assertThat(saidIn(30)).singleElement().asString().contains("[d]", "strong objects");
+    caughtUp.add(D);
+    assertThat(saidIn(30)).isEmpty();
+    reachable.removeAll(Set.of(B, D));
+    assertThat(saidIn(30)).singleElement().asString().contains("[b, d]");
+  }
+
+  @Test
+  void doesNotWaitForAnOwnerThatIsAwayUnlessMostAre() {
+    reachable.remove(D);
+    assertThat(isDone()).isTrue();
+    reachable.remove(B);
+    assertThat(isDone()).isFalse();
+  }
+}

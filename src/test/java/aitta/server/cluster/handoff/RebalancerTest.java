@@ -1,0 +1,171 @@
+package aitta.server.cluster.handoff;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.PassingTime;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Acceptor;
+import aitta.core.ring.NextReplicaSet;
+import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.KnownReplicas;
+import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.support.clock.NodeClock;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests a ring in which one node has all ranges, and each is to get one of two new nodes as its
+ * second owner.
+ */
+class RebalancerTest {
+  private static final NodeId SELF = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+  private static final int RANGES = 256;
+
+  private final ActorTestKit kit =
+      ActorTestKit.create(
+          PassingTime.config()
+              .withFallback(ConfigFactory.parseString("pekko.loglevel = ERROR"))
+              .withFallback(ConfigFactory.load()));
+  private final PassingTime time = PassingTime.of(kit.system());
+  private final NodeClock clock = new NodeClock(() -> 1_000_000, time::nanos, Duration.ofHours(1));
+  private final Ring ring =
+      Ring.create("ring", List.of(new RingMember(SELF, "z", 1)), RANGES, 2)
+          .withMember(new RingMember(B, "z", 1))
+          .withMember(new RingMember(C, "z", 1));
+  private final ReplicaStatistics statistics = new ReplicaStatistics();
+  private final Map<NodeId, Peers> peers = new HashMap<>();
+  private final Set<NodeId> away = ConcurrentHashMap.newKeySet();
+  private final Owners owners = new Owners(SELF, () -> ring, node -> !away.contains(node));
+  private final Set<NodeId> full = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> silent = ConcurrentHashMap.newKeySet();
+
+  @AfterEach
+  void close() {
+    kit.shutdownTestKit();
+  }
+
+  @Test
+  void changesThatWaitForAnUnreachableNodeDoNotHoldUpOthers() {
+    away.add(B);
+    silent.add(B);
+    start();
+    passUntilAllHaveChanged(rangesFor(C));
+    assertThat(rangesFor(B)).hasSizeGreaterThan(32).noneMatch(this::hasChanged);
+    away.clear();
+    silent.clear();
+    passUntilAllHaveChanged(rangesFor(B));
+  }
+
+  @Test
+  void changesThatWaitForAFullDiskDoNotHoldUpOthers() {
+    full.add(B);
+    start();
+    passUntilAllHaveChanged(rangesFor(C));
+    full.clear();
+    passUntilAllHaveChanged(rangesFor(B));
+  }
+
+  @Test
+  void abandonedSealIsEndedHoweverManyChangesWait() {
+    full.addAll(List.of(B, C));
+    start();
+    pass(Duration.ofMillis(500));
+    int last = RANGES - 1;
+    KnownReplicas.add(statistics, owners.replicaSet(last), true);
+    long before = time.nanos();
+    passUntilAllHaveChanged(List.of(last));
+    assertThat(Duration.ofNanos(time.nanos() - before)).isLessThan(Duration.ofSeconds(5));
+  }
+
+  /** Ranges where that node is the next new owner. */
+  private List<Integer> rangesFor(NodeId newcomer) {
+    return IntStream.range(0, RANGES)
+        .filter(
+            range ->
+                NextReplicaSet.towards(ring.replicaSetOf(range), ring.target().get(range), Set.of())
+                    .filter(next -> next.isOwner(newcomer))
+                    .isPresent())
+        .boxed()
+        .toList();
+  }
+
+  private boolean hasChanged(int range) {
+    return owners.replicaSet(range).epoch() > 1;
+  }
+
+  private void passUntilAllHaveChanged(List<Integer> ranges) {
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .until(
+            () -> {
+              pass(Duration.ofMillis(100));
+              return ranges.stream().allMatch(this::hasChanged);
+            });
+  }
+
+  private void pass(Duration duration) {
+    time.pass(duration);
+  }
+
+  private void start() {
+    for (NodeId node : List.of(SELF, B, C)) {
+      peers.put(
+          node,
+          new Peers(
+              node,
+              clock,
+              (from, question, deadline, reply) -> answer(node, question, reply),
+              (to, envelope) -> {
+                peers.get(to).received(envelope);
+                return true;
+              }));
+    }
+    kit.spawn(
+        Rebalancer.create(
+            new SharedContext(clock, new Random(1), peers.get(SELF), owners), statistics));
+  }
+
+  private void answer(
+      NodeId node, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+    if (silent.contains(node)) {
+      return;
+    }
+    if (question instanceof OwnerMessage.AskStands ask) {
+      ReplicaSet list = owners.replicaSet(ask.range());
+      boolean sealed =
+          statistics.of(ask.range()).filter(ReplicaStatistics.ReplicaSummary::sealed).isPresent();
+      reply.accept(
+          new OwnerMessage.Stands(ask.id(), list, sealed, true, 1, 1, List.of(SELF, B, C)));
+    } else if (question instanceof OwnerMessage.Fill fill) {
+      reply.accept(
+          full.contains(node)
+              ? new PeerMessage.Refused(fill.id(), PeerMessage.Reason.DISK, "full")
+              : new OwnerMessage.FillIs(fill.id(), true));
+    } else if (question instanceof OwnerMessage.Prepare prepare) {
+      reply.accept(new OwnerMessage.Voted(prepare.id(), new Acceptor.Promised(null)));
+    } else if (question instanceof OwnerMessage.Accept accept) {
+      reply.accept(new OwnerMessage.Voted(accept.id(), new Acceptor.Sealed()));
+    }
+  }
+}

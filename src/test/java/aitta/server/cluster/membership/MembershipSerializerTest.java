@@ -1,0 +1,118 @@
+package aitta.server.cluster.membership;
+
+import static aitta.server.cluster.membership.MembershipSamples.at;
+import static aitta.server.cluster.membership.MembershipSamples.gone;
+import static aitta.server.cluster.membership.MembershipSamples.id;
+import static aitta.server.cluster.membership.MembershipSamples.ids;
+import static aitta.server.cluster.membership.MembershipSamples.joined;
+import static aitta.server.cluster.membership.MembershipSamples.up;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.membership.directory.DirectoryClaims;
+import aitta.server.cluster.membership.join.JoinPlan;
+import aitta.server.cluster.membership.ring.BootstrapVote;
+import aitta.server.cluster.membership.ring.RingBootstrap;
+import aitta.server.cluster.membership.view.NodeStatus;
+import aitta.server.cluster.membership.view.RingRegistry;
+import aitta.server.cluster.membership.view.RingState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class MembershipSerializerTest {
+  private static final Ring RING =
+      Ring.create(
+          "r",
+          List.of(new RingMember(id(1), "default", 1.0), new RingMember(id(2), "other", 2.5)),
+          16,
+          2);
+
+  private static final RingState STATE =
+      new RingState(RING, DirectoryClaims.NONE.claimedBy(id(1), "dir1").claimedBy(id(2), "dir2"));
+
+  private final MembershipSerializer serializer = new MembershipSerializer();
+
+  static Stream<Object> messages() {
+    NodeStatus status = joined(1, "r", up(1), gone(2));
+    return Stream.of(
+        new Membership.Probe(77, status),
+        new Membership.Answer(77, status),
+        new RingBootstrap.Propose(id(1), at(1), RING, ids(2)),
+        new RingBootstrap.Voted(id(2), "r", BootstrapVote.Answer.BOUND),
+        new RingBootstrap.Kept(id(2), "r"),
+        new RingBootstrap.Wanted(id(2), at(2)),
+        RingRegistry.EMPTY.with(STATE));
+  }
+
+  private static String sample(int format, String manifest) throws IOException {
+    Properties samples = new Properties();
+    String name = "messages-" + format + ".properties";
+    try (InputStream file = MembershipSerializerTest.class.getResourceAsStream(name)) {
+      samples.load(file);
+    }
+    return samples.getProperty(manifest);
+  }
+
+  @ParameterizedTest
+  @MethodSource("messages")
+  void messagesAreWrittenAndReadAsInTheSampleFile(Object message) throws IOException {
+    String manifest = serializer.manifest(message);
+    String sample = sample(3, manifest);
+    assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
+    assertThat(serializer.fromBinary(HexFormat.of().parseHex(sample), manifest)).isEqualTo(message);
+  }
+
+  @Test
+  void aNodeWithAnEarlierMessageFormatIsRefusedWithTheReason() throws IOException {
+    byte[] probe = HexFormat.of().parseHex(sample(2, "probe"));
+    NodeStatus old = ((Membership.Probe) serializer.fromBinary(probe, "probe")).from();
+    assertThat(JoinPlan.refusal(old, joined(2, "r", up(2))))
+        .contains("the joining node uses format 2", "aitta export", "aitta import");
+    assertThat(JoinPlan.refusal(MembershipSamples.alone(2, ""), old))
+        .contains("the cluster uses message format 2");
+  }
+
+  @Test
+  void aRingIsHandedOutWithItsSecrets() throws IOException {
+    RingBootstrap.HandOut message =
+        new RingBootstrap.HandOut(at(1), STATE, List.of(new byte[] {1, 2, 3}), true);
+    String sample = sample(3, serializer.manifest(message));
+    assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
+    RingBootstrap.HandOut read =
+        (RingBootstrap.HandOut)
+            serializer.fromBinary(HexFormat.of().parseHex(sample), serializer.manifest(message));
+    assertThat(read.given()).isEqualTo(STATE);
+    assertThat(read.secrets()).containsExactly(new byte[] {1, 2, 3});
+    assertThat(read.settled()).isTrue();
+  }
+
+  @ParameterizedTest
+  @MethodSource("messages")
+  void truncatedMessagesAreRefused(Object message) {
+    byte[] whole = serializer.toBinary(message);
+    for (int length = 0; length < whole.length; length++) {
+      byte[] cut = Arrays.copyOf(whole, length);
+      assertThatThrownBy(() -> serializer.fromBinary(cut, serializer.manifest(message)))
+          .as("%d bytes", length)
+          .isInstanceOf(MalformedException.class);
+    }
+  }
+
+  @Test
+  void anUnknownMessageIsRefused() {
+    byte[] kept = serializer.toBinary(new RingBootstrap.Kept(id(2), "r"));
+    assertThatThrownBy(() -> serializer.fromBinary(kept, "nothing"))
+        .isInstanceOf(MalformedException.class);
+  }
+}

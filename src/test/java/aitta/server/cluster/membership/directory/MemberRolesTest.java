@@ -1,0 +1,46 @@
+package aitta.server.cluster.membership.directory;
+
+import static aitta.server.cluster.membership.MembershipSamples.roles;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.server.support.config.HostPort;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MemberRolesTest {
+  @Test
+  void rolesAreParsedAsTheyWereWritten() {
+    MemberRoles roles =
+        new MemberRoles(
+            new NodeId("a.b_c-1"), "rack-1", 2.5, HostPort.parse("[::1]:8080"), 7, "0af3", "d1", 2);
+    assertThat(roles.toRoles())
+        .containsExactlyInAnyOrder(
+            "node=a.b_c-1",
+            "zone=rack-1",
+            "weight=2.5",
+            "http=[::1]:8080",
+            "start=7",
+            "ring=0af3",
+            "dir=d1",
+            "level=2");
+    assertThat(MemberRoles.of(roles.toRoles())).contains(roles);
+  }
+
+  @Test
+  void aNodeWithoutARingSaysSo() {
+    assertThat(roles(1, 1, "").toRoles()).contains("ring=none");
+    assertThat(MemberRoles.of(roles(1, 1, "").toRoles())).contains(roles(1, 1, ""));
+  }
+
+  @Test
+  void aMemberWithOtherRolesIsNotANode() {
+    assertThat(MemberRoles.of(List.of("dc-default", "node=n1"))).isEmpty();
+    for (String invalid : List.of("node=n 1", "weight=x")) {
+      List<String> roles = new ArrayList<>(roles(1, 1, "").toRoles());
+      roles.add(invalid); // replaces the valid role of the same name
+      assertThat(MemberRoles.of(roles)).as(invalid).isEmpty();
+    }
+  }
+}

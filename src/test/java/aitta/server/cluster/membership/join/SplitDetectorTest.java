@@ -1,0 +1,110 @@
+package aitta.server.cluster.membership.join;
+
+import static aitta.server.cluster.membership.MembershipSamples.addresses;
+import static aitta.server.cluster.membership.MembershipSamples.at;
+import static aitta.server.cluster.membership.MembershipSamples.id;
+import static aitta.server.cluster.membership.MembershipSamples.joined;
+import static aitta.server.cluster.membership.MembershipSamples.up;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.server.cluster.membership.MembershipSamples;
+import aitta.server.cluster.membership.view.NodeStatus;
+import java.util.TreeMap;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Test;
+
+class SplitDetectorTest {
+  private final NodeStatus small = joined(3, "r", up(3));
+  private final NodeStatus large = joined(1, "r", up(1), up(2));
+
+  private static SplitDetector detector(int self) {
+    return new SplitDetector(id(self), addresses(1, 2));
+  }
+
+  @Test
+  void theSmallerSideMovesOnceTwoAnswersAgree() {
+    SplitDetector detector = detector(3);
+    assertThat(detector.hear(small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+    assertThat(detector.hear(small, large)).isInstanceOf(SplitDetector.GiveUp.class);
+  }
+
+  @Test
+  void aSingleOutdatedAnswerHasNoEffect() {
+    SplitDetector detector = detector(3);
+    NodeStatus together = joined(3, "r", up(1), up(2), up(3));
+    NodeStatus knowsAll = joined(1, "r", up(1), up(2), up(3));
+    detector.hear(small, large);
+    assertThat(detector.hear(together, knowsAll)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+    assertThat(detector.hear(small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+  }
+
+  @Test
+  void theLargerSideStays() {
+    SplitDetector detector = detector(1);
+    detector.hear(large, small);
+    assertThat(detector.hear(large, small)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+  }
+
+  @Test
+  void ofTwoRingsTheSmallerClusterStopsIfItsSeedsLeadToTheOther() {
+    NodeStatus other = joined(1, "q", up(1), up(2));
+    SplitDetector detector = detector(3);
+    detector.hear(small, other);
+    assertThat(detector.hear(small, other))
+        .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
+        .satisfies(
+            foreign -> {
+              assertThat(foreign.ends()).isTrue();
+              assertThat(foreign.reason()).contains("ring r", "ring q", at(1).toString());
+            });
+  }
+
+  @Test
+  void aForeignRingAtASeedDoesNotStopAClusterThatServes() {
+    NodeStatus other = joined(9, "q", up(7), up(8), up(9));
+    SplitDetector detector =
+        new SplitDetector(id(1), addresses(1, 9)); // at 9 was once another node
+    detector.hear(large, other);
+    assertThat(detector.hear(large, other))
+        .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
+        .extracting(SplitDetector.Foreign::ends)
+        .isEqualTo(false);
+  }
+
+  @Test
+  void aNodeWithARingMadeByMistakeStopsIfItsSeedsLeadToAnother() {
+    NodeStatus all = joined(1, "r", up(1));
+    NodeStatus alone =
+        new NodeStatus(
+            all.compat(),
+            all.roles(),
+            all.at(),
+            all.uid(),
+            true,
+            "r",
+            MembershipSamples.ids(1),
+            new TreeMap<>(),
+            all.claims(),
+            all.members(),
+            FeatureLevel.FIRST);
+    NodeStatus other = joined(9, "q", up(8), up(9));
+    SplitDetector detector = new SplitDetector(id(1), addresses(9));
+    detector.hear(alone, other);
+    assertThat(detector.hear(alone, other))
+        .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
+        .extracting(SplitDetector.Foreign::ends)
+        .isEqualTo(true);
+  }
+
+  @Test
+  void aForeignRingThatIsAtNoSeedDoesNotStopANode() {
+    NodeStatus stranger = joined(9, "q", up(8), up(9));
+    SplitDetector detector = detector(3);
+    detector.hear(small, stranger);
+    assertThat(detector.hear(small, stranger))
+        .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
+        .extracting(SplitDetector.Foreign::ends)
+        .isEqualTo(false);
+  }
+}

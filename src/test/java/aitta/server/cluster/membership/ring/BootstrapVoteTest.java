@@ -1,0 +1,121 @@
+package aitta.server.cluster.membership.ring;
+
+import static aitta.server.cluster.membership.MembershipSamples.id;
+import static aitta.server.cluster.membership.MembershipSamples.ids;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.server.cluster.membership.directory.RingVote;
+import aitta.server.cluster.membership.ring.BootstrapVote.Answer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class BootstrapVoteTest {
+  private static Answer judge(int self, RingVote vote, int proposer, Set<NodeId> granted) {
+    return BootstrapVote.judge(
+        id(self), false, Optional.ofNullable(vote), id(proposer), ids(1, 2, 3), granted);
+  }
+
+  @Test
+  void aNodeWithoutAVoteAgreesToARingThatItIsPartOf() {
+    assertThat(judge(3, null, 1, Set.of())).isEqualTo(Answer.GRANTED);
+    assertThat(judge(4, null, 1, Set.of())).isEqualTo(Answer.NOT_MEANT);
+  }
+
+  @Test
+  void aNodeWithARingAgreesToNoOther() {
+    assertThat(BootstrapVote.judge(id(3), true, Optional.empty(), id(1), ids(1, 2, 3), Set.of()))
+        .isEqualTo(Answer.HAS_RING);
+  }
+
+  @Test
+  void aVoteBindsToItsProposerWhateverItProposesLater() {
+    RingVote vote = new RingVote(id(2), "a");
+    assertThat(judge(3, vote, 1, ids(1))).isEqualTo(Answer.BOUND);
+    assertThat(judge(3, vote, 2, Set.of())).isEqualTo(Answer.GRANTED);
+  }
+
+  @Test
+  void aVoteEndsOnceItsProposerHasAgreedToAnotherRing() {
+    assertThat(judge(3, new RingVote(id(2), "a"), 1, ids(1, 2))).isEqualTo(Answer.GRANTED);
+  }
+
+  @Test
+  void aProposerGivesWayToALowerOneOnly() {
+    assertThat(judge(2, new RingVote(id(2), "a"), 1, Set.of())).isEqualTo(Answer.GRANTED);
+    assertThat(judge(2, new RingVote(id(2), "a"), 3, Set.of())).isEqualTo(Answer.BOUND);
+  }
+
+  @Test
+  void theLowestNodeProposesOnceEnoughArePresentAndNoneHasARing() {
+    assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2, 3), false, 3)).isTrue();
+    assertThat(BootstrapVote.shouldPropose(id(2), ids(1, 2, 3), false, 3)).isFalse();
+    assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2), false, 3)).isFalse();
+    assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2, 3), true, 3)).isFalse();
+  }
+
+  /**
+   * Runs proposers that see different members, ask in random order, and forget their proposals in
+   * crashes.
+   */
+  @Test
+  void decidedRingsNeverShareAMember() {
+    int bootstrapped = 0;
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      Map<NodeId, RingVote> votes = new HashMap<>();
+      Map<NodeId, Set<NodeId>> rings = new HashMap<>(); // members of the ring, by each of them
+      Map<NodeId, Pending> pending = new HashMap<>();
+      for (int step = 0; step < 400; step++) {
+        NodeId proposer = id(1 + random.nextInt(5));
+        if (rings.containsKey(proposer)) {
+          continue;
+        }
+        if (random.nextInt(4) == 0 || !pending.containsKey(proposer)) {
+          Set<NodeId> members = new TreeSet<>(Set.of(proposer));
+          for (int i = 1; i <= 5; i++) {
+            if (random.nextBoolean()) {
+              members.add(id(i));
+            }
+          }
+          pending.put(proposer, new Pending("r" + step, members, new TreeSet<>()));
+        }
+        Pending its = pending.get(proposer);
+        NodeId voter = List.copyOf(its.members).get(random.nextInt(its.members.size()));
+        Answer answer =
+            BootstrapVote.judge(
+                voter,
+                rings.containsKey(voter),
+                Optional.ofNullable(votes.get(voter)),
+                proposer,
+                its.members,
+                its.granted);
+        if (answer == Answer.GRANTED) {
+          votes.put(voter, new RingVote(proposer, its.ring));
+          if (!voter.equals(proposer)) {
+            pending.remove(voter);
+          }
+          its.granted.add(voter);
+        }
+        if (BootstrapVote.isDecided(its.members, its.granted)) {
+          for (NodeId member : its.members) {
+            Set<NodeId> before = rings.put(member, its.members);
+            assertThat(before).as("seed %d: ring of %s", seed, member).isNull();
+          }
+          pending.remove(proposer);
+        }
+      }
+      bootstrapped += rings.isEmpty() ? 0 : 1;
+    }
+    // Proposers may block each other for ever. That must stay rare, or this tests nothing.
+    assertThat(bootstrapped).isGreaterThan(270);
+  }
+
+  private record Pending(String ring, Set<NodeId> members, Set<NodeId> granted) {}
+}

@@ -1,0 +1,147 @@
+package aitta.server.cluster.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.version.ClientContext;
+import aitta.server.cluster.peer.message.PeerMessage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class PeerFormatTest {
+  private final Map<String, Envelope> samples = MessageSamples.envelopes();
+
+  @Test
+  void everyMessageAndOutcomeIsReadAsItWasWritten() {
+    samples.forEach(
+        (name, sent) ->
+            assertThat(PeerFormat.decode(PeerFormat.encode(sent)))
+                .as(name)
+                .usingRecursiveComparison()
+                .isEqualTo(sent));
+  }
+
+  @Test
+  void aForwardedWriteKeepsItsContent() {
+    Request.Write write = MessageSamples.writeWithContent();
+    Envelope envelope =
+        new Envelope(
+            new NodeId("n"),
+            9,
+            1,
+            2,
+            new PeerMessage.Forward(3, write, 1500, ClientContext.NOTHING));
+    Envelope back = PeerFormat.decode(PeerFormat.encode(envelope));
+    assertThat(((PeerMessage.Forward) back.message()).write())
+        .usingRecursiveComparison()
+        .isEqualTo(write);
+  }
+
+  @Test
+  void everyMessageAndOutcomeHasASample() {
+    Set<Class<?>> seen = new HashSet<>();
+    for (Envelope envelope : samples.values()) {
+      seen.add(envelope.message().getClass());
+      if (envelope.message() instanceof PeerMessage.Forwarded forwarded) {
+        seen.add(forwarded.outcome().getClass());
+      }
+    }
+    Set<Class<?>> all = new HashSet<>();
+    leaves(PeerMessage.class, all);
+    leaves(Outcome.class, all);
+    all.remove(PeerMessage.Unreadable.class); // stands for what could not be read
+    assertThat(seen).isEqualTo(all);
+  }
+
+  private static void leaves(Class<?> type, Set<Class<?>> into) {
+    if (type.isSealed()) {
+      Arrays.stream(type.getPermittedSubclasses()).forEach(sub -> leaves(sub, into));
+    } else {
+      into.add(type);
+    }
+  }
+
+  @Test
+  void kindsThatThisNodeDoesNotKnowAreRefusals() {
+    byte[] question = PeerFormat.encode(samples.get("fetch"));
+    byte[] reply = PeerFormat.encode(samples.get("full"));
+    byte[] cold = PeerFormat.encode(samples.get("fetch-deletion"));
+    int kindAt = PeerFormat.encode(samples.get("go-on")).length - 2; // kind and id
+    question[kindAt] = 63;
+    reply[kindAt] = 127;
+    cold[kindAt + 6] = 'x'; // in its name
+    PeerMessage asked = PeerFormat.decode(question).message();
+    PeerMessage told = PeerFormat.decode(reply).message();
+    assertThat(asked).isInstanceOf(PeerMessage.Unreadable.class);
+    assertThat(asked.id()).isEqualTo(samples.get("fetch").message().id());
+    assertThat(told)
+        .isInstanceOfSatisfying(
+            PeerMessage.Refused.class,
+            one -> assertThat(one.reason()).isEqualTo(PeerMessage.Reason.NOT_UNDERSTOOD));
+    assertThat(told.id()).isEqualTo(samples.get("full").message().id());
+    assertThat(PeerFormat.decode(cold).message()).isInstanceOf(PeerMessage.Unreadable.class);
+  }
+
+  /** Damaged bytes lead to no other exception, and a message that is read can be written again. */
+  @Test
+  void damagedMessagesAreMalformedOrOtherMessages() {
+    Random random = new Random(20261122);
+    samples.forEach(
+        (name, envelope) -> {
+          byte[] bytes = PeerFormat.encode(envelope);
+          for (int round = 0; round < 2 * bytes.length; round++) {
+            byte[] damaged = bytes.clone();
+            damaged[round % bytes.length] = (byte) random.nextInt();
+            try {
+              Envelope read = PeerFormat.decode(damaged);
+              if (!(read.message() instanceof PeerMessage.Unreadable)) {
+                PeerFormat.encode(read);
+              }
+            } catch (MalformedException e) {
+              assertThat(e.getMessage()).as(name).isNotBlank();
+            }
+          }
+        });
+  }
+
+  /** The samples are messages of format 2. A change of their bytes needs a new format number. */
+  @Test
+  void theSamplesAreRead() throws IOException {
+    Map<String, Envelope> read = new LinkedHashMap<>();
+    golden().forEach((name, bytes) -> read.put(name, PeerFormat.decode(bytes)));
+    assertThat(read).usingRecursiveComparison().isEqualTo(samples);
+  }
+
+  @Test
+  void anEnvelopeOfFormatOneIsRefused() {
+    byte[] bytes = PeerFormat.encode(samples.get("go-on"));
+    bytes[0] = 1;
+    assertThatThrownBy(() -> PeerFormat.decode(bytes))
+        .isInstanceOf(MalformedException.class)
+        .hasMessageContainingAll("format 1", "reads format 2");
+  }
+
+  private static Map<String, byte[]> golden() throws IOException {
+    try (InputStream in = PeerFormatTest.class.getResourceAsStream("messages-2.txt")) {
+      Map<String, byte[]> golden = new LinkedHashMap<>();
+      for (String line : new String(in.readAllBytes(), StandardCharsets.US_ASCII).split("\n")) {
+        String[] parts = line.split(" ");
+        golden.put(parts[0], HexFormat.of().parseHex(parts[1]));
+      }
+      return golden;
+    }
+  }
+}

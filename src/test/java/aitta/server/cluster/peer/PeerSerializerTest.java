@@ -1,0 +1,69 @@
+package aitta.server.cluster.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.model.NodeId;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class PeerSerializerTest {
+  private final PeerSerializer serializer = new PeerSerializer();
+  private final Chunk chunk = new Chunk(new NodeId("n"), 300, 1, 2, new byte[] {7, 8});
+  private final Bundle bundle = new Bundle(List.of(new byte[] {5, 6}, new byte[0]));
+
+  @Test
+  void messagesAreReadAsTheyWereWritten() {
+    for (Object object : List.of(bundle, chunk)) {
+      byte[] bytes = serializer.toBinary(object);
+      assertThat(serializer.fromBinary(bytes, serializer.manifest(object)))
+          .usingRecursiveComparison()
+          .isEqualTo(object);
+    }
+  }
+
+  /** Messages of other nodes in format 1, which never changes. */
+  @Test
+  void formatOneIsRead() {
+    HexFormat hex = HexFormat.of();
+    assertThat(serializer.fromBinary(hex.parseHex("01016eac020102020708"), "c"))
+        .usingRecursiveComparison()
+        .isEqualTo(chunk);
+    assertThat(serializer.fromBinary(hex.parseHex("010202050600"), "b"))
+        .usingRecursiveComparison()
+        .isEqualTo(bundle);
+  }
+
+  @Test
+  void damagedBytesAreMalformedOrAnotherMessage() {
+    Random random = new Random(7);
+    for (Object object : List.of(bundle, chunk)) {
+      byte[] bytes = serializer.toBinary(object);
+      String manifest = serializer.manifest(object);
+      for (int length = 0; length < bytes.length; length++) {
+        byte[] cut = Arrays.copyOf(bytes, length);
+        assertThatThrownBy(() -> serializer.fromBinary(cut, manifest))
+            .isInstanceOf(MalformedException.class);
+      }
+      for (int round = 0; round < 200 * bytes.length; round++) {
+        byte[] damaged = bytes.clone();
+        damaged[round % bytes.length] = (byte) random.nextInt();
+        try {
+          assertThat(serializer.fromBinary(damaged, manifest)).isNotNull();
+        } catch (MalformedException e) {
+          assertThat(e.getMessage()).isNotBlank();
+        }
+      }
+    }
+  }
+
+  @Test
+  void unknownMessagesAreRefused() {
+    assertThatThrownBy(() -> serializer.fromBinary(new byte[1], "?"))
+        .isInstanceOf(MalformedException.class);
+  }
+}

@@ -1,0 +1,260 @@
+package aitta.server.cluster.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.Writes;
+import aitta.server.support.clock.NodeClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class PeersTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private long wallMillis = 1_000_000;
+  private long nanos = 5_000;
+  private final NodeClock clock =
+      new NodeClock(() -> wallMillis, () -> nanos, Duration.ofSeconds(1));
+  private final List<Envelope> sent = new ArrayList<>();
+  private final List<Long> deadlines = new ArrayList<>();
+  private final Peers peers =
+      new Peers(
+          A,
+          clock,
+          (from, question, deadline, reply) -> {
+            deadlines.add(deadline);
+            reply.accept(new PeerMessage.GoOn(question.id()));
+          },
+          (to, envelope) -> sent.add(envelope));
+
+  private static PeerMessage.Fetch question(long id) {
+    return new PeerMessage.Fetch(id, Key.of("b", "k"), true);
+  }
+
+  @Test
+  void aQuestionToThisNodeIsAnsweredHere() {
+    List<NodeId> replied = new ArrayList<>();
+    long id = peers.open((from, reply) -> replied.add(from));
+    peers.ask(A, question(id), 100);
+    assertThat(replied).containsExactly(A);
+    assertThat(sent).isEmpty();
+    assertThat(deadlines).containsExactly(5_000 + TimeUnit.MILLISECONDS.toNanos(100));
+  }
+
+  @Test
+  void repliesReachTheirHandlerUntilItIsClosed() {
+    List<PeerMessage.Reply> first = new ArrayList<>();
+    List<PeerMessage.Reply> second = new ArrayList<>();
+    long one = peers.open((from, reply) -> first.add(reply));
+    long two = peers.open((from, reply) -> second.add(reply));
+    peers.ask(B, question(two), 100);
+    assertThat(sent).hasSize(1);
+    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(two)));
+    peers.close(two);
+    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(two)));
+    assertThat(first).isEmpty();
+    assertThat(second).hasSize(1);
+    assertThat(peers.openCount()).isEqualTo(1);
+    peers.close(one);
+    assertThat(peers.openCount()).isZero();
+  }
+
+  /** A write from before a crash may be acknowledged after it. */
+  @Test
+  void aReplyToAQuestionFromBeforeARestartIsDropped() {
+    Peers again = new Peers(A, clock, (from, question, deadline, reply) -> {}, (to, e) -> true);
+    List<PeerMessage.Reply> taken = new ArrayList<>();
+    long earlier = peers.open((from, reply) -> {});
+    again.open((from, reply) -> taken.add(reply));
+    again.received(new Envelope(B, 0, 0, 0, new PeerMessage.Stored(earlier, 0)));
+    assertThat(taken).isEmpty();
+  }
+
+  /** Lets the delays of B's messages be known. */
+  private void completeHandshake() {
+    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(0)));
+    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(sent.get(0).message().id())));
+  }
+
+  @Test
+  void aQuestionOfAPeerIsAnsweredWithItsId() {
+    completeHandshake();
+    peers.received(new Envelope(B, 0, 77, 100, question(9)));
+    assertThat(sent.get(1).message().id()).isEqualTo(9);
+  }
+
+  @Test
+  void aDelayedQuestionHasADeadlineInThePast() {
+    completeHandshake();
+    peers.received(new Envelope(B, 0, 0, 100, question(1)));
+    nanos += TimeUnit.SECONDS.toNanos(3);
+    peers.received(new Envelope(B, 0, 1, 100, question(2)));
+    assertThat(deadlines.get(0)).isGreaterThan(5_000);
+    assertThat(deadlines.get(1)).isLessThan(nanos);
+  }
+
+  /** Says that peers know {@link PeerMessage.Fetch}, and its answer, from level 2 on. */
+  private Peers withNewerKinds() {
+    return new Peers(
+        A,
+        clock,
+        (from, question, deadline, reply) ->
+            reply.accept(new PeerMessage.DataReply(question.id(), Siblings.EMPTY, true)),
+        (to, envelope) -> sent.add(envelope),
+        new Random(1),
+        message ->
+            message instanceof PeerMessage.Fetch || message instanceof PeerMessage.DataReply
+                ? 2
+                : 1);
+  }
+
+  @Test
+  void aQuestionThatAPeerDoesNotKnowIsRefusedAtOnceAndNotSent() {
+    Peers newer = withNewerKinds();
+    List<PeerMessage.Reply> replies = new ArrayList<>();
+    long id = newer.open((from, reply) -> replies.add(reply));
+    newer.ask(B, question(id), 100);
+    assertThat(sent).isEmpty();
+    assertThat(replies).singleElement().satisfies(PeersTest::assertNotUnderstood);
+
+    newer.received(new Envelope(B, 0, 0, 100, new PeerMessage.Greet(5, 2)));
+    sent.clear();
+    newer.ask(B, question(id), 100);
+    assertThat(sent).singleElement().matches(one -> one.message() instanceof PeerMessage.Fetch);
+
+    newer.received(new Envelope(B, 1, 0, 100, new PeerMessage.Greet(6, 1))); // an older build
+    sent.clear();
+    newer.ask(B, question(id), 100);
+    assertThat(sent).isEmpty();
+    assertThat(replies).hasSize(2);
+  }
+
+  @Test
+  void inPlaceOfAnAnswerThatAPeerDoesNotKnowItGetsARefusal() {
+    Peers newer = withNewerKinds();
+    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(0)));
+    long asked = sent.get(0).message().id();
+    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 1)));
+    sent.clear();
+    newer.received(new Envelope(B, 0, 0, 100, question(9)));
+    assertThat(sent).singleElement().satisfies(one -> assertNotUnderstood(one.message()));
+    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 2)));
+    newer.received(new Envelope(B, 0, 0, 100, question(10)));
+    assertThat(sent.get(1).message()).isInstanceOf(PeerMessage.DataReply.class);
+  }
+
+  @Test
+  void aQuestionThatCannotBeReadIsRefused() {
+    completeHandshake();
+    sent.clear();
+    peers.received(new Envelope(B, 0, 0, 100, new PeerMessage.Unreadable(9, "something new")));
+    assertThat(sent).singleElement().satisfies(one -> assertNotUnderstood(one.message()));
+    assertThat(sent.get(0).message().id()).isEqualTo(9);
+  }
+
+  private static void assertNotUnderstood(PeerMessage message) {
+    assertThat(message)
+        .isInstanceOfSatisfying(
+            PeerMessage.Refused.class,
+            refused -> assertThat(refused.reason()).isEqualTo(PeerMessage.Reason.NOT_UNDERSTOOD));
+  }
+
+  private static PeerMessage.Forward forward(long id) {
+    return new PeerMessage.Forward(
+        id, Writes.add(Key.of("b", "k"), "value"), 0, ClientContext.NOTHING);
+  }
+
+  /** All messages since the start of a peer may have waited for the same broken link. */
+  @Test
+  void aWriteOfARestartedPeerWaitsUntilItsDelayIsKnown() {
+    peers.received(new Envelope(B, 7, 0, 100, forward(1)));
+    assertThat(deadlines).isEmpty();
+    long asked = sent.get(0).message().id();
+    nanos += TimeUnit.MILLISECONDS.toNanos(3);
+    peers.received(new Envelope(B, 7, 5_001, 0, new PeerMessage.GoOn(asked)));
+    assertThat(deadlines).singleElement().satisfies(one -> assertThat(one).isLessThan(nanos));
+    peers.received(new Envelope(B, 7, 5_002, 100, forward(2)));
+    assertThat(deadlines.get(1)).isGreaterThan(nanos);
+    assertThat(sent).as("asked once, and two answers").hasSize(3);
+  }
+
+  /** Until a reply is quick, messages may seem later than they are, never less late. */
+  @Test
+  void afterASlowReplyThePeerIsAskedAgainAndLateMessagesStayLate() {
+    peers.received(new Envelope(B, 7, 0, 100, forward(1)));
+    nanos += TimeUnit.MILLISECONDS.toNanos(400);
+    long asked = sent.get(0).message().id();
+    peers.received(new Envelope(B, 7, 5_399, 0, new PeerMessage.GoOn(asked)));
+    assertThat(deadlines).singleElement().satisfies(one -> assertThat(one).isLessThan(nanos));
+    peers.received(new Envelope(B, 7, 5_400, 100, forward(2)));
+    assertThat(deadlines.get(1)).isLessThan(nanos);
+    long again = sent.get(1).message().id();
+    peers.received(new Envelope(B, 7, 5_401, 0, new PeerMessage.GoOn(again)));
+    peers.received(new Envelope(B, 7, 5_402, 100, forward(3)));
+    assertThat(deadlines.get(2)).isGreaterThan(nanos);
+  }
+
+  @Test
+  void aQuestionFromBeforeTheStartIsLateWhateverItsBudget() {
+    nanos += TimeUnit.SECONDS.toNanos(1);
+    peers.received(new Envelope(B, 7, 0, 60_000, question(1)));
+    peers.received(new Envelope(B, 7, 4_500, 60_000, question(2)));
+    peers.received(new Envelope(B, 7, 5_000, 0, new PeerMessage.GoOn(sent.get(0).message().id())));
+    assertThat(deadlines.get(0)).as("sent 5 s ago").isLessThan(nanos);
+    assertThat(deadlines.get(1)).as("sent 0.5 s ago").isGreaterThan(nanos);
+  }
+
+  /** B was a virtual machine that its host had paused. */
+  @Test
+  void aPeerWhoseClockStoodStillIsJudgedLateForOneRoundTripOnly() {
+    completeHandshake();
+    nanos += TimeUnit.SECONDS.toNanos(30);
+    peers.received(new Envelope(B, 0, 1, 100, question(1)));
+    assertThat(deadlines.get(0)).isLessThan(nanos);
+    long asked = sent.get(sent.size() - 2).message().id();
+    peers.received(new Envelope(B, 0, 3, 0, new PeerMessage.GoOn(asked)));
+    peers.received(new Envelope(B, 0, 4, 100, question(2)));
+    assertThat(deadlines.get(1)).isGreaterThan(nanos);
+    peers.received(new Envelope(B, 0, 2, 100, question(3)));
+    assertThat(deadlines.get(2)).as("sent before the pause, perhaps").isLessThan(nanos);
+    nanos -= TimeUnit.SECONDS.toNanos(30);
+    peers.received(new Envelope(B, 0, 2, 100, question(4)));
+    assertThat(deadlines.get(3)).isEqualTo(nanos + TimeUnit.MILLISECONDS.toNanos(100));
+  }
+
+  /** Messages of B arrive while none reach it; then the link works again, and all arrive. */
+  @Test
+  void aPeerThatCouldNotAnswerForLongIsNotJudgedLateAfterwards() {
+    int questions = 50;
+    for (int i = 0; i < questions; i++) {
+      peers.received(new Envelope(B, 7, i * 100, 0, new PeerMessage.GoOn(0)));
+      nanos += TimeUnit.MILLISECONDS.toNanos(100);
+    }
+    assertThat(sent).hasSize(questions);
+    long now = questions * 100;
+    for (Envelope asked : List.copyOf(sent)) {
+      peers.received(new Envelope(B, 7, now, 0, new PeerMessage.GoOn(asked.message().id())));
+    }
+    long again = sent.get(questions).message().id();
+    peers.received(new Envelope(B, 7, now, 0, new PeerMessage.GoOn(again)));
+    peers.received(new Envelope(B, 7, now, 50, forward(1)));
+    assertThat(deadlines).singleElement().satisfies(one -> assertThat(one).isGreaterThan(nanos));
+  }
+
+  @Test
+  void settingAWallClockMakesNoMessageLate() {
+    completeHandshake();
+    peers.received(new Envelope(B, 0, 0, 100, question(1)));
+    wallMillis += 3_600_000;
+    peers.received(new Envelope(B, 0, 0, 100, question(2)));
+    assertThat(deadlines.get(1)).isGreaterThan(nanos);
+  }
+}

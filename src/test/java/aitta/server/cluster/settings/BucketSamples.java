@@ -1,0 +1,29 @@
+package aitta.server.cluster.settings;
+
+import aitta.api.BucketProperty;
+import aitta.core.quorum.ConsistencyLevel;
+import java.time.Duration;
+import java.util.Map;
+
+/** Makes properties of buckets. */
+public final class BucketSamples {
+  private BucketSamples() {}
+
+  public static BucketProperties of(
+      ConsistencyLevel r, ConsistencyLevel w, boolean strict, boolean latest, Duration ttl) {
+    return changed(
+        BucketProperties.DEFAULT,
+        BucketUpdate.of(BucketProperty.R, r)
+            .with(BucketProperty.W, w)
+            .with(BucketProperty.STRICT, strict)
+            .with(BucketProperty.CONFLICTS, latest ? "latest" : "siblings")
+            .with(BucketProperty.TTL, ttl));
+  }
+
+  /** Returns the properties after a change. */
+  public static BucketProperties changed(BucketProperties before, BucketUpdate change) {
+    Map<String, String> texts = new java.util.HashMap<>(BucketUpdate.to(before).changes());
+    texts.putAll(change.changes());
+    return BucketProperties.of(texts);
+  }
+}

@@ -1,0 +1,112 @@
+package aitta.server.cluster.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.core.codec.MalformedException;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class SettingsTableTest {
+  private static final String CARTS = "carts";
+  private final SettingsTable one = SettingsTable.EMPTY.with(CARTS, Map.of("r", "one"), 5);
+  private final SettingsTable two =
+      SettingsTable.EMPTY.with(CARTS, Map.of("r", "2", "ttl", "1h"), 7);
+  private final SettingsSerializer serializer = new SettingsSerializer();
+
+  @Test
+  void theLaterOfTwoChangesHoldsWhateverTheOrder() {
+    assertThat(one.mergeData(two).values(CARTS)).isEqualTo(Map.of("r", "2", "ttl", "1h"));
+    assertThat(two.mergeData(one)).isEqualTo(one.mergeData(two));
+    assertThat(one.mergeData(two).values(SettingsTable.NODES)).isEmpty();
+  }
+
+  @Test
+  void changesOfDifferentValuesByNodesThatDoNotKnowOfEachOtherBothHold() {
+    SettingsTable strict = one.with(CARTS, Map.of("strict", "true"), 6);
+    SettingsTable later = one.with(CARTS, Map.of("w", "all"), 8);
+    assertThat(later.mergeData(strict).values(CARTS))
+        .isEqualTo(Map.of("r", "one", "strict", "true", "w", "all"));
+  }
+
+  @Test
+  void removedValueStaysRemoved() {
+    SettingsTable back = SettingsTable.EMPTY.with(CARTS, Map.of("r", ""), 9);
+    assertThat(back.mergeData(two).values(CARTS)).isEqualTo(Map.of("ttl", "1h"));
+    assertThat(back.timestamp(CARTS)).isEqualTo(9);
+  }
+
+  @Test
+  void emptiedScopesAreNoBucketsAndTheOldestAreForgottenOnceTheyAreMany() {
+    List<String> names =
+        IntStream.iterate(0, i -> i + SettingsTable.PARTS)
+            .mapToObj(Character::toString) // all of one part
+            .skip(1)
+            .limit(SettingsTable.MAX_EMPTIED + 1)
+            .toList();
+    SettingsTable table = one;
+    for (int i = 0; i < names.size(); i++) {
+      assertThat(table.scopes()).hasSize(i + 1);
+      table = table.mergeData(SettingsTable.EMPTY.with(names.get(i), Map.of("r", ""), 10 + i));
+    }
+    assertThat(table.buckets()).isEqualTo(1);
+    assertThat(table.scopes())
+        .hasSize(names.size())
+        .contains(CARTS)
+        .doesNotContain(names.get(0))
+        .containsAll(names.subList(1, names.size()));
+  }
+
+  @Test
+  void joiningIsCommutativeAssociativeAndIdempotent() {
+    Random random = new Random(11);
+    for (int round = 0; round < 200; round++) {
+      SettingsTable a = random(random);
+      SettingsTable b = random(random);
+      SettingsTable c = random(random);
+      assertThat(a.mergeData(b)).isEqualTo(b.mergeData(a));
+      assertThat(a.mergeData(b).mergeData(c)).isEqualTo(a.mergeData(b.mergeData(c)));
+      assertThat(a.mergeData(a)).isEqualTo(a);
+    }
+  }
+
+  private static SettingsTable random(Random random) {
+    SettingsTable table = SettingsTable.EMPTY;
+    for (int i = random.nextInt(5); i > 0; i--) {
+      String scope = random.nextInt(4) == 0 ? SettingsTable.NODES : "b" + random.nextInt(2);
+      Map<String, String> change = Map.of("n" + random.nextInt(2), "" + random.nextInt(3));
+      table = table.with(scope, change, random.nextInt(3));
+    }
+    return table;
+  }
+
+  /** Every later version must read the bytes of format 1. */
+  @Test
+  void formatOneIsRead() throws IOException {
+    SettingsTable table = one.with(SettingsTable.NODES, Map.of("repair.rate", ""), 300);
+    byte[] kept =
+        HexFormat.of()
+            .parseHex(
+                "9fbf60bf6b7265706169722e726174659f19012c60ffff"
+                    + "656361727473bf61729f05636f6e65ffffffff");
+    assertThat(serializer.toBinary(table)).isEqualTo(kept);
+    assertThat(serializer.fromBinary(kept, serializer.manifest(table))).isEqualTo(table);
+  }
+
+  @Test
+  void truncatedBytesAreRefused() {
+    byte[] whole = two.toBytes();
+    for (int length = 0; length < whole.length; length++) {
+      byte[] cut = Arrays.copyOf(whole, length);
+      assertThatThrownBy(() -> serializer.fromBinary(cut, serializer.manifest(two)))
+          .as("%d bytes", length)
+          .isInstanceOf(MalformedException.class);
+    }
+  }
+}

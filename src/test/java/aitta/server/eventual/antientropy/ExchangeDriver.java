@@ -1,0 +1,71 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Runs an exchange between two simulated replicas. Answers arrive in random order. */
+final class ExchangeDriver {
+  private record Waiting(ExchangeStep.Ask ask, PeerMessage.Reply reply) {}
+
+  private final ExchangeRound round;
+  private final SimulatedReplica own;
+  private final SimulatedReplica peer;
+  private final RandomGenerator random;
+  private final List<Waiting> waiting = new ArrayList<>();
+  Runnable meanwhile = () -> {}; // before each question arrives
+  Runnable onFetch = () -> {}; // before siblings are asked for
+  double lossOfReplies;
+  int askedOfPeer;
+  private ExchangeStep.End end;
+
+  ExchangeDriver(
+      ExchangeRound round, SimulatedReplica own, SimulatedReplica peer, RandomGenerator random) {
+    this.round = round;
+    this.own = own;
+    this.peer = peer;
+    this.random = random;
+  }
+
+  /** Runs the exchange to its end. */
+  ExchangeStep.End run() {
+    take(round.start());
+    while (end == null) {
+      if (waiting.isEmpty()) {
+        take(round.broken("nothing is left to come"));
+      } else {
+        Waiting one = waiting.remove(random.nextInt(waiting.size()));
+        meanwhile.run();
+        boolean early = random.nextBoolean();
+        PeerMessage.Reply reply = early ? one.reply() : answer(one.ask());
+        boolean lost = one.ask().side() == ExchangeSide.PEER && random.nextDouble() < lossOfReplies;
+        if (!lost) {
+          take(round.replied(one.ask().tag(), reply));
+        }
+      }
+    }
+    return end;
+  }
+
+  private void take(List<ExchangeStep> steps) {
+    for (ExchangeStep step : steps) {
+      if (step instanceof ExchangeStep.Ask ask) {
+        askedOfPeer += ask.side() == ExchangeSide.PEER ? 1 : 0;
+        if (ask.question().apply(0) instanceof RangeMessage.FetchSiblings) {
+          onFetch.run();
+        }
+        waiting.add(new Waiting(ask, answer(ask)));
+      } else {
+        end = (ExchangeStep.End) step;
+      }
+    }
+  }
+
+  /** Answers a question, perhaps for the second time: a repeated message changes nothing. */
+  private PeerMessage.Reply answer(ExchangeStep.Ask ask) {
+    SimulatedReplica replica = ask.side() == ExchangeSide.OWN ? own : peer;
+    return replica.answer(ask.question().apply(ask.tag()));
+  }
+}

@@ -1,0 +1,199 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.peer.LocalHandlers;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.KnownReplicas;
+import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.support.clock.NodeClock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Node with one simulated replica, which stands for every range that the node owns. Records its
+ * questions and what {@link LocalReplicas} is told.
+ */
+final class ExchangingNode implements LocalHandlers {
+  static final int RANGE = SimulatedReplica.RANGE;
+  static final int RANGES = 128;
+  static final int FIRST_EPOCH = 2; // replaces the first ring
+
+  private final ExchangingCluster cluster;
+  private final NodeId id;
+  private final NodeClock clock;
+  private final Peers peers;
+  private final LocalReplicas own =
+      new LocalReplicas() {
+        @Override
+        public Set<Integer> ranges() {
+          return replicas.keySet();
+        }
+
+        @Override
+        public Optional<ReplicaStatistics.ReplicaSummary> of(int range) {
+          return Optional.ofNullable(replicas.get(range));
+        }
+
+        @Override
+        public void confirmed(int range, long incarnation) {
+          events.add("confirmed " + range);
+          be(range, RecoveryState.CAUGHT_UP);
+        }
+
+        @Override
+        public void denied(int range, long incarnation) {
+          events.add("denied " + range);
+          be(range, RecoveryState.CATCHING_UP);
+        }
+
+        @Override
+        public void caughtUp(int range, long incarnation) {
+          events.add("caught up " + range);
+          be(range, RecoveryState.CAUGHT_UP);
+        }
+
+        @Override
+        public void acceptLoss(int range) {
+          events.add("accepted " + range);
+        }
+
+        @Override
+        public void orphan(int range, long incarnation, long collections) {
+          events.add("orphaned " + range + " at " + collections);
+        }
+
+        @Override
+        public void deadKeys(int range, int max, Consumer<List<DeadKey>> due) {
+          due.accept(dead);
+        }
+      };
+  final SimulatedReplica replica = new SimulatedReplica();
+  final Queue<PeerMessage.Question> asked = new ConcurrentLinkedQueue<>();
+  final Queue<String> events = new ConcurrentLinkedQueue<>();
+  final ConcurrentMap<Integer, ReplicaStatistics.ReplicaSummary> replicas =
+      new ConcurrentHashMap<>();
+  final Map<Integer, PeerPosition> seen = new HashMap<>(); // positions of the asking node, by range
+  final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
+  final Set<Integer> notOwned = ConcurrentHashMap.newKeySet(); // ranges
+  volatile List<DeadKey> dead = List.of();
+  volatile int[] hints = new int[0];
+  private Ring ring; // as it was last asked for
+  volatile boolean silent;
+  volatile int epoch = FIRST_EPOCH; // of every range
+  volatile int busy; // number of questions to refuse
+
+  ExchangingNode(ExchangingCluster cluster, NodeId id, NodeClock clock) {
+    this.cluster = cluster;
+    this.id = id;
+    this.clock = clock;
+    this.peers =
+        new Peers(
+            id,
+            clock,
+            this,
+            (to, envelope) -> {
+              cluster.node(to.value()).peers.received(envelope);
+              return true;
+            });
+    be(RANGE, RecoveryState.CAUGHT_UP);
+  }
+
+  void be(int range, RecoveryState recovery) {
+    be(range, recovery, false);
+  }
+
+  void be(int range, RecoveryState recovery, boolean vouches) {
+    replicas.put(range, KnownReplicas.replica(replica.incarnation, 10, recovery, vouches));
+    replica.caughtUp = recovery == RecoveryState.CAUGHT_UP;
+  }
+
+  LocalReplicas replicas() {
+    return own;
+  }
+
+  Peers peers() {
+    return peers;
+  }
+
+  @Override
+  public void answer(
+      NodeId from,
+      PeerMessage.Question question,
+      long deadlineNanos,
+      Consumer<PeerMessage.Reply> reply) {
+    asked.add(question);
+    if (silent) {
+      return;
+    }
+    if (busy > 0) {
+      busy--;
+      reply.accept(new PeerMessage.Refused(question.id(), Reason.OVERLOADED, "busy"));
+    } else if (question instanceof RangeMessage.Confirm confirm) {
+      VerificationAnswer answer = VerificationAnswer.to(confirm.incarnations(), own, seen::get);
+      reply.accept(new RangeMessage.Confirmed(confirm.id(), answer.confirmed(), answer.denied()));
+    } else if (question instanceof RangeMessage.ApproveCollection approve) {
+      reply.accept(
+          new RangeMessage.Approved(
+              approve.id(),
+              IntStream.range(0, approve.keys().size())
+                  .filter(i -> holds(approve.keys().get(i)))
+                  .toArray()));
+    } else if (question instanceof RangeMessage.HintsAbout about) {
+      reply.accept(new RangeMessage.HeldHints(about.id(), hints));
+    } else if (!(question instanceof RangeMessage.StartRepair)) {
+      synchronized (replica) {
+        reply.accept(replica.answer(question));
+      }
+    }
+  }
+
+  private boolean holds(DeadKey key) {
+    synchronized (replica) {
+      return replica.get(key.key()).digest().equals(key.digest());
+    }
+  }
+
+  /** Context for an actor of this node. */
+  SharedContext shared() {
+    Owners owners = new Owners(id, this::ring, node -> !unreachable.contains(node));
+    return new SharedContext(clock, new Random(1), peers, owners);
+  }
+
+  /** Ring in which all nodes own all ranges, but for those that this node does not own. */
+  private synchronized Ring ring() {
+    if (ring == null || ring.replicaSetOf(RANGE).epoch() != epoch) {
+      List<NodeId> all = cluster.owners();
+      List<NodeId> others = all.stream().filter(node -> !node.equals(id)).toList();
+      ring =
+          Ring.create("ring", all.stream().map(n -> new RingMember(n, "z", 1)).toList(), RANGES, 3)
+              .withReplicaSets(
+                  IntStream.range(0, RANGES)
+                      .mapToObj(
+                          range ->
+                              new ReplicaSet(range, epoch, notOwned.contains(range) ? others : all))
+                      .toList());
+    }
+    return ring;
+  }
+}

@@ -1,0 +1,158 @@
+package aitta.server.eventual.antientropy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.antientropy.RangeExchanger.Ended;
+import aitta.server.eventual.antientropy.RangeExchanger.Event;
+import aitta.server.eventual.antientropy.RangeExchanger.Task;
+import aitta.server.eventual.replica.Writes;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class RangeExchangerTest {
+  private static final Task TASK = new Task(ExchangingNode.RANGE, new NodeId("n2"), true);
+  private static final Duration PAUSE = Duration.ofMillis(250);
+  private final ExchangingCluster cluster = new ExchangingCluster(2);
+  private final ExchangingNode own = cluster.node("n1");
+  private final ExchangingNode peer = cluster.node("n2");
+  private final Queue<Ended> ends = new ConcurrentLinkedQueue<>();
+  private final ActorRef<Ended> ended =
+      cluster.spawn(
+          Behaviors.receiveMessage(
+              end -> {
+                ends.add(end);
+                return Behaviors.same();
+              }));
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void replicasAreEqualAfterwardsAndNoQuestionStaysOpen() {
+    fill(peer, 30);
+    fill(own, 3);
+    start(TASK, 1 << 30);
+    Ended end = end();
+    assertThat(end.end()).isInstanceOf(ExchangeStep.Completed.class);
+    assertThat(end.keysRepaired()).isEqualTo(27);
+    assertThat(own.replica.contents).isEqualTo(peer.replica.contents);
+    assertThat(own.peers().openCount()).isZero();
+  }
+
+  @Test
+  void silentPeerEndsTheExchangeAfterTenSeconds() {
+    peer.silent = true;
+    start(TASK, 1 << 30);
+    cluster.pass(Duration.ofSeconds(9));
+    expectNoEnd();
+    passUntilEnded(); // the time counts from the last answer, which this node's own replica gives
+    assertThat(end().end()).isEqualTo(new ExchangeStep.Failed("no answer within 10 s"));
+    assertThat(own.peers().openCount()).isZero();
+  }
+
+  @Test
+  void busyReplicaIsAskedAgain() {
+    fill(own, 1);
+    peer.busy = 3;
+    start(TASK, 1 << 30);
+    expectNoEnd();
+    passUntilEnded();
+    assertThat(end().end()).isInstanceOf(ExchangeStep.Completed.class);
+    assertThat(peer.replica.contents).hasSize(1);
+  }
+
+  @Test
+  void replicaThatStaysBusyEndsTheExchange() {
+    peer.busy = Integer.MAX_VALUE;
+    start(TASK, 1 << 30);
+    passUntilEnded();
+    assertThat(end().end())
+        .isInstanceOfSatisfying(
+            ExchangeStep.Failed.class,
+            failed -> assertThat(failed.reason()).contains("OVERLOADED"));
+  }
+
+  @Test
+  void exchangeWaitsAsTheRateDemands() {
+    fill(peer, 12); // a simulated replica sends three keys at a time
+    start(TASK, 10_000);
+    expectNoEnd();
+    long fetches = fetches();
+    assertThat(fetches).isLessThan(2);
+    passUntilEnded();
+    assertThat(end().end()).isInstanceOf(ExchangeStep.Completed.class);
+    assertThat(fetches()).isGreaterThanOrEqualTo(4);
+  }
+
+  @Test
+  void changedRateAppliesToRunningExchanges() {
+    fill(peer, 12);
+    AtomicLong rate = new AtomicLong(1);
+    cluster.spawn(RangeExchanger.create(own.shared(), cluster.throttling(rate::get), TASK, ended));
+    for (int second = 0; second < 30; second++) {
+      cluster.pass(Duration.ofSeconds(1)); // of the many that it would have to wait
+    }
+    expectNoEnd();
+    assertThat(fetches()).isLessThan(2);
+    rate.set(1 << 30);
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(end().end()).isInstanceOf(ExchangeStep.Completed.class);
+  }
+
+  private Ended end() {
+    await().until(() -> !ends.isEmpty());
+    return ends.remove();
+  }
+
+  private void expectNoEnd() {
+    cluster.settle();
+    assertThat(ends).isEmpty();
+  }
+
+  /** Lets time pass until the exchange has ended. */
+  private void passUntilEnded() {
+    await()
+        .pollInterval(Duration.ofMillis(2))
+        .until(
+            () -> {
+              cluster.pass(PAUSE);
+              return !ends.isEmpty();
+            });
+  }
+
+  private long fetches() {
+    return peer.asked.stream().filter(RangeMessage.FetchSiblings.class::isInstance).count();
+  }
+
+  @Test
+  void stoppedExchangerReportsAFailure() {
+    peer.silent = true;
+    ActorRef<Event> exchanger = start(TASK, 1 << 30);
+    cluster.kit().stop(exchanger);
+    assertThat(end().end()).isEqualTo(new ExchangeStep.Failed("stopped"));
+    assertThat(own.peers().openCount()).isZero();
+  }
+
+  private ActorRef<Event> start(Task task, long rate) {
+    return cluster.spawn(
+        RangeExchanger.create(own.shared(), cluster.throttling(rate), task, ended));
+  }
+
+  private static void fill(ExchangingNode node, int keys) {
+    for (int i = 0; i < keys; i++) {
+      node.replica.join(Key.of("b", "k" + i), Writes.set(9, i + 1, "v"));
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package aitta.server.eventual.antientropy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.server.eventual.antientropy.RecoveryExchanges.Attempt;
+import aitta.server.eventual.antientropy.RecoveryExchanges.Gain;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RecoveryExchangesTest {
+  private static final NodeId N2 = new NodeId("n2");
+  private static final NodeId N3 = new NodeId("n3");
+  private static final Predicate<NodeId> ALL = node -> true;
+  private final RecoveryExchanges exchanges = new RecoveryExchanges();
+
+  /**
+   * Checks the least number: with one fewer, this replica and those not asked could have
+   * acknowledged a write alone.
+   */
+  @ParameterizedTest
+  @CsvSource({"1,0", "2,1", "3,2", "4,2", "5,3", "6,3", "7,4"})
+  void everyQuorumHasOneOfTheOwnersThatAreNeeded(int n, int needed) {
+    List<NodeId> others = IntStream.rangeClosed(2, n).mapToObj(i -> new NodeId("n" + i)).toList();
+    exchanges.add(7, 70, others, null);
+    for (int i = 0; i < needed; i++) {
+      assertThat(exchanges.hasCaughtUp(7)).isFalse();
+      exchanges.begin(0, others.get(i)::equals);
+      exchanges.ended(new Attempt(7, 70, others.get(i)), Gain.ALL_OF_CAUGHT_UP, 0);
+    }
+    assertThat(exchanges.hasCaughtUp(7)).isTrue();
+  }
+
+  @Test
+  void ownerCountsOnceAndOnlyIfItHasCaughtUp() {
+    exchanges.add(7, 70, List.of(N2, N3), null);
+    exchanges.begin(0, ALL);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, 0);
+    assertThat(exchanges.hasCaughtUp(7)).isFalse();
+  }
+
+  @Test
+  void replicaOfACopiedDirectoryNeedsAllOthersWhereNoneHasCaughtUp() {
+    exchanges.addCopied(7, 70, List.of(N2, N3));
+    exchanges.begin(0, ALL);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.NONE, 0);
+    assertThat(exchanges.hasCaughtUp(7)).isFalse();
+    exchanges.begin(10_000, ALL);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, 10_000);
+    assertThat(exchanges.hasCaughtUp(7)).isTrue();
+  }
+
+  /**
+   * Checks against the definition: a quorum of {@code n} + 1 owners acknowledged a write, one of it
+   * left, another lost its disk. Can as many others as are needed all lack the write?
+   */
+  @ParameterizedTest
+  @CsvSource({"1", "2", "3", "4", "5", "6", "7"})
+  void formerOwnerIsAskedWhereTheOthersMayLackItsWrites(int n) {
+    int quorumBefore = (n + 1) / 2 + 1;
+    int othersThatHaveIt = quorumBefore - 2;
+    int othersThatDoNot = n - 1 - othersThatHaveIt;
+    assertThat(RecoveryExchanges.mayLackWhatOneHasWhoLeft(n))
+        .isEqualTo(othersThatDoNot >= RecoveryExchanges.needed(n));
+  }
+
+  @Test
+  void formerOwnerIsNeededBesideTheOwnersThatHaveCaughtUp() {
+    exchanges.addOfFewer(7, 70, List.of(N2), List.of(N2, N3));
+    assertThat(exchanges.begin(0, ALL))
+        .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL, 0);
+    assertThat(exchanges.hasCaughtUp(7)).as("the owner has not caught up").isFalse();
+    assertThat(exchanges.begin(1_000, ALL)).containsExactly(new Attempt(7, 70, N2));
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
+    assertThat(exchanges.hasCaughtUp(7)).isTrue();
+    exchanges.addOfFewer(7, 71, List.of(N2), List.of(N2, N3));
+    exchanges.begin(0, ALL);
+    exchanges.ended(new Attempt(7, 71, N2), Gain.ALL_OF_CAUGHT_UP, 0);
+    assertThat(exchanges.hasCaughtUp(7)).as("the former owner has not answered").isFalse();
+  }
+
+  @Test
+  void pauseBetweenAttemptsGrowsToABound() {
+    exchanges.add(7, 70, List.of(N2), null);
+    Attempt attempt = new Attempt(7, 70, N2);
+    assertThat(exchanges.begin(0, ALL)).containsExactly(attempt);
+    assertThat(exchanges.begin(100_000, ALL)).isEmpty();
+    long now = 0;
+    for (long pause : new long[] {250, 500, 1_000, 2_000, 4_000, 8_000, 8_000}) {
+      exchanges.ended(attempt, Gain.NONE, now);
+      assertThat(exchanges.begin(now + pause - 1, ALL)).isEmpty();
+      now += pause;
+      assertThat(exchanges.begin(now, ALL)).containsExactly(attempt);
+    }
+  }
+
+  @Test
+  void predecessorAloneIsEnough() {
+    exchanges.add(7, 70, List.of(N2), N3);
+    assertThat(exchanges.begin(0, ALL))
+        .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
+    exchanges.ended(new Attempt(7, 70, N2), Gain.NONE, 0);
+    assertThat(exchanges.hasCaughtUp(7)).isFalse();
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, 0);
+    assertThat(exchanges.hasCaughtUp(7)).isTrue();
+    exchanges.add(7, 70, List.of(N2), null); // the owners have changed again
+    assertThat(exchanges.hasCaughtUp(7)).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ALL_OF_UNVERIFIED, ALL_OF_UNVERIFIED, true",
+    "ALL_OF_UNVERIFIED, ALL, false",
+    "ALL, ALL_OF_UNVERIFIED, false",
+    "NONE, ALL_OF_UNVERIFIED, false"
+  })
+  void bothFormerOwnersAreEnoughIfTheyHaveOnlyRestarted(
+      Gain ofOwner, Gain ofPredecessor, boolean isEnough) {
+    exchanges.add(7, 70, List.of(N2), N3);
+    exchanges.add(8, 80, List.of(N2, N3), null);
+    for (Attempt attempt : exchanges.begin(0, ALL)) {
+      exchanges.ended(attempt, attempt.peer().equals(N2) ? ofOwner : ofPredecessor, 0);
+    }
+    assertThat(exchanges.hasCaughtUp(7)).isEqualTo(isEnough);
+    assertThat(exchanges.hasCaughtUp(8)).as("with three owners").isFalse();
+  }
+
+  @Test
+  void unreachableOwnersAreNotTried() {
+    exchanges.add(7, 70, List.of(N2, N3), null);
+    assertThat(exchanges.begin(0, N3::equals)).containsExactly(new Attempt(7, 70, N3));
+  }
+
+  @Test
+  void newIncarnationStartsAgain() {
+    exchanges.add(7, 70, List.of(N2, N3), null);
+    exchanges.begin(0, ALL);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.add(7, 71, List.of(N2, N3), null);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, 0);
+    assertThat(exchanges.begin(0, ALL))
+        .containsExactly(new Attempt(7, 71, N2), new Attempt(7, 71, N3));
+    assertThat(exchanges.hasCaughtUp(7)).isFalse();
+    exchanges.retain(Set.of());
+    assertThat(exchanges.isEmpty()).isTrue();
+  }
+}

@@ -1,0 +1,130 @@
+package aitta.server.eventual.antientropy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.Writes;
+import aitta.server.eventual.replica.table.RecoveryState;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class RecoverySupervisorTest {
+  private static final int RANGE = ExchangingNode.RANGE;
+  private final ExchangingCluster cluster = new ExchangingCluster(3);
+  private final ExchangingNode own = cluster.node("n1");
+  private final AtomicInteger allCaughtUp = new AtomicInteger();
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void replicaThatNobodySawFurtherIsConfirmed() {
+    own.be(RANGE, RecoveryState.UNVERIFIED);
+    start();
+    passUntil("confirmed 3");
+    await().until(this::tickedAllCaughtUp);
+    assertThat(own.peers().openCount()).isZero();
+  }
+
+  @Test
+  void replicaThatAnOwnerSawFurtherCatchesUpWithBothOthers() {
+    own.be(RANGE, RecoveryState.UNVERIFIED);
+    cluster.node("n3").seen.put(RANGE, new PeerPosition(1, 11, 1));
+    cluster.node("n2").replica.join(Key.of("b", "two"), Writes.set(9, 1, "v"));
+    cluster.node("n3").replica.join(Key.of("b", "three"), Writes.set(8, 1, "v"));
+    start();
+    passUntil("caught up 3");
+    assertThat(own.events).containsExactly("denied 3", "caught up 3");
+    assertThat(own.replica.contents).hasSize(2);
+  }
+
+  @Test
+  void oneCaughtUpOwnerOfTwoIsNotEnough() {
+    own.be(RANGE, RecoveryState.CATCHING_UP);
+    cluster.node("n3").be(RANGE, RecoveryState.CATCHING_UP);
+    start();
+    await()
+        .until(
+            () -> {
+              cluster.pass(Duration.ofMillis(500));
+              return compared("n2") >= 1 && compared("n3") >= 3;
+            });
+    assertThat(own.events).isEmpty();
+    assertThat(compared("n2")).as("exchanges with the one that counted").isEqualTo(1);
+  }
+
+  @Test
+  void wallClockThatIsSetBackDoesNotDelayTheNextExchange() {
+    own.be(RANGE, RecoveryState.CATCHING_UP);
+    cluster.node("n2").be(RANGE, RecoveryState.CATCHING_UP);
+    start();
+    await()
+        .until(
+            () -> {
+              cluster.pass(Duration.ofMillis(100));
+              return compared("n2") > 1;
+            });
+    cluster.setBack(Duration.ofHours(1));
+    cluster.node("n2").be(RANGE, RecoveryState.CAUGHT_UP);
+    passUntil("caught up 3");
+  }
+
+  private long compared(String node) {
+    return cluster.node(node).asked.stream().filter(RangeMessage.Compare.class::isInstance).count();
+  }
+
+  @Test
+  void unansweredQuestionIsRepeated() {
+    own.be(RANGE, RecoveryState.UNVERIFIED);
+    cluster.node("n2").silent = true;
+    start();
+    await().until(() -> asked("n3") && asked("n2"));
+    cluster.node("n2").silent = false;
+    passUntil("confirmed 3");
+  }
+
+  private boolean asked(String node) {
+    cluster.pass(Duration.ofMillis(500));
+    return cluster.node(node).asked.stream().anyMatch(RangeMessage.Confirm.class::isInstance);
+  }
+
+  private boolean tickedAllCaughtUp() {
+    cluster.pass(Duration.ofMillis(500));
+    return allCaughtUp.get() == 1;
+  }
+
+  private void passUntil(String said) {
+    await()
+        .until(
+            () -> {
+              cluster.pass(Duration.ofMillis(500));
+              return own.events.contains(said);
+            });
+  }
+
+  private void start() {
+    ActorRef<RepairScheduler.Command> repairs =
+        cluster.spawn(
+            RepairScheduler.create(
+                own.shared(),
+                new RepairScheduler.Setup(
+                    new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> 2),
+                    new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> 2),
+                    own.replicas(),
+                    new ComparedEpochs(),
+                    Duration.ofHours(1))));
+    cluster.spawn(
+        RecoverySupervisor.create(
+            own.shared(),
+            new RecoverySupervisor.Setup(
+                own.replicas(), () -> false, () -> false, repairs, allCaughtUp::incrementAndGet)));
+  }
+}

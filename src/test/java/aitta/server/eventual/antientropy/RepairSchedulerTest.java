@@ -1,0 +1,218 @@
+package aitta.server.eventual.antientropy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
+import aitta.server.eventual.replica.Writes;
+import aitta.server.eventual.replica.table.RecoveryState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class RepairSchedulerTest {
+  private static final int RANGE = ExchangingNode.RANGE;
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final NodeId N2 = new NodeId("n2");
+  private final ExchangingCluster cluster = new ExchangingCluster(3);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void ownerComparesOnlyWithThoseAfterItInTheReplicaSet() {
+    ActorRef<RepairScheduler.Command> scheduler = start("n2");
+    scheduler.tell(new RepairScheduler.Begin(RANGE));
+    await().until(() -> compared("n3") == 1);
+    await().until(() -> report(scheduler).inSync());
+    assertThat(compared("n1")).isZero();
+    assertThat(report(scheduler).keysCompared()).isZero();
+  }
+
+  @Test
+  void unreachableOwnersAreLeftOut() {
+    cluster.node("n1").unreachable.add(new NodeId("n2"));
+    ActorRef<RepairScheduler.Command> scheduler = start("n1");
+    scheduler.tell(new RepairScheduler.Begin(-1));
+    await().until(() -> compared("n3") == 1);
+    assertThat(compared("n2")).isZero();
+  }
+
+  /** It may lack what was too old, or too much, for hints. */
+  @Test
+  void ownerThatIsBackIsComparedAtOnceAfterItsHints() {
+    ActorRef<RepairScheduler.Command> scheduler = start("n1");
+    scheduler.tell(new RepairScheduler.CompareReturned(Set.of(N2)));
+    await().until(() -> compared("n3") == 1);
+    assertThat(compared("n2")).isZero();
+    compareReturned(scheduler);
+    await().until(() -> compared("n2") == 1);
+    cluster.node("n1").unreachable.add(N2);
+    compareReturned(scheduler);
+    cluster.node("n1").unreachable.clear();
+    compareReturned(scheduler);
+    await().until(() -> compared("n2") == 2);
+    compareReturned(scheduler);
+    assertThat(compared("n2")).isEqualTo(2);
+    assertThat(compared("n3")).isEqualTo(1);
+  }
+
+  /** One that stood still with all its clocks does not know that it was away. */
+  @Test
+  void ownerComparesWithAnyThatItSawAway() {
+    ActorRef<RepairScheduler.Command> last = start("n3");
+    compareReturned(last);
+    assertThat(compared("n1")).isZero();
+    cluster.node("n3").unreachable.add(new NodeId("n1"));
+    compareReturned(last);
+    cluster.node("n3").unreachable.clear();
+    compareReturned(last);
+    await().until(() -> compared("n1") == 1);
+    compareReturned(last);
+    assertThat(compared("n1")).isEqualTo(1);
+    assertThat(compared("n2")).isZero();
+  }
+
+  private void compareReturned(ActorRef<RepairScheduler.Command> scheduler) {
+    cluster.settle(); // an exchange that still runs would be due once more
+    scheduler.tell(new RepairScheduler.CompareReturned(Set.of()));
+    cluster.settle();
+  }
+
+  @Test
+  void reportCountsRepairedKeysSinceTheStart() {
+    cluster.node("n2").replica.join(Key.of("b", "k"), Writes.set(9, 1, "v"));
+    ActorRef<RepairScheduler.Command> scheduler = start("n1");
+    scheduler.tell(new RepairScheduler.Begin(RANGE));
+    await()
+        .until(
+            () -> {
+              cluster.pass(Duration.ofMillis(500));
+              return report(scheduler).keysRepaired() == 2; // itself, and n3 from it
+            });
+    long compared = report(scheduler).keysCompared();
+    scheduler.tell(new RepairScheduler.Begin(RANGE));
+    await().until(() -> compared("n3") >= 3);
+    await().until(() -> report(scheduler).inSync());
+    assertThat(report(scheduler).keysRepaired()).isEqualTo(2);
+    assertThat(report(scheduler).keysCompared()).isEqualTo(compared);
+  }
+
+  @Test
+  void ownerComparesByItselfAfterThreeIntervalsWithoutItsSteward() {
+    ActorRef<RepairScheduler.Command> scheduler = start("n1");
+    report(scheduler); // an actor that has not begun to count misses the time that passes
+    cluster.pass(INTERVAL);
+    cluster.pass(INTERVAL);
+    cluster.settle();
+    assertThat(compared("n2")).isEqualTo(0);
+    cluster.pass(INTERVAL);
+    await().until(() -> compared("n2") == 1 && compared("n3") == 1);
+    cluster.pass(INTERVAL);
+    await().until(() -> compared("n2") == 2 && compared("n3") == 2);
+    scheduler.tell(new RepairScheduler.Begin(RANGE));
+    await().until(() -> compared("n2") == 3 && compared("n3") == 3);
+    cluster.pass(INTERVAL);
+    cluster.settle();
+    assertThat(compared("n2")).isEqualTo(3);
+  }
+
+  @Test
+  void ownerDoesNotCompareByItselfWhileItsStewardAsks() {
+    ActorRef<RepairScheduler.Command> scheduler = start("n1");
+    for (int i = 1; i <= 4; i++) {
+      int begun = i;
+      scheduler.tell(new RepairScheduler.Begin(RANGE));
+      await().until(() -> compared("n2") == begun && compared("n3") == begun);
+      cluster.pass(INTERVAL);
+    }
+    cluster.settle();
+    assertThat(compared("n2")).isEqualTo(4);
+  }
+
+  @Test
+  void replicaThatMissedCollectionsIsReplaced() {
+    cluster.node("n2").replica.collections = 7;
+    start("n1").tell(new RepairScheduler.Begin(RANGE));
+    await().until(() -> cluster.node("n1").events.contains("orphaned 3 at 7"));
+    assertThat(cluster.node("n1").replicas.get(RANGE).recovery())
+        .isEqualTo(RecoveryState.CAUGHT_UP);
+  }
+
+  @Test
+  void pendingReplicaDoesNotWaitForOtherExchanges() {
+    cluster.node("n1").notOwned.add(RANGE + 1);
+    cluster.node("n2").silent = true;
+    ActorRef<RepairScheduler.Command> scheduler = start("n1");
+    scheduler.tell(new RepairScheduler.Begin(RANGE));
+    await().until(() -> compared("n2") == 1); // and takes the only place
+    TestProbe<RangeExchanger.Ended> ended = cluster.kit().createTestProbe();
+    RangeExchanger.Task fill = new RangeExchanger.Task(RANGE + 1, new NodeId("n3"), true);
+    scheduler.tell(new RepairScheduler.CatchUp(fill, ended.ref()));
+    assertThat(ended.receiveMessage().end()).isInstanceOf(ExchangeStep.Completed.class);
+    assertThat(cluster.node("n3").asked)
+        .filteredOn(question -> question instanceof RangeMessage.Compare)
+        .hasSize(1);
+  }
+
+  private RangeRepair report(ActorRef<RepairScheduler.Command> scheduler) {
+    CompletableFuture<List<RangeRepair>> report = new CompletableFuture<>();
+    scheduler.tell(new RepairScheduler.Report(report::complete));
+    return report.join().get(0);
+  }
+
+  private long compared(String node) {
+    return cluster.node(node).asked.stream()
+        .filter(
+            question ->
+                question instanceof RangeMessage.Compare compare
+                    && compare.mine().incarnation() != 0)
+        .count();
+  }
+
+  /** They ask for the next exchange only once the last one has ended. */
+  @Test
+  void thoseWhoWaitForAnExchangeHearThatARestartHasEndedIt() {
+    ActorRef<RepairScheduler.Command> scheduler =
+        cluster.spawn(
+            Behaviors.supervise(scheduler("n1", 0)).onFailure(SupervisorStrategy.restart()));
+    TestProbe<RangeExchanger.Ended> caller = cluster.kit().createTestProbe();
+    scheduler.tell(
+        new RepairScheduler.CatchUp(new RangeExchanger.Task(RANGE, N2, true), caller.ref()));
+    scheduler.tell(
+        new RepairScheduler.Report(
+            ranges -> {
+              throw new IllegalStateException("a defect");
+            }));
+    assertThat(caller.receiveMessage(Duration.ofSeconds(30)).end())
+        .isInstanceOf(ExchangeStep.Failed.class);
+  }
+
+  private ActorRef<RepairScheduler.Command> start(String node) {
+    return cluster.spawn(scheduler(node, 1));
+  }
+
+  private Behavior<RepairScheduler.Command> scheduler(String node, int atOnce) {
+    return RepairScheduler.create(
+        cluster.node(node).shared(),
+        new RepairScheduler.Setup(
+            new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> atOnce),
+            new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> atOnce),
+            cluster.node(node).replicas(),
+            new ComparedEpochs(),
+            INTERVAL));
+  }
+}

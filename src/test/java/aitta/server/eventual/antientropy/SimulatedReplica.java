@@ -1,0 +1,207 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.core.feed.Place;
+import aitta.core.merkle.MerkleTree;
+import aitta.core.model.Key;
+import aitta.core.ring.AcceptorState;
+import aitta.core.version.Digest;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.replica.table.RowNames;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Replica of a range for tests of exchanges, in the slowest and most obvious way: each answer looks
+ * through all that there is.
+ */
+final class SimulatedReplica {
+  static final int RANGE = 3;
+  private static final int BRANCHES = 4;
+  private static final int FAN_OUT = 4;
+  private static final int HASHES_A_PAGE = 5;
+  private static final int KEYS_A_PAGE = 3;
+  private static final int MAX_INCARNATIONS = 1000;
+  private static final List<SimulatedReplica> ALL = new CopyOnWriteArrayList<>(); // by their starts
+
+  final Map<Key, Siblings> contents = new TreeMap<>();
+  final Map<Long, List<RangeMessage.DeadKey>> collected = new TreeMap<>();
+  long incarnation = 1;
+  long collections;
+  boolean caughtUp = true;
+  AcceptorState state = AcceptorState.NONE;
+  final List<AcceptorState> heard = new ArrayList<>();
+  final Set<Key> stored = new TreeSet<>();
+  int matches;
+  private final List<Map<Key, Siblings>> history = new ArrayList<>(); // by the numbers of places
+  private final long number;
+
+  SimulatedReplica() {
+    ALL.add(this);
+    number = ALL.size();
+  }
+
+  private long start() {
+    return number * MAX_INCARNATIONS + incarnation;
+  }
+
+  void join(Key key, Siblings siblings) {
+    contents.merge(key, siblings, Siblings::join);
+  }
+
+  Siblings get(Key key) {
+    return contents.getOrDefault(key, Siblings.EMPTY);
+  }
+
+  /** Forgets these keys by the next tombstone garbage collection. */
+  void collection(List<Key> keys) {
+    List<RangeMessage.DeadKey> dead =
+        keys.stream().map(key -> new RangeMessage.DeadKey(key, get(key).digest())).toList();
+    collections++;
+    collected.put(collections, dead);
+    keys.forEach(contents::remove);
+  }
+
+  PeerMessage.Reply answer(PeerMessage.Question question) {
+    long id = question.id();
+    if (question instanceof RangeMessage.Compare compare) {
+      if (!caughtUp) {
+        heard.add(compare.mine().acceptorState());
+      }
+      long[] branches = branches();
+      boolean same = MerkleTree.rootOf(branches) == compare.root();
+      boolean none = contents.isEmpty() && compare.root() == 0;
+      Place now = here();
+      boolean isSame = (same || none) && compare.mine().collections() == collections;
+      match(compare.at(), isSame ? now : compare.had());
+      return new RangeMessage.Compared(
+          id, status(), contents.size(), same || none ? new long[0] : branches, now);
+    }
+    if (question instanceof RangeMessage.FetchLeaves fetch) {
+      long[] leaves = leaves();
+      return new RangeMessage.Leaves(
+          id,
+          Arrays.stream(fetch.branches())
+              .boxed()
+              .flatMapToLong(b -> Arrays.stream(leaves, b * FAN_OUT, (b + 1) * FAN_OUT))
+              .toArray());
+    }
+    if (question instanceof RangeMessage.ListKeys list) {
+      return list(id, list);
+    }
+    if (question instanceof RangeMessage.FetchSiblings fetch) {
+      return new RangeMessage.SiblingsPage(
+          id,
+          fetch.keys().stream()
+              .limit(KEYS_A_PAGE)
+              .map(key -> new RangeMessage.KeySiblings(key, get(key)))
+              .toList());
+    }
+    if (question instanceof RangeMessage.StoreSiblings store) {
+      store.siblings().forEach(set -> join(set.key(), set.siblings()));
+      store.siblings().forEach(set -> stored.add(set.key()));
+      return new PeerMessage.Stored(id, 0);
+    }
+    if (question instanceof RangeMessage.FetchCollection) {
+      return new RangeMessage.LastCollection(
+          id, collections, 7, collected.getOrDefault(collections, List.of()));
+    }
+    return apply(id, (RangeMessage.ApplyCollection) question);
+  }
+
+  /** Returns a place behind all that there is. */
+  private Place here() {
+    history.add(new TreeMap<>(contents));
+    return new Place(start(), history.size() - 1L);
+  }
+
+  /** Checks that the other replica had there all that this one had at a place of its own. */
+  private void match(Place other, Place own) {
+    if (other.start() != 0 && own.start() == start()) {
+      SimulatedReplica peer = ALL.get((int) (other.start() / MAX_INCARNATIONS) - 1);
+      Map<Key, Siblings> there = peer.history.get((int) other.number());
+      history
+          .get((int) own.number())
+          .forEach(
+              (key, held) -> {
+                boolean isCollected =
+                    collected.values().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(dead -> dead.key().equals(key));
+                if (!isCollected && !there.getOrDefault(key, Siblings.EMPTY).includes(held)) {
+                  throw new AssertionError("no match: " + other + " lacks " + key + " of " + own);
+                }
+              });
+      matches++;
+    }
+  }
+
+  private PeerMessage.Reply apply(long id, RangeMessage.ApplyCollection apply) {
+    for (RangeMessage.DeadKey dead : apply.keys()) {
+      Digest held = get(dead.key()).digest();
+      if (!held.equals(Digest.EMPTY) && !held.includes(dead.digest())) {
+        return new PeerMessage.Refused(id, Reason.OTHER_COLLECTIONS, "an old replica");
+      }
+    }
+    for (RangeMessage.DeadKey dead : apply.keys()) {
+      contents.computeIfPresent(
+          dead.key(), (key, set) -> set.digest().equals(dead.digest()) ? null : set);
+    }
+    collections = apply.number();
+    collected.put(collections, apply.keys());
+    return new PeerMessage.Stored(id, 0);
+  }
+
+  private ReplicaStatus status() {
+    return new ReplicaStatus(
+        incarnation, 1, collections, caughtUp, ExchangingNode.FIRST_EPOCH, state);
+  }
+
+  private RangeMessage.KeyList list(long id, RangeMessage.ListKeys list) {
+    List<RangeMessage.KeyHash> found = new ArrayList<>();
+    for (int leaf : list.leaves()) {
+      boolean first = leaf == list.leaves()[0];
+      for (Map.Entry<Key, Siblings> entry : contents.entrySet()) {
+        boolean isAfter = Arrays.compareUnsigned(RowNames.of(entry.getKey()), list.after()) > 0;
+        if (leafOf(entry.getKey()) == leaf && (isAfter || !first)) {
+          found.add(new RangeMessage.KeyHash(leaf, entry.getKey(), hash(entry)));
+        }
+      }
+    }
+    boolean more = found.size() > HASHES_A_PAGE;
+    return new RangeMessage.KeyList(id, more ? found.subList(0, HASHES_A_PAGE) : found, more);
+  }
+
+  private long[] branches() {
+    long[] leaves = leaves();
+    long[] branches = new long[BRANCHES];
+    for (int i = 0; i < leaves.length; i++) {
+      branches[i / FAN_OUT] = branches[i / FAN_OUT] * 31 + leaves[i];
+    }
+    return branches;
+  }
+
+  private long[] leaves() {
+    long[] leaves = new long[BRANCHES * FAN_OUT];
+    contents.entrySet().forEach(entry -> leaves[leafOf(entry.getKey())] += hash(entry));
+    return leaves;
+  }
+
+  private static int leafOf(Key key) {
+    return (int) Long.remainderUnsigned(key.token().low(), BRANCHES * FAN_OUT);
+  }
+
+  private static long hash(Map.Entry<Key, Siblings> entry) {
+    return 0x9e3779b97f4a7c15L * (1 + Objects.hash(entry.getKey(), entry.getValue().digest()));
+  }
+}

@@ -1,0 +1,182 @@
+package aitta.server.eventual.antientropy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.version.Digest;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.Writes;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.support.config.TombstoneSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class TombstoneCollectorTest {
+  private static final Key KEY = Key.of("b", "dead");
+  private final ExchangingCluster cluster = new ExchangingCluster(3);
+  private final ExchangingNode first = cluster.node("n1");
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void deadKeyIsForgottenByAllOwnersAfterTheSettleTime() {
+    holdEverywhere();
+    start("n1");
+    pass(1);
+    await().until(() -> approvals() == 3);
+    cluster.settle();
+    assertThat(held()).isEqualTo(3);
+    passUntilGone();
+    assertThat(List.of("n1", "n2", "n3"))
+        .allMatch(node -> cluster.node(node).replica.collections == 1);
+    await().until(() -> first.peers().openCount() == 0);
+  }
+
+  @Test
+  void onlyTheFirstOwnerCollects() {
+    holdEverywhere();
+    cluster.node("n2").dead = first.dead;
+    start("n2");
+    pass(5);
+    cluster.settle();
+    assertThat(approvals()).isEqualTo(0);
+  }
+
+  @Test
+  void nothingIsCollectedWhileAMemberIsAway() {
+    holdEverywhere();
+    first.unreachable.add(new NodeId("n3"));
+    start("n1");
+    pass(5);
+    cluster.settle();
+    assertThat(approvals()).isEqualTo(0);
+    first.unreachable.clear();
+    passUntilGone();
+  }
+
+  @Test
+  void roundStartsAgainWhenTheReplicaSetHasChanged() {
+    holdEverywhere();
+    start("n1");
+    pass(1);
+    await().until(() -> approvals() == 3);
+    first.epoch++;
+    pass(3);
+    cluster.settle();
+    assertThat(asked(RangeMessage.HintsAbout.class)).isEqualTo(0);
+    assertThat(held()).isEqualTo(3);
+    passUntilGone();
+  }
+
+  @Test
+  void rangeThatAlwaysHasMoreDoesNotHoldUpOthers() {
+    first.dead = List.of(new DeadKey(KEY, Digest.EMPTY)); // held exactly so, again and again
+    Set<Integer> ranges = IntStream.range(0, 100).boxed().collect(Collectors.toSet());
+    ranges.forEach(range -> first.be(range, RecoveryState.CAUGHT_UP));
+    start("n1");
+    await()
+        .until(
+            () -> {
+              pass(1);
+              return approvedRanges().equals(ranges);
+            });
+  }
+
+  private Set<Integer> approvedRanges() {
+    return first.asked.stream()
+        .filter(RangeMessage.ApproveCollection.class::isInstance)
+        .map(question -> ((RangeMessage.ApproveCollection) question).range())
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void keyOfWhichAHintIsKeptStays() {
+    holdEverywhere();
+    cluster.node("n2").hints = new int[] {0};
+    start("n1");
+    await()
+        .until(
+            () -> {
+              pass(5);
+              return asked(RangeMessage.HintsAbout.class) >= 6;
+            });
+    assertThat(held()).isEqualTo(3);
+  }
+
+  @Test
+  void nothingIsCollectedWhileAnOwnerIsSilent() {
+    holdEverywhere();
+    cluster.node("n3").silent = true;
+    start("n1");
+    await()
+        .until(
+            () -> {
+              pass(5);
+              return approvals() >= 6;
+            });
+    assertThat(held()).isEqualTo(3);
+    assertThat(asked(RangeMessage.HintsAbout.class)).isZero();
+  }
+
+  private void passUntilGone() {
+    await()
+        .until(
+            () -> {
+              pass(1);
+              return held() == 0;
+            });
+  }
+
+  private void pass(int seconds) {
+    cluster.pass(Duration.ofSeconds(seconds));
+  }
+
+  private long approvals() {
+    return asked(RangeMessage.ApproveCollection.class);
+  }
+
+  private long asked(Class<?> question) {
+    return List.of("n1", "n2", "n3").stream()
+        .flatMap(node -> cluster.node(node).asked.stream())
+        .filter(question::isInstance)
+        .count();
+  }
+
+  private long held() {
+    return List.of("n1", "n2", "n3").stream()
+        .filter(
+            node -> {
+              SimulatedReplica replica = cluster.node(node).replica;
+              synchronized (replica) {
+                return !replica.get(KEY).isEmpty();
+              }
+            })
+        .count();
+  }
+
+  private void holdEverywhere() {
+    List.of("n1", "n2", "n3")
+        .forEach(node -> cluster.node(node).replica.join(KEY, Writes.set(9, 1, "v")));
+    first.dead = List.of(new DeadKey(KEY, first.replica.get(KEY).digest()));
+  }
+
+  private void start(String name) {
+    ExchangingNode node = cluster.node(name);
+    cluster.spawn(
+        TombstoneCollector.create(
+            node.shared(),
+            node.replicas(),
+            new TombstoneSettings(Duration.ofSeconds(1), Duration.ofSeconds(3))));
+  }
+}

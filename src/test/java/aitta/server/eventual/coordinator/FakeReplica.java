@@ -1,0 +1,180 @@
+package aitta.server.eventual.coordinator;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.Request;
+import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Dot;
+import aitta.core.version.NextVersion;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.table.RangeStatistics;
+import aitta.server.support.clock.NodeClock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Replica of one owner: assigns and batches versions as in production, with a map as its disk that
+ * is slow on request.
+ */
+final class FakeReplica {
+  static final int MAX_SIBLINGS = 100;
+
+  private record Acknowledgement(Runnable stored, Runnable failed) {}
+
+  private final NodeClock clock;
+  private final Consumer<Runnable> disk; // runs a callback once the disk is written
+  private final RandomGenerator random;
+  private final Map<Key, Siblings> stored = new HashMap<>();
+  private ReplicaState state;
+  private List<Acknowledgement> waiting = new ArrayList<>();
+  private List<Acknowledgement> writing = new ArrayList<>();
+  private int starts;
+  private Reason refusal; // null while it works
+  private boolean caughtUp = true;
+
+  FakeReplica(NodeClock clock, Consumer<Runnable> disk, RandomGenerator random) {
+    this.clock = clock;
+    this.disk = disk;
+    this.random = random;
+    restart();
+  }
+
+  /** Restarts as after a crash: loses what is not on disk, and pending acknowledgements. */
+  synchronized void restart() {
+    starts++;
+    waiting = new ArrayList<>();
+    writing = new ArrayList<>();
+    ReplicaState.Limits limits = new ReplicaState.Limits(MAX_SIBLINGS, 16L << 20);
+    state = new ReplicaState(Dot.drawWriter(random), RangeStatistics.NONE, limits);
+  }
+
+  synchronized void refuse(Reason reason) {
+    refusal = reason;
+  }
+
+  synchronized void setCaughtUp(boolean isCaughtUp) {
+    caughtUp = isCaughtUp;
+  }
+
+  synchronized boolean isCaughtUp() {
+    return caughtUp;
+  }
+
+  /** Restarts with an empty disk: the replica has to catch up. */
+  synchronized void wipe() {
+    stored.clear();
+    caughtUp = false;
+    restart();
+  }
+
+  synchronized Siblings stored(Key key) {
+    return stored.getOrDefault(key, Siblings.EMPTY);
+  }
+
+  synchronized void answer(
+      PeerMessage.OfReplica question, long deadlineNanos, Consumer<PeerMessage.Reply> reply) {
+    Reason reason = deadlineNanos - clock.nanos() < 0 ? Reason.LATE : refusal;
+    if (reason != null) {
+      reply.accept(new PeerMessage.Refused(question.id(), reason, "fake"));
+    } else if (question instanceof PeerMessage.Fetch fetch) {
+      Siblings found = stored(fetch.key());
+      reply.accept(fetch.answer(found, caughtUp));
+    } else if (question instanceof PeerMessage.FetchContext fetch) {
+      reply.accept(fetch.answer(stored(fetch.key()), caughtUp));
+    } else {
+      PeerMessage.Store store = (PeerMessage.Store) question;
+      join(store.key(), store.siblings(), store.id(), reply);
+    }
+  }
+
+  private static void failed(long id, Consumer<PeerMessage.Reply> reply) {
+    reply.accept(new PeerMessage.Refused(id, Reason.DISK, "fake"));
+  }
+
+  synchronized void assign(RangeReplica.AssignVersion message) {
+    Request.Write write = message.write();
+    ClientContext context = message.replaced();
+    WaitingWrite waiting = message.waiting();
+    if (refusal != null) {
+      waiting.assigned(new WaitingWrite.Refused(refusal, "fake"));
+      return;
+    }
+    long floor = Math.max(message.replaced().timestamp(), clock.hybrid());
+    Siblings current = newest(write.key());
+    NextVersion outcome;
+    boolean stores;
+    if (message.mode() instanceof RangeReplica.Mode.StorePrepared again
+        && state.isStorable(current, again.version())) {
+      outcome = state.prepareAgain(current, write, again.version());
+      stores = true;
+    } else {
+      outcome = state.prepare(current, current, write, context, floor, clock.millis());
+      stores = message.mode() == RangeReplica.Mode.Store.INSTANCE;
+    }
+    waiting.assigned(new WaitingWrite.Assigned(outcome));
+    if (stores && outcome instanceof AssignedVersion version) {
+      state.store(write.key(), current, version);
+      clock.observe(version.timestamp());
+      PeerMessage.Stored stored =
+          new PeerMessage.Stored(0, version.timestamp(), caughtUp, false, 0, 0);
+      await(() -> waiting.stored(stored), () -> failed(0, waiting::stored));
+    }
+  }
+
+  private void join(Key key, Siblings incoming, long id, Consumer<PeerMessage.Reply> reply) {
+    clock.observe(incoming.highestTimestamp());
+    Siblings joined = state.join(key, newest(key), incoming);
+    PeerMessage.Stored stored =
+        new PeerMessage.Stored(
+            id, joined.timestampToExceed(incoming), caughtUp, joined.versions().size() > 1, 0, 0);
+    await(() -> reply.accept(stored), () -> failed(id, reply));
+  }
+
+  private Siblings newest(Key key) {
+    Siblings pending = state.pending(key);
+    return pending != null ? pending : stored(key);
+  }
+
+  /** Calls back once the present state is on disk. */
+  private void await(Runnable stored, Runnable failed) {
+    waiting.add(new Acknowledgement(stored, failed));
+    writeNext();
+  }
+
+  private void writeNext() {
+    if (state.isBusy()) {
+      return;
+    }
+    ReplicaState.Batch batch = state.nextBatch(Long.MAX_VALUE);
+    List<Acknowledgement> pending = waiting;
+    waiting = new ArrayList<>();
+    if (batch == null) {
+      pending.forEach(waiter -> waiter.stored().run());
+      return;
+    }
+    writing = pending;
+    int start = starts;
+    disk.accept(() -> written(batch, start));
+  }
+
+  private synchronized void written(ReplicaState.Batch batch, int start) {
+    if (start != starts) {
+      return;
+    }
+    stored.putAll(batch.after());
+    state.written();
+    List<Acknowledgement> done = writing;
+    writing = new ArrayList<>();
+    done.forEach(waiter -> waiter.stored().run());
+    writeNext();
+  }
+}

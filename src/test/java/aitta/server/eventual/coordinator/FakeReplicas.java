@@ -1,0 +1,458 @@
+package aitta.server.eventual.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.PassingTime;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Route;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.LocalHandlers;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.CoordinatorStatistics;
+import aitta.server.cluster.request.PeerHealth;
+import aitta.server.eventual.coordinator.CoordinatorPool.Admission;
+import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.strong.routing.Leaders;
+import aitta.server.support.clock.NodeClock;
+import com.typesafe.config.ConfigFactory;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Nodes a, b, c … in one JVM, the first of which own the only range. Time passes and messages
+ * arrive only while a test waits here.
+ */
+final class FakeReplicas implements AutoCloseable {
+  static final Key KEY = Key.of("bucket", "key");
+  static final Key STRONG_KEY = Key.of("redis-0", "key");
+  static final Duration TIMEOUT = Duration.ofSeconds(20); // of requests that should succeed
+
+  /** What the fake leader returns for every request on a strong bucket. */
+  static final Outcome LEADERS_OUTCOME = new Outcome.PreconditionFailed(Siblings.EMPTY);
+
+  /** Node with its coordinators, replica and hints. */
+  final class Node implements LocalHandlers, VersionAssigner {
+    final NodeId id;
+    final NodeClock clock;
+    final AtomicLong wallOffsetMillis = new AtomicLong();
+    final Peers peers;
+    final FakeReplica replica;
+    final FakeHints hints;
+    final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
+    volatile ReplicaSet replicaSet; // the newest that this node knows
+    volatile boolean sealed;
+    private int healths;
+    private volatile ActorRef<Coordinators.Command> coordinators;
+    private volatile Admission admission;
+    volatile CoordinatorContext shared;
+    volatile PeerHealth health;
+    final ReadMemory.Budgets reads = ReadMemory.Budgets.of(40 << 20);
+
+    Node(NodeId id, Random random) {
+      this.id = id;
+      this.replicaSet = new ReplicaSet(0, 1, owners);
+      this.clock =
+          new NodeClock(
+              () -> BEGIN_MILLIS + nanos() / 1_000_000 + wallOffsetMillis.get(),
+              FakeReplicas.this::nanos,
+              Duration.ofDays(1));
+      this.replica = new FakeReplica(clock, network::disk, random);
+      this.hints = new FakeHints(clock, random);
+      this.peers =
+          new Peers(
+              id,
+              clock,
+              this,
+              (to, envelope) -> {
+                network.send(to, envelope);
+                return true;
+              });
+      restart();
+    }
+
+    /** Restarts after a crash: loses all requests and everything that is not on disk. */
+    void restart() {
+      if (coordinators != null) {
+        kit.stop(coordinators);
+      }
+      replica.restart();
+      startCoordinators();
+    }
+
+    /** Forgets timeouts of peers; running requests end. */
+    void forgetHealth() {
+      kit.stop(coordinators);
+      startCoordinators();
+    }
+
+    private void startCoordinators() {
+      health = new PeerHealth(new Random(++healths));
+      shared =
+          new CoordinatorContext(
+              id,
+              peers,
+              clock,
+              new Route.Routes() {
+                @Override
+                public Route of(Key key) {
+                  return route();
+                }
+
+                @Override
+                public void learn(ReplicaSet newer) {
+                  Node.this.learn(newer);
+                }
+              },
+              this,
+              health,
+              Duration.ofMillis(20),
+              fallbackAfter,
+              new CoordinatorStatistics(clock),
+              reads,
+              new Leaders(1),
+              bucket -> bucket.equals(STRONG_KEY.bucket()));
+      admission = new Admission(maxRunning);
+      coordinators = kit.spawn(Coordinators.create(shared, admission));
+    }
+
+    private Route route() {
+      Set<NodeId> reachable = new HashSet<>(nodes.keySet());
+      reachable.removeAll(unreachable);
+      ReplicaSet now = replicaSet;
+      List<NodeId> fallbacks =
+          new TreeSet<>(reachable).stream().filter(node -> !now.isOwner(node)).toList();
+      return new Route(0, now.owners(), now.epoch(), Set.copyOf(reachable), fallbacks);
+    }
+
+    /** Learns of a decided replica set. */
+    synchronized void learn(ReplicaSet newer) {
+      if (newer.epoch() > replicaSet.epoch()) {
+        replicaSet = newer;
+        sealed = false;
+      }
+    }
+
+    /** Refuses a request of another epoch, like a replica; null if there is no reason. */
+    private PeerMessage.Reply refusal(long id, int version) {
+      ReplicaSet now = replicaSet;
+      if (version == PeerMessage.OfReplica.ANY_EPOCH && now.isOwner(this.id)) {
+        return null;
+      }
+      if (version != PeerMessage.OfReplica.ANY_EPOCH && version < now.epoch()) {
+        return new OwnerMessage.ReplicaSetIs(id, now);
+      }
+      PeerMessage.Reason reason = version > now.epoch() ? PeerMessage.Reason.UNAWARE : null;
+      reason = reason == null && sealed ? PeerMessage.Reason.SEALED : reason;
+      reason = now.isOwner(this.id) ? reason : PeerMessage.Reason.NOT_OWNER;
+      return reason == null ? null : new PeerMessage.Refused(id, reason, "fake");
+    }
+
+    @Override
+    public void answer(
+        NodeId from,
+        PeerMessage.Question question,
+        long deadlineNanos,
+        Consumer<PeerMessage.Reply> reply) {
+      if (question instanceof PeerMessage.OfReplica ofReplica) {
+        PeerMessage.Reply refusal = refusal(question.id(), ofReplica.epoch());
+        if (refusal != null) {
+          reply.accept(refusal);
+        } else {
+          replica.answer(ofReplica, deadlineNanos, reply);
+        }
+      } else if (question instanceof PeerMessage.AskLeader ask) {
+        if (id.equals(leader)) {
+          executedBy.add(id.value());
+          reply.accept(new PeerMessage.Forwarded(ask.id(), LEADERS_OUTCOME));
+        } else {
+          reply.accept(new PeerMessage.LeaderIs(ask.id(), Stream.ofNullable(leader).toList()));
+        }
+      } else if (question instanceof PeerMessage.OfHints ofHints) {
+        hints.answer(ofHints, reply);
+      } else if (question instanceof PeerMessage.Forward forward) {
+        coordinators.tell(new Coordinators.Accept(forward, deadlineNanos, reply));
+      } else {
+        reply.accept(new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, "fake"));
+      }
+    }
+
+    @Override
+    public ReplicaStatus ownReplica(int range) {
+      return ReplicaStatus.NONE;
+    }
+
+    @Override
+    public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {
+      // not used
+    }
+
+    @Override
+    public boolean isCaughtUp(int range) {
+      return replica.isCaughtUp();
+    }
+
+    @Override
+    public void assign(int range, RangeReplica.AssignVersion request) {
+      WaitingWrite waiting = request.waiting();
+      PeerMessage.Reply refusal = refusal(0, request.epoch());
+      if (refusal != null) {
+        PeerMessage.Reason reason =
+            refusal instanceof PeerMessage.Refused refused
+                ? refused.reason()
+                : PeerMessage.Reason.NOT_OWNER;
+        waiting.assigned(new WaitingWrite.Refused(reason, "fake"));
+      } else if (waiting.isWanted()) {
+        replica.assign(request);
+      } else {
+        waiting.assigned(new WaitingWrite.Refused(PeerMessage.Reason.LATE, "fake"));
+      }
+    }
+
+    @Override
+    public void assign(HintStore.AssignVersion request) {
+      hints.assign(request);
+    }
+
+    CompletableFuture<Outcome> submit(Request request) {
+      return submit(request, Caller.THIS_NODE);
+    }
+
+    /**
+     * Submits a request.
+     *
+     * @param caller its trace records answers when the coordinator handles them, which is later
+     *     than the sender's disk shows their effect
+     */
+    CompletableFuture<Outcome> submit(Request request, Caller caller) {
+      CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+      asked.incrementAndGet();
+      Consumer<Outcome> done =
+          result -> {
+            answers.incrementAndGet();
+            outcome.complete(result);
+          };
+      coordinators.tell(new Coordinators.Submit(request, caller, done));
+      return outcome;
+    }
+
+    Outcome ask(Request request) {
+      return get(submit(request));
+    }
+
+    int running() {
+      return admission.running();
+    }
+  }
+
+  private static final long BEGIN_MILLIS = 1_700_000_000_000L;
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  final ActorTestKit kit =
+      ActorTestKit.create(PassingTime.config().withFallback(ConfigFactory.load()));
+  private final PassingTime time = PassingTime.of(kit.system());
+  final List<NodeId> owners;
+  final Map<NodeId, Node> nodes = new LinkedHashMap<>();
+  final FakeNetwork network;
+  final AtomicInteger asked = new AtomicInteger();
+  final AtomicInteger answers = new AtomicInteger(); // callbacks, at most one per request
+  final List<String> executedBy = new CopyOnWriteArrayList<>(); // one leader per execution
+  private final AtomicLong skippedNanos = new AtomicLong();
+  private final int maxRunning;
+  private final Duration fallbackAfter;
+  private volatile NodeId leader; // of the Raft log; null for none
+
+  FakeReplicas(int size, int ownerCount) {
+    this(size, ownerCount, 1, 1000);
+  }
+
+  FakeReplicas(int size, int ownerCount, long seed, int maxRunning) {
+    this(size, ownerCount, seed, maxRunning, Duration.ofMillis(100));
+  }
+
+  FakeReplicas(int size, int ownerCount, long seed, int maxRunning, Duration fallbackAfter) {
+    this.fallbackAfter = fallbackAfter;
+    this.maxRunning = maxRunning;
+    this.network =
+        new FakeNetwork(time, seed, (to, envelope) -> nodes.get(to).peers.received(envelope));
+    List<NodeId> ids =
+        IntStream.range(0, size)
+            .mapToObj(i -> new NodeId(String.valueOf((char) ('a' + i))))
+            .toList();
+    this.owners = ids.subList(0, ownerCount);
+    ids.forEach(id -> nodes.put(id, new Node(id, new Random(seed + id.hashCode()))));
+    elect("a");
+  }
+
+  /**
+   * Makes a node the leader of the range.
+   *
+   * @param id null leaves the range without a leader
+   */
+  void elect(String id) {
+    leader = id == null ? null : new NodeId(id);
+  }
+
+  Node node(String id) {
+    return nodes.get(new NodeId(id));
+  }
+
+  /** Makes a node unreachable, and lets all others know. */
+  void takeAway(String id) {
+    network.silence(new NodeId(id));
+    nodes.values().stream()
+        .filter(node -> !node.id.value().equals(id))
+        .forEach(node -> node.unreachable.add(new NodeId(id)));
+  }
+
+  void bringBack(String id) {
+    network.wake(new NodeId(id));
+    nodes.values().forEach(node -> node.unreachable.remove(new NodeId(id)));
+  }
+
+  private long nanos() {
+    return time.nanos() + skippedNanos.get();
+  }
+
+  /** Advances the clocks at once; nothing happens in between. */
+  void skip(Duration some) {
+    skippedNanos.addAndGet(some.toNanos());
+  }
+
+  void pass(Duration some) {
+    time.pass(some);
+  }
+
+  void passUntil(BooleanSupplier condition) {
+    long begin = time.nanos();
+    time.pass(Duration.ZERO);
+    while (!condition.getAsBoolean()) {
+      assertThat(time.nanos() - begin).as("waited in vain").isLessThan(PATIENCE.toNanos());
+      time.pass(Duration.ofMillis(1));
+    }
+  }
+
+  <T> T get(CompletableFuture<T> answer) {
+    passUntil(answer::isDone);
+    return answer.join();
+  }
+
+  /** Waits until every request has ended; time passes as needed. */
+  void settle() {
+    passUntil(
+        () -> {
+          time.pass(Duration.ofMillis(10));
+          skip(Duration.ofSeconds(1));
+          return nodes.values().stream()
+              .allMatch(node -> node.peers.openCount() == 0 && node.running() == 0);
+        });
+  }
+
+  void assertEveryRequestWasAnsweredOnce() {
+    assertThat(answers.get()).isEqualTo(asked.get());
+  }
+
+  static Request.Write put(String value) {
+    return write(
+        value, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.QUORUM, false, false);
+  }
+
+  static Request.Write putAt(String value, ConsistencyLevel w, boolean strict) {
+    return write(value, Request.Supersedes.AllKnown.INSTANCE, w, strict, false);
+  }
+
+  static Request.Write beside(String value) {
+    return write(value, Request.Supersedes.Nothing.INSTANCE, ConsistencyLevel.QUORUM, false, false);
+  }
+
+  static Request.Write after(String value, ClientContext seen) {
+    var exactly = new Request.Supersedes.Exactly(seen);
+    return write(value, exactly, ConsistencyLevel.QUORUM, false, false);
+  }
+
+  static Request.Write latest(String value) {
+    return write(value, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.QUORUM, false, true);
+  }
+
+  static Request.Write strictLatest(String value) {
+    return write(value, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.QUORUM, true, true);
+  }
+
+  static Request.Write within(Request.Write write, Duration timeout) {
+    return new Request.Write(
+        write.key(),
+        write.content(),
+        write.supersedes(),
+        write.precondition(),
+        write.w(),
+        write.strict(),
+        write.latest(),
+        timeout);
+  }
+
+  static Request.Write write(
+      String value,
+      Request.Supersedes supersedes,
+      ConsistencyLevel w,
+      boolean strict,
+      boolean latest) {
+    Request.Content content =
+        value == null
+            ? null
+            : new Request.Content(value.getBytes(StandardCharsets.UTF_8), "text/plain", "", 0);
+    return new Request.Write(KEY, content, supersedes, null, w, strict, latest, TIMEOUT);
+  }
+
+  static Request.Read read(ConsistencyLevel r, boolean strict) {
+    return new Request.Read(KEY, r, strict, TIMEOUT);
+  }
+
+  /** Live values of a quorum read through this node. */
+  Set<String> readAt(String id) {
+    Outcome outcome = node(id).ask(read(ConsistencyLevel.QUORUM, false));
+    assertThat(outcome).isInstanceOf(Outcome.ReadDone.class);
+    return valuesOf(((Outcome.ReadDone) outcome).siblings());
+  }
+
+  static Set<String> valuesOf(Siblings siblings) {
+    return siblings.versions().stream()
+        .filter(version -> !version.deleted())
+        .map(version -> new String(version.value(), StandardCharsets.UTF_8))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  @Override
+  public void close() {
+    kit.shutdownTestKit();
+  }
+}

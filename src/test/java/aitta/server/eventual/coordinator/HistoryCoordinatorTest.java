@@ -1,0 +1,158 @@
+package aitta.server.eventual.coordinator;
+
+import static aitta.server.eventual.coordinator.FakeReplicas.KEY;
+import static aitta.server.eventual.coordinator.FakeReplicas.after;
+import static aitta.server.eventual.coordinator.FakeReplicas.beside;
+import static aitta.server.eventual.coordinator.FakeReplicas.put;
+import static aitta.server.eventual.coordinator.FakeReplicas.putAt;
+import static aitta.server.eventual.coordinator.FakeReplicas.read;
+import static aitta.server.eventual.coordinator.FakeReplicas.valuesOf;
+import static aitta.server.eventual.coordinator.FakeReplicas.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Writes with an abbreviated context. Owner a still has the value "old", which owners b and c have
+ * replaced with "seen". The client has read "seen". Nodes d and e are not owners.
+ */
+class HistoryCoordinatorTest {
+  private static final NodeId A = new NodeId("a");
+
+  private final FakeReplicas cluster = new FakeReplicas(5, 3);
+  private ClientContext seen;
+
+  @BeforeEach
+  void leaveOneOwnerStale() {
+    for (int restart = 0; restart < ClientContext.MAX_ENTRIES; restart++) {
+      cluster.node("a").restart();
+      write("a", putAt("old", ConsistencyLevel.ALL, true));
+    }
+    writeWithoutA(put("seen"));
+    Outcome found = cluster.node("b").ask(read(ConsistencyLevel.ONE, true));
+    seen = ((Outcome.ReadDone) found).siblings().seen();
+    assertThat(seen.abbreviated()).isTrue();
+    assertThat(valuesOf(storedAt("a"))).containsExactly("old");
+  }
+
+  @AfterEach
+  void everyRequestEndsOnceAndLeavesNothing() {
+    cluster.settle();
+    cluster.assertEveryRequestWasAnsweredOnce();
+    cluster.close();
+  }
+
+  private Siblings write(String through, Request.Write write) {
+    Outcome outcome = cluster.node(through).ask(write);
+    assertThat(outcome).isInstanceOf(Outcome.WriteDone.class);
+    return ((Outcome.WriteDone) outcome).siblings();
+  }
+
+  private void writeWithoutA(Request.Write write) {
+    cluster.takeAway("a");
+    write("b", write);
+    cluster.settle();
+    cluster.bringBack("a");
+  }
+
+  private Siblings storedAt(String owner) {
+    return cluster.node(owner).replica.stored(KEY);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, new", "a,", "d, new", "d,"}) // no value is a delete
+  void aStaleOwnerThatCoordinatesTheWriteKeepsNoFalseSibling(String through, String value) {
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof PeerMessage.Forward && !to.equals(A));
+    Siblings written = write(through, after(value, seen));
+    cluster.network.lose();
+    cluster.settle();
+    assertThat(written.versions()).hasSize(1);
+    assertThat(valuesOf(written))
+        .containsExactlyElementsOf(value == null ? List.of() : List.of(value));
+    cluster.owners.forEach(owner -> assertThat(storedAt(owner.value())).isEqualTo(written));
+    assertThat(cluster.node("d").shared.statistics().fallbacks()).isZero();
+  }
+
+  @Test
+  void anOwnerThatHasTheHistoryAsksNoOtherNode() {
+    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Fetch);
+    assertThat(valuesOf(write("b", after("new", seen)))).containsExactly("new");
+    assertThat(cluster.network.heldCount()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b", "d"})
+  void aVersionThatTheClientHasNotSeenSurvives(String through) {
+    writeWithoutA(beside("unseen"));
+    write(through, after("new", seen));
+    assertThat(cluster.readAt("c")).containsExactly("new", "unseen");
+  }
+
+  @Test
+  void theWriteSucceedsWhenTheOtherOwnersAreSilent() {
+    cluster.network.silence(cluster.node("b").id);
+    cluster.network.silence(cluster.node("c").id);
+    assertThat(valuesOf(write("a", within(after("new", seen), Duration.ofMillis(400)))))
+        .containsExactly("new", "old");
+    cluster.owners.forEach(cluster.network::wake);
+    assertThatAReadRepairsTheStaleOwner();
+  }
+
+  @Test
+  void theWriteSucceedsWhenTheOtherOwnersAreUnreachable() {
+    List.of("b", "c").forEach(cluster::takeAway);
+    assertThat(valuesOf(write("a", after("new", seen)))).containsExactly("new", "old");
+    List.of("b", "c").forEach(cluster::bringBack);
+    assertThatAReadRepairsTheStaleOwner();
+  }
+
+  private void assertThatAReadRepairsTheStaleOwner() {
+    assertThat(cluster.readAt("a")).containsExactly("new");
+    cluster.settle();
+    assertThat(valuesOf(storedAt("a"))).containsExactly("new");
+  }
+
+  @Test
+  void aFallbackNodeCoordinatesWhenNoOwnerIsReachable() {
+    List.of("a", "b", "c").forEach(cluster::takeAway);
+    Siblings hint = write("d", after("new", seen));
+    assertThat(valuesOf(hint.join(storedAt("a")).join(storedAt("b")))).containsExactly("new");
+  }
+
+  /** All digests are already queued when the first one completes the context. */
+  @Test
+  void aLateDigestIsNotTakenForARefusalOfTheForwardedWrite() {
+    write("a", putAt("everywhere", ConsistencyLevel.ALL, true));
+    FakeReplicas.Node d = cluster.node("d");
+    List<Coordinator.Event> events = new CopyOnWriteArrayList<>();
+    RunningRequest running =
+        new RunningRequest(
+            Caller.THIS_NODE,
+            d.clock.nanos() + FakeReplicas.TIMEOUT.toNanos(),
+            outcome -> {},
+            (request, event) -> events.add(event));
+    running.become(Coordinator.of(d.shared, after("new", storedAt("a").seen()), running));
+    cluster.passUntil(() -> events.size() == cluster.owners.size());
+    running.on(events.get(0));
+    events.forEach(running::on); // includes a duplicate, so that every owner has a late digest
+    assertThat(d.shared.statistics().forwards()).isOne();
+    running.end();
+  }
+}

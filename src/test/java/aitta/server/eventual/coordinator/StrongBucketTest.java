@@ -1,0 +1,194 @@
+package aitta.server.eventual.coordinator;
+
+import static aitta.server.eventual.coordinator.FakeReplicas.KEY;
+import static aitta.server.eventual.coordinator.FakeReplicas.LEADERS_OUTCOME;
+import static aitta.server.eventual.coordinator.FakeReplicas.STRONG_KEY;
+import static aitta.server.eventual.coordinator.FakeReplicas.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.PartOrder;
+import aitta.core.quorum.PartRange;
+import aitta.core.quorum.Request;
+import aitta.core.quorum.Request.Content;
+import aitta.core.quorum.Request.Supersedes;
+import aitta.core.version.Precondition;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import aitta.server.strong.routing.LeaderCoordinator;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Requests that need a strong bucket. Nodes a, b and c are owners, and a is the first leader. */
+class StrongBucketTest {
+  private static final Content VALUE = new Content(new byte[] {'1'}, "text/plain", "", 0);
+  private static final Supersedes ALL = Supersedes.AllKnown.INSTANCE;
+  private static final Request.Write WRITE =
+      write(STRONG_KEY, VALUE, ALL, Precondition.NothingLive.INSTANCE);
+
+  private final FakeReplicas cluster = new FakeReplicas(4, 3);
+  private final FakeReplicas.Node d = cluster.node("d");
+
+  @AfterEach
+  void everyRequestEndsOnceAndLeavesNothing() {
+    cluster.settle();
+    cluster.assertEveryRequestWasAnsweredOnce();
+    cluster.close();
+  }
+
+  private static Request.Write write(
+      Key key, Content content, Supersedes supersedes, Precondition condition) {
+    return new Request.Write(
+        key, content, supersedes, condition, ConsistencyLevel.QUORUM, false, false, TIMEOUT);
+  }
+
+  private static Request read(Key key, Duration timeout) {
+    return new Request.Read(key, ConsistencyLevel.QUORUM, true, timeout);
+  }
+
+  @Test
+  void anEventualBucketRefusesThemWithoutSendingOrStoringAnything() {
+    cluster.network.holdWhere((to, envelope) -> true);
+    PartRange fields = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1);
+    for (Request request :
+        List.of(
+            write(KEY, VALUE, ALL, Precondition.NothingLive.INSTANCE),
+            write(KEY, VALUE, Supersedes.Increment.INSTANCE, null),
+            write(KEY, Content.present(1), ALL, null),
+            write(KEY.inMap("field"), VALUE, ALL, null),
+            read(KEY.inMap("field"), TIMEOUT),
+            new Request.ReadParts(KEY, fields, TIMEOUT))) {
+      for (FakeReplicas.Node node : List.of(cluster.node("a"), d)) {
+        assertThat(node.ask(request)).isEqualTo(new Outcome.StrongBucketRequired(KEY.bucket()));
+      }
+      cluster.settle();
+      assertThat(cluster.node("a").replica.stored(request.key()).isEmpty()).isTrue();
+    }
+    assertThat(cluster.network.heldCount()).isZero();
+    assertThat(cluster.executedBy).isEmpty();
+  }
+
+  @Test
+  void theCurrentLeaderExecutesAWriteOnceThroughAnyNode() {
+    for (String leader : List.of("b", "c", "a")) {
+      cluster.elect(leader);
+      for (FakeReplicas.Node through : cluster.nodes.values()) {
+        cluster.executedBy.clear();
+        assertThat(through.ask(WRITE)).isEqualTo(LEADERS_OUTCOME);
+        assertThat(cluster.executedBy).containsExactly(leader);
+      }
+    }
+  }
+
+  @Test
+  void aWriteIsNotSentToALeaderThatIsUnreachable() {
+    d.ask(WRITE);
+    cluster.takeAway("a");
+    cluster.elect("b");
+    assertThat(d.ask(WRITE)).isEqualTo(LEADERS_OUTCOME);
+    assertThat(cluster.executedBy).containsExactly("a", "b");
+  }
+
+  @Test
+  void aLeaderThatIsNoOwnerAnyMoreIsNotAsked() {
+    FakeReplicas.Node b = cluster.node("b");
+    b.shared.leaders().learn(0, d.id);
+    cluster.network.holdWhere((to, envelope) -> to.equals(d.id));
+    assertThat(b.ask(WRITE)).isEqualTo(LEADERS_OUTCOME);
+    assertThat(cluster.network.heldCount()).isZero();
+  }
+
+  @Test
+  void aWriteWaitsForAnElection() {
+    cluster.elect(null);
+    CompletableFuture<Outcome> outcome = d.submit(WRITE);
+    cluster.pass(Duration.ofMillis(200));
+    assertThat(outcome).isNotDone();
+    cluster.elect("c");
+    assertThat(cluster.get(outcome)).isEqualTo(LEADERS_OUTCOME);
+  }
+
+  @Test
+  void withoutALeaderAWriteFailsAndReportsThatNothingWasDone() {
+    cluster.elect(null);
+    Outcome outcome = d.ask(WRITE.within(Duration.ofMillis(300)));
+    assertThat(((Outcome.QuorumNotMet) outcome).detail())
+        .endsWith("have no leader; nothing was done");
+  }
+
+  /** Lets leader a execute a request and fail before its response arrives. */
+  private Outcome failOverDuring(Request request) {
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof PeerMessage.Forwarded);
+    CompletableFuture<Outcome> outcome = d.submit(request);
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    cluster.takeAway("a");
+    cluster.elect("b");
+    cluster.network.lose();
+    return cluster.get(outcome);
+  }
+
+  @Test
+  void aWriteThatALeaderMayHaveExecutedIsNeverSentToAnother() {
+    assertThat(((Outcome.QuorumNotMet) failOverDuring(WRITE)).detail())
+        .endsWith("it may have been done");
+    assertThat(cluster.executedBy).containsExactly("a");
+  }
+
+  @Test
+  void aReadFailsOverToTheNextLeader() {
+    assertThat(failOverDuring(read(STRONG_KEY, TIMEOUT))).isEqualTo(LEADERS_OUTCOME);
+    assertThat(cluster.executedBy).containsExactly("a", "b");
+  }
+
+  /** Otherwise a leader that is only slow would get each request twice. */
+  @ParameterizedTest
+  @CsvSource({"2, 10", "20, 20"})
+  void aLeaderThatAnswersOtherRequestsIsWaitedForLonger(int timeoutSeconds, int tenthsWaited) {
+    d.ask(WRITE);
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof PeerMessage.AskLeader);
+    var outcome = d.submit(read(STRONG_KEY, Duration.ofSeconds(timeoutSeconds)));
+    for (int tenths = 1; tenths <= tenthsWaited + 3; tenths++) {
+      d.shared.health().answeredAsLeader(cluster.node("a").id, d.clock.nanos());
+      cluster.pass(Duration.ofMillis(100));
+      if (tenths == tenthsWaited - 2) {
+        assertThat(cluster.network.heldCount()).as("requests").isOne();
+      }
+    }
+    assertThat(cluster.network.heldCount()).as("requests, as one may be lost").isEqualTo(2);
+    cluster.network.release();
+    assertThat(cluster.get(outcome)).isEqualTo(LEADERS_OUTCOME);
+  }
+
+  /** The redirect of owner a is already queued when the coordinator moves on to owner b. */
+  @Test
+  void aLateRedirectFromAnEarlierOwnerIsIgnored() {
+    cluster.elect("c");
+    Deque<Coordinator.Event> events = new ConcurrentLinkedDeque<>();
+    RunningRequest running =
+        new RunningRequest(
+            Caller.THIS_NODE,
+            d.clock.nanos() + TIMEOUT.toNanos(),
+            outcome -> {},
+            (request, event) -> events.add(event));
+    running.become(new LeaderCoordinator(d.shared, read(STRONG_KEY, TIMEOUT), running));
+    cluster.passUntil(() -> !events.isEmpty());
+    d.unreachable.add(new NodeId("a"));
+    running.on(Coordinator.Wake.INSTANCE);
+    cluster.network.holdWhere((to, envelope) -> true);
+    running.on(events.remove());
+    assertThat(cluster.network.heldCount()).isZero();
+    running.end();
+  }
+}

@@ -1,0 +1,763 @@
+package aitta.server.eventual.coordinator;
+
+import static aitta.server.eventual.coordinator.FakeReplicas.KEY;
+import static aitta.server.eventual.coordinator.FakeReplicas.after;
+import static aitta.server.eventual.coordinator.FakeReplicas.beside;
+import static aitta.server.eventual.coordinator.FakeReplicas.latest;
+import static aitta.server.eventual.coordinator.FakeReplicas.put;
+import static aitta.server.eventual.coordinator.FakeReplicas.putAt;
+import static aitta.server.eventual.coordinator.FakeReplicas.strictLatest;
+import static aitta.server.eventual.coordinator.FakeReplicas.valuesOf;
+import static aitta.server.eventual.coordinator.FakeReplicas.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.peer.Envelope;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.Caller.RequestTrace;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WriteTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+
+  private static final Duration FALLBACK_AFTER = Duration.ofSeconds(1);
+
+  private FakeReplicas cluster = new FakeReplicas(5, 3, 1, 1000, FALLBACK_AFTER);
+
+  @AfterEach
+  void everyRequestEndsOnceAndLeavesNothing() {
+    cluster.settle();
+    cluster.assertEveryRequestWasAnsweredOnce();
+    cluster.close();
+  }
+
+  private Outcome.WriteDone done(Outcome outcome) {
+    assertThat(outcome).isInstanceOf(Outcome.WriteDone.class);
+    return (Outcome.WriteDone) outcome;
+  }
+
+  @Test
+  void aWriteIsDurableOnWOwnersBeforeTheAnswer() {
+    for (ConsistencyLevel w :
+        List.of(ConsistencyLevel.ONE, ConsistencyLevel.QUORUM, ConsistencyLevel.ALL)) {
+      Outcome.WriteDone written = done(cluster.node("b").ask(putAt(w.toString(), w, true)));
+      assertThat(written.answered()).isBetween(w.of(3), 3);
+      assertThat(written.n()).isEqualTo(3);
+      assertThat(cluster.owners.stream().filter(o -> holds(o, w.toString())).count())
+          .isGreaterThanOrEqualTo(w.of(3));
+    }
+  }
+
+  private boolean holds(NodeId owner, String value) {
+    return valuesOf(cluster.nodes.get(owner).replica.stored(KEY)).contains(value);
+  }
+
+  @Test
+  void everyOwnerHasItInTheEnd() {
+    done(cluster.node("a").ask(putAt("v", ConsistencyLevel.ONE, false)));
+    cluster.passUntil(() -> cluster.owners.stream().allMatch(owner -> holds(owner, "v")));
+  }
+
+  @Test
+  void plainWritesOneAfterTheOtherThroughAllNodesLeaveOneValue() {
+    for (int i = 0; i < 30; i++) {
+      String through = String.valueOf((char) ('a' + i % 5));
+      done(cluster.node(through).ask(put("v" + i)));
+      assertThat(cluster.readAt(String.valueOf((char) ('a' + (i + 2) % 5))))
+          .containsExactly("v" + i);
+    }
+  }
+
+  /** Its client may have repeated it elsewhere, and written more since. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "d"}) // an owner and another node
+  void aWriteWhoseClientHasGoneIsNotDone(String node) {
+    done(cluster.node("b").ask(put("newer")));
+    Caller gone = new Caller(RequestTrace.NONE, () -> false);
+    for (Request.Write late : List.of(put("late"), latest("late"))) {
+      assertThat(cluster.get(cluster.node(node).submit(late, gone)))
+          .isInstanceOf(Outcome.NotReady.class);
+    }
+    assertThat(cluster.readAt("c")).containsExactly("newer");
+  }
+
+  /** No clock shows the pause: that of the whole machine stood still. */
+  @Test
+  void aForwardedWriteThatComesLateIsNotDone() {
+    for (Request.Write late : List.of(put("late"), latest("late"), beside("late"))) {
+      AtomicBoolean waits = new AtomicBoolean(true);
+      cluster.network.holdWhere(
+          (to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
+      CompletableFuture<Outcome> outcome =
+          cluster.node("d").submit(late, new Caller(RequestTrace.NONE, waits::get));
+      cluster.passUntil(() -> cluster.network.heldCount() == 1);
+      waits.set(false);
+      done(cluster.node("b").ask(late.latest() ? latest("newer") : put("newer")));
+      cluster.network.release();
+      assertThat(cluster.get(outcome)).isInstanceOf(Outcome.NotReady.class);
+      assertThat(cluster.readAt("c")).containsExactly("newer");
+    }
+  }
+
+  /** Holds what lets an owner go on, and returns which owner that is. */
+  private AtomicReference<NodeId> holdConfirmations() {
+    AtomicReference<NodeId> working = new AtomicReference<>();
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          boolean goesOn = envelope.message() instanceof PeerMessage.GoOn;
+          working.compareAndSet(null, goesOn ? to : null);
+          return goesOn;
+        });
+    return working;
+  }
+
+  @Test
+  void aForwardedWriteThatWasConfirmedEarlierStaysBesideWhatCameSince() {
+    AtomicReference<NodeId> working = holdConfirmations();
+    AtomicBoolean waits = new AtomicBoolean(true);
+    CompletableFuture<Outcome> late =
+        cluster.node("d").submit(put("late"), new Caller(RequestTrace.NONE, waits::get));
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    waits.set(false);
+    done(cluster.node(working.get().equals(B) ? "a" : "b").ask(put("newer")));
+    cluster.network.release();
+    cluster.get(late);
+    assertThat(cluster.readAt("c")).containsExactly("late", "newer");
+  }
+
+  @Test
+  void aWriteThatASecondOwnerGetsStaysOne() {
+    Outcome.WriteDone before = done(cluster.node("a").ask(put("before")));
+    for (Request.Write write : List.of(put("v"), after("w", before.seen()), beside("x"))) {
+      AtomicReference<NodeId> working = new AtomicReference<>();
+      cluster.network.holdWhere(
+          (to, envelope) -> {
+            boolean goesOn = envelope.message() instanceof PeerMessage.GoOn;
+            working.compareAndSet(null, goesOn ? to : null);
+            return envelope.from().equals(working.get());
+          });
+      done(cluster.node("d").ask(write));
+      assertThat(cluster.network.heldCount()).isPositive();
+      cluster.network.release();
+      cluster.settle();
+    }
+    assertThat(cluster.readAt("c")).containsExactly("v", "w", "x");
+    assertThat(cluster.node("c").replica.stored(KEY).versions()).hasSize(3);
+  }
+
+  /** Each that is stored has to know of those before it, or it would drop them. */
+  @Test
+  void concurrentWritesWithContextsThroughAnotherNodeAreAllKept() {
+    cluster.network.disturb(0, 5000);
+    List<CompletableFuture<Outcome>> all =
+        IntStream.range(0, 40).mapToObj(i -> cluster.node("d").submit(beside("v" + i))).toList();
+    all.forEach(one -> done(cluster.get(one)));
+    assertThat(cluster.readAt("c")).hasSize(40);
+  }
+
+  /** The forwarding node has given the write to another owner by then. */
+  @Test
+  void aConfirmationThatComesLateIsOverdue() {
+    for (Request.Write late : List.of(put("late"), beside("late"))) {
+      AtomicReference<NodeId> working = holdConfirmations();
+      done(cluster.node("a").ask(put("before")));
+      CompletableFuture<Outcome> outcome = cluster.node("d").submit(late);
+      cluster.passUntil(() -> cluster.network.heldCount() == 1);
+      done(cluster.node(working.get().equals(B) ? "a" : "b").ask(put("newer")));
+      cluster.skip(Duration.ofMinutes(1));
+      cluster.network.release();
+      cluster.get(outcome);
+      assertThat(cluster.readAt("c")).containsExactly("newer");
+    }
+  }
+
+  @Test
+  void concurrentOverwritesThroughAnotherNodeLeaveOneValueOfEachOwner() {
+    cluster.network.disturb(0, 5000);
+    List<CompletableFuture<Outcome>> all =
+        IntStream.range(0, 40).mapToObj(i -> cluster.node("d").submit(put("v" + i))).toList();
+    all.forEach(one -> done(cluster.get(one)));
+    assertThat(cluster.readAt("c")).hasSizeLessThanOrEqualTo(cluster.owners.size());
+  }
+
+  @Test
+  void concurrentWritesWithTheSameContextAreBothKept() {
+    cluster.network.holdWhere((to, envelope) -> FakeNetwork.isStore(envelope));
+    CompletableFuture<Outcome> one = cluster.node("a").submit(beside("one"));
+    CompletableFuture<Outcome> two = cluster.node("b").submit(beside("two"));
+    cluster.passUntil(() -> cluster.network.heldCount() == 4);
+    cluster.network.release();
+    done(cluster.get(one));
+    done(cluster.get(two));
+    assertThat(cluster.readAt("c")).containsExactly("one", "two");
+  }
+
+  /**
+   * Its version is assigned by an owner that lacks the earlier one, and then by what others say.
+   */
+  @Test
+  void aPlainWriteAtAnOwnerThatMissedTheLastOneSupersedesIt() {
+    cluster.network.holdWhere((to, envelope) -> FakeNetwork.isStore(envelope) && to.equals(A));
+    done(cluster.node("b").ask(put("missed")));
+    assertThat(holds(A, "missed")).isFalse();
+    done(cluster.node("a").ask(put("newer")));
+    assertThat(cluster.readAt("c")).containsExactly("newer");
+    cluster.network.release();
+    cluster.settle();
+    assertThat(cluster.readAt("a")).containsExactly("newer");
+  }
+
+  /** What it would replace in its second step may have come after its client had gone. */
+  @Test
+  void aPlainWriteWhoseClientGoesMeanwhileStaysBesideWhatItsOwnerMissed() {
+    cluster.network.holdWhere(
+        (to, envelope) ->
+            to.equals(A)
+                && (FakeNetwork.isStore(envelope)
+                    || envelope.message() instanceof PeerMessage.ContextReply));
+    AtomicBoolean waits = new AtomicBoolean(true);
+    done(cluster.node("b").ask(put("missed")));
+    CompletableFuture<Outcome> outcome =
+        cluster.node("a").submit(put("late"), new Caller(RequestTrace.NONE, waits::get));
+    cluster.passUntil(() -> cluster.network.heldCount() > 1);
+    waits.set(false);
+    cluster.network.release();
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(cluster.readAt("c")).containsExactly("late", "missed");
+  }
+
+  @Test
+  void aContextSupersedesWhatItCoversAndNothingElse() {
+    Outcome.WriteDone first = done(cluster.node("a").ask(put("first")));
+    Outcome.WriteDone second = done(cluster.node("b").ask(beside("second")));
+    assertThat(cluster.readAt("c")).containsExactly("first", "second");
+    done(cluster.node("d").ask(after("third", first.seen())));
+    assertThat(cluster.readAt("a")).containsExactly("second", "third");
+    done(cluster.node("c").ask(after(null, second.seen())));
+    assertThat(cluster.readAt("b")).containsExactly("third");
+  }
+
+  @Test
+  void aLatestWriteIsNewerThanOneFromAClockThatRunsAhead() {
+    cluster.node("b").wallOffsetMillis.set(3_600_000);
+    cluster.network.silence(A); // so that it does not learn the timestamp
+    done(cluster.node("b").ask(latest("from the future")));
+    cluster.network.wake(A);
+    Outcome.WriteDone written = done(cluster.node("a").ask(latest("now")));
+    assertThat(valuesOf(written.siblings())).containsExactly("now");
+    assertThat(cluster.readAt("c")).containsExactly("now");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "d"}) // the stale owner, and a node that forwards the delete
+  void aLatestDeleteWinsOverAnAcknowledgedValueWithALaterTimestamp(String through) {
+    cluster.node("b").wallOffsetMillis.set(3_600_000);
+    cluster.network.silence(A);
+    Outcome.WriteDone value = done(cluster.node("b").ask(latest("from the future")));
+    cluster.settle();
+    cluster.network.wake(A);
+    cluster.node("d").unreachable.addAll(List.of(B, C)); // so that it forwards to a
+    Outcome.WriteDone deleted = done(cluster.node(through).ask(latest(null)));
+    assertThat(deleted.siblings().highestTimestamp())
+        .isGreaterThan(value.siblings().highestTimestamp());
+    cluster.owners.forEach(owner -> assertThat(cluster.readAt(owner.value())).isEmpty());
+  }
+
+  @Test
+  void aLatestDeleteWithOneCopyStillReplacesAValueWithALaterTimestamp() {
+    cluster.node("b").wallOffsetMillis.set(3_600_000);
+    cluster.network.silence(A);
+    Outcome.WriteDone value = done(cluster.node("b").ask(latest("from the future")));
+    cluster.settle();
+    cluster.network.wake(A);
+    Request.Write delete =
+        FakeReplicas.write(
+            null, Request.Supersedes.AllKnown.INSTANCE, ConsistencyLevel.ONE, false, true);
+    Outcome.WriteDone deleted = done(cluster.node("a").ask(delete));
+    assertThat(deleted.siblings().context().covers(value.dot())).isTrue();
+  }
+
+  /** Leaves a newer version on c alone: b has lost its data, and a never got it. */
+  private void leaveTheNewestToOneOwner() {
+    cluster.node("c").wallOffsetMillis.set(3_600_000);
+    cluster.network.silence(A);
+    done(cluster.node("c").ask(strictLatest("from the future")));
+    cluster.settle();
+    cluster.network.wake(A);
+    cluster.node("b").replica.wipe();
+  }
+
+  @Test
+  void aStrictLatestWriteDoesNotCountOwnersThatMayLackNewerVersions() {
+    leaveTheNewestToOneOwner();
+    cluster.network.holdWhere((to, envelope) -> isStored(C, envelope));
+    CompletableFuture<Outcome> outcome = cluster.node("a").submit(strictLatest("now"));
+    cluster.passUntil(() -> holds(B, "now") && cluster.network.heldCount() > 0);
+    cluster.pass(Duration.ofMillis(200));
+    assertThat(outcome).isNotDone();
+    cluster.network.release();
+    assertThat(valuesOf(done(cluster.get(outcome)).siblings())).containsExactly("now");
+    assertThat(cluster.readAt("c")).containsExactly("now");
+  }
+
+  private static boolean isStored(NodeId by, Envelope envelope) {
+    return envelope.from().equals(by) && envelope.message() instanceof PeerMessage.Stored;
+  }
+
+  /** Owners that are catching up count for other writes, which never wait for them. */
+  @Test
+  void aLatestWriteThatIsNotStrictCountsAllOwners() {
+    leaveTheNewestToOneOwner();
+    cluster.network.holdWhere((to, envelope) -> isStored(C, envelope));
+    assertThat(done(cluster.node("a").ask(latest("now"))).answered()).isEqualTo(2);
+    cluster.network.release();
+  }
+
+  @Test
+  void aStrictLatestWriteIsSentAgainUntilOwnersHaveCaughtUp() {
+    cluster.takeAway("c");
+    cluster.node("b").replica.wipe();
+    CompletableFuture<Outcome> outcome =
+        cluster.node("a").submit(within(strictLatest("v"), Duration.ofSeconds(20)));
+    cluster.passUntil(() -> holds(B, "v"));
+    cluster.pass(Duration.ofMillis(200));
+    assertThat(outcome).isNotDone();
+    cluster.node("b").replica.setCaughtUp(true);
+    cluster.skip(Duration.ofSeconds(1));
+    assertThat(done(cluster.get(outcome)).answered()).isEqualTo(2);
+  }
+
+  /**
+   * The write is sent repeatedly to owners that are catching up; the last time may be just before
+   * the deadline.
+   */
+  @Test
+  void aFailedStrictLatestWriteNamesOwnersThatAreCatchingUp() {
+    Duration rarely = Duration.ofMinutes(1); // that is, after half of the time
+    cluster.close();
+    cluster = new FakeReplicas(5, 3, 1, 1000, rarely);
+    cluster.takeAway("c");
+    cluster.node("a").replica.wipe(); // the coordinator's own replica is no exception
+    RequestTrace trace = RequestTrace.begin();
+    CompletableFuture<Outcome> outcome =
+        cluster.node("a").submit(strictLatest("v"), new Caller(trace, () -> true));
+    cluster.passUntil(() -> has(trace, "answer of b") && has(trace, "on disk of a"));
+    cluster.skip(FakeReplicas.TIMEOUT.dividedBy(2));
+    cluster.passUntil(() -> has(trace, "answer of a")); // it was sent again
+    cluster.skip(FakeReplicas.TIMEOUT);
+    assertThat(cluster.get(outcome))
+        .isInstanceOfSatisfying(
+            Outcome.QuorumNotMet.class,
+            missed -> {
+              assertThat(missed.received()).isEqualTo(1);
+              assertThat(missed.detail()).contains("until they have caught up: [a]");
+            });
+  }
+
+  private static boolean has(RequestTrace trace, String step) {
+    return trace.toString().contains(step);
+  }
+
+  @Test
+  void aNodeThatIsNoOwnerForwardsWrites() {
+    Outcome.WriteDone written = done(cluster.node("e").ask(putAt("v", ConsistencyLevel.ALL, true)));
+    assertThat(written.answered()).isEqualTo(3);
+    assertThat(cluster.node("e").hints.heldFor(A, KEY).isEmpty()).isTrue();
+  }
+
+  @Test
+  void forwardingSkipsOwnersThatAreSilentOrRefuse() {
+    cluster.network.silence(A);
+    cluster.node("b").replica.refuse(Reason.STARTING);
+    done(cluster.node("e").ask(put("v")));
+    assertThat(holds(C, "v")).isTrue();
+  }
+
+  /** The refusal of the first owner arrives late and twice, while the second owner writes. */
+  @Test
+  void aDuplicatedRefusalDoesNotRestartAForwardedWrite() {
+    FakeReplicas.Node d = cluster.node("d");
+    AtomicReference<Envelope> refusal = new AtomicReference<>();
+    cluster.node("b").sealed = true;
+    cluster.network.holdWhere(
+        (to, envelope) ->
+            envelope.message() instanceof PeerMessage.Refused
+                ? refusal.compareAndSet(null, envelope)
+                : envelope.message() instanceof PeerMessage.Forwarded);
+    CompletableFuture<Outcome> outcome = d.submit(beside("v"));
+    cluster.passUntil(() -> refusal.get() != null);
+    cluster.node("b").sealed = false;
+    cluster.passUntil(() -> cluster.network.heldCount() == 2);
+    d.peers.received(refusal.get());
+    d.peers.received(refusal.get());
+    cluster.pass(Duration.ofMillis(100));
+    cluster.network.release();
+    done(cluster.get(outcome));
+    assertThat(d.shared.statistics().forwards()).isEqualTo(2);
+  }
+
+  @Test
+  void anOwnerThatGetsAForwardedWriteLateDoesNotStoreASecondVersion() {
+    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
+    CompletableFuture<Outcome> outcome = cluster.node("d").submit(beside("v"));
+    cluster.passUntil(() -> cluster.network.heldCount() == 2);
+    cluster.network.release();
+    done(cluster.get(outcome));
+    cluster.settle();
+    assertThat(cluster.node("a").replica.stored(KEY).versions()).hasSize(1);
+  }
+
+  /** The first owner finds too many siblings, which are merged before the second one is asked. */
+  @Test
+  void aLateRefusalIsNotReturnedOnceAnotherOwnerMayHaveWritten() {
+    for (int i = 0; i < FakeReplica.MAX_SIBLINGS; i++) {
+      done(cluster.node("c").ask(beside("v" + i)));
+    }
+    AtomicBoolean isApproved = new AtomicBoolean();
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          if (envelope.message() instanceof PeerMessage.GoOn) {
+            cluster.network.silence(to);
+            isApproved.set(true);
+          }
+          return envelope.message() instanceof PeerMessage.Forwarded;
+        });
+    CompletableFuture<Outcome> outcome = cluster.node("d").submit(beside("one too many"));
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    done(cluster.node("c").ask(putAt("merged", ConsistencyLevel.ALL, true)));
+    cluster.passUntil(isApproved::get);
+    cluster.network.release();
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
+  }
+
+  @Test
+  void aFallbackNodeCoordinatesIfNoOwnerCanBeReached() {
+    List.of("a", "b", "c").forEach(cluster::takeAway);
+    Outcome.WriteDone written = done(cluster.node("d").ask(put("v")));
+    assertThat(written.answered()).isEqualTo(2);
+    assertThat(valuesOf(cluster.node("d").hints.heldFor(A, KEY))).containsExactly("v");
+    assertThat(cluster.node("d").ask(putAt("w", ConsistencyLevel.QUORUM, true)))
+        .isInstanceOf(Outcome.QuorumNotMet.class);
+  }
+
+  @Test
+  void aFallbackNodeCoordinatesIfAllOwnersAreSilent() {
+    cluster.owners.forEach(cluster.network::silence);
+    done(cluster.node("d").ask(put("v")));
+    assertThat(valuesOf(cluster.node("d").hints.heldFor(C, KEY))).containsExactly("v");
+  }
+
+  /** They take too long to coordinate, and not to say what they know and to store. */
+  @Test
+  void aFallbackNodeSupersedesWhatAQuorumOfOwnersKnows() {
+    done(cluster.node("a").ask(putAt("old", ConsistencyLevel.QUORUM, true)));
+    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
+    done(cluster.node("d").ask(putAt("new", ConsistencyLevel.QUORUM, true)));
+    assertThat(cluster.readAt("b")).containsExactly("new");
+    cluster.network.lose();
+  }
+
+  @Test
+  void anOwnerThatIsDownGetsAHintThatCounts() {
+    cluster.takeAway("c");
+    done(cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, false)));
+    assertThat(valuesOf(cluster.node("d").hints.heldFor(C, KEY))).containsExactly("v");
+  }
+
+  @Test
+  void anOwnerThatIsSilentGetsAHintAfterTheAnswer() {
+    cluster.network.silence(C);
+    done(cluster.node("a").ask(put("v")));
+    cluster.passUntil(() -> valuesOf(cluster.node("d").hints.heldFor(C, KEY)).contains("v"));
+  }
+
+  @Test
+  void withNoNodeLeftTheCoordinatorStoresTheHintAndCountsOnce() {
+    cluster.takeAway("b");
+    cluster.takeAway("c");
+    cluster.takeAway("d");
+    cluster.takeAway("e");
+    Outcome outcome = cluster.node("a").ask(put("v"));
+    assertThat(outcome).isInstanceOf(Outcome.QuorumNotMet.class);
+    Outcome.QuorumNotMet missed = (Outcome.QuorumNotMet) outcome;
+    assertThat(missed.required()).isEqualTo(2);
+    assertThat(missed.received()).isEqualTo(1);
+    assertThat(valuesOf(cluster.node("a").hints.heldFor(B, KEY))).containsExactly("v");
+  }
+
+  @Test
+  void strictWritesCountOnlyOwnersAndFailBeforeTheTimeout() {
+    cluster.takeAway("c");
+    long began = cluster.node("a").clock.nanos();
+    Outcome outcome = cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
+    assertThat(outcome).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(((Outcome.QuorumNotMet) outcome).received()).isBetween(1, 2);
+    assertThat(cluster.node("a").clock.nanos() - began).isLessThan(FakeReplicas.TIMEOUT.toNanos());
+  }
+
+  @Test
+  void aWriteEndsIfNobodyStoresItsHints() {
+    cluster.takeAway("c");
+    cluster.nodes.values().forEach(node -> node.hints.setFull(true));
+    Outcome.WriteDone written = done(cluster.node("a").ask(put("v")));
+    assertThat(written.answered()).isEqualTo(2);
+    cluster.passUntil(() -> cluster.node("a").peers.openCount() == 0); // without skipping time
+  }
+
+  @Test
+  void aWriteIsNotReportedAsRefusedWhileASilentOwnerMayStillDoIt() {
+    cluster.network.silence(A);
+    cluster.node("b").replica.refuse(Reason.OVERLOADED);
+    cluster.node("c").replica.refuse(Reason.OVERLOADED);
+    cluster.node("d").hints.setFull(true);
+    assertThat(cluster.node("d").ask(put("v"))).isInstanceOf(Outcome.QuorumNotMet.class);
+    cluster.network.wake(A);
+    cluster.node("a").replica.refuse(Reason.OVERLOADED);
+    assertThat(cluster.node("d").ask(put("v"))).isInstanceOf(Outcome.Overloaded.class);
+  }
+
+  @Test
+  void aWriteThatEveryOwnerRefusesNamesTheReasons() {
+    cluster.close();
+    cluster = new FakeReplicas(2, 2);
+    cluster.node("a").replica.refuse(Reason.DISK);
+    cluster.node("b").replica.refuse(Reason.DISK);
+    assertThat(cluster.node("a").ask(latest("v")))
+        .isInstanceOfSatisfying(
+            Outcome.QuorumNotMet.class,
+            refused -> assertThat(refused.detail()).contains("{a=DISK, b=DISK}; nothing was done"));
+  }
+
+  @Test
+  void ownersThatAreOverloadedOnlyOnceTheyMayGoOnHaveDoneNothing() {
+    cluster.node("a").replica.refuse(Reason.OVERLOADED);
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          if (envelope.message() instanceof PeerMessage.GoOn) {
+            cluster.nodes.get(to).replica.refuse(Reason.OVERLOADED);
+          }
+          return false;
+        });
+    assertThat(cluster.node("a").ask(FakeReplicas.beside("v")))
+        .isInstanceOf(Outcome.Overloaded.class);
+  }
+
+  @Test
+  void aWriteToASingleOverloadedOwnerIsRefused() {
+    cluster.close();
+    cluster = new FakeReplicas(1, 1);
+    cluster.node("a").replica.refuse(Reason.OVERLOADED);
+    assertThat(cluster.node("a").ask(latest("v"))).isInstanceOf(Outcome.Overloaded.class);
+  }
+
+  @Test
+  void aPlainWriteReadsTheContextOfOtherOwnersIfOneIsSilent() {
+    done(cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true)));
+    cluster.network.silence(C);
+    done(cluster.node("a").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
+    cluster.network.wake(C);
+    cluster.network.silence(A);
+    done(cluster.node("c").ask(put("newest")));
+    assertThat(cluster.readAt("b")).containsExactly("newest");
+  }
+
+  /** The owners can be reached, and know what the write must supersede. */
+  @Test
+  void aPlainWriteWaitsForOwnersThatAreSlow() {
+    cluster.network.silence(A);
+    done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
+    cluster.network.wake(A);
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
+    CompletableFuture<Outcome> outcome =
+        cluster.node("a").submit(within(put("newest"), Duration.ofSeconds(20)));
+    cluster.passUntil(() -> cluster.network.heldCount() >= 2);
+    cluster.skip(Duration.ofSeconds(2));
+    cluster.pass(Duration.ofMillis(200));
+    assertThat(outcome).isNotDone();
+    cluster.network.release();
+    done(cluster.get(outcome));
+    assertThat(cluster.readAt("c")).containsExactly("newest");
+  }
+
+  /** An owner is cut off without notice, and reachable again before the deadline. */
+  @Test
+  void aStrictWriteSupersedesEarlierOnesHoweverLongOwnersAreSilent() {
+    cluster.network.silence(A);
+    done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
+    cluster.network.wake(A);
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
+    CompletableFuture<Outcome> outcome =
+        cluster
+            .node("a")
+            .submit(
+                within(putAt("newest", ConsistencyLevel.QUORUM, true), Duration.ofSeconds(120)));
+    cluster.passUntil(() -> cluster.network.heldCount() >= 2);
+    cluster.skip(Duration.ofSeconds(90));
+    cluster.pass(Duration.ofMillis(200));
+    assertThat(outcome).isNotDone();
+    cluster.network.release();
+    done(cluster.get(outcome));
+    assertThat(cluster.readAt("c")).containsExactly("newest");
+  }
+
+  /** Only their disks may know what the write must supersede. */
+  @Test
+  void aStrictWriteWaitsForOwnersThatAreStarting() {
+    cluster.network.silence(A);
+    done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
+    cluster.network.wake(A);
+    cluster.node("b").replica.refuse(Reason.STARTING);
+    cluster.node("c").replica.refuse(Reason.STARTING);
+    CompletableFuture<Outcome> outcome =
+        cluster
+            .node("a")
+            .submit(within(putAt("newest", ConsistencyLevel.QUORUM, true), Duration.ofSeconds(20)));
+    cluster.pass(Duration.ofMillis(200));
+    assertThat(outcome).isNotDone();
+    cluster.node("b").replica.refuse(null);
+    cluster.node("c").replica.refuse(null);
+    cluster.skip(Duration.ofSeconds(2));
+    done(cluster.get(outcome));
+    assertThat(cluster.readAt("c")).containsExactly("newest");
+  }
+
+  /** The version to supersede may have been acknowledged just before that owner joined. */
+  @Test
+  void aStrictWriteWaitsForANewOwnerIfNoOtherCanBeReached() {
+    cluster.network.silence(A);
+    done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
+    cluster.network.wake(A);
+    cluster.takeAway("b");
+    cluster.node("c").replica.setCaughtUp(false);
+    CompletableFuture<Outcome> outcome =
+        cluster
+            .node("a")
+            .submit(within(putAt("newest", ConsistencyLevel.QUORUM, true), Duration.ofSeconds(20)));
+    cluster.pass(Duration.ofMillis(200));
+    assertThat(outcome).isNotDone();
+    cluster.node("c").replica.setCaughtUp(true);
+    cluster.skip(Duration.ofSeconds(1));
+    done(cluster.get(outcome));
+    assertThat(cluster.readAt("c")).containsExactly("newest");
+  }
+
+  @Test
+  void aStrictWriteWaitsOnlyBrieflyForAnOwnerThatLostItsData() {
+    cluster.takeAway("b");
+    cluster.node("c").replica.wipe();
+    CompletableFuture<Outcome> first =
+        cluster
+            .node("a")
+            .submit(within(putAt("one", ConsistencyLevel.QUORUM, true), Duration.ofSeconds(20)));
+    cluster.pass(Duration.ofMillis(200));
+    assertThat(first).isNotDone();
+    cluster.skip(Duration.ofSeconds(3));
+    done(cluster.get(first));
+    done(
+        cluster
+            .node("a")
+            .ask(putAt("two", ConsistencyLevel.QUORUM, true))); // and the next write does not wait
+    assertThat(cluster.readAt("a")).containsExactly("two");
+  }
+
+  @Test
+  void aStrictWriteThatFailsReportsTheOwnersThatAnswered() {
+    cluster.network.silence(B);
+    cluster.network.silence(C);
+    CompletableFuture<Outcome> outcome =
+        cluster.node("a").submit(putAt("unheard", ConsistencyLevel.QUORUM, true));
+    cluster.settle();
+    cluster.skip(FakeReplicas.TIMEOUT);
+    assertThat(cluster.get(outcome))
+        .isInstanceOfSatisfying(
+            Outcome.QuorumNotMet.class,
+            refused -> {
+              assertThat(refused.required()).isEqualTo(2);
+              assertThat(refused.received()).isEqualTo(1);
+            });
+  }
+
+  @Test
+  void noVersionIsAssignedAfterTheDeadline() {
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
+    CompletableFuture<Outcome> outcome =
+        cluster
+            .node("a")
+            .submit(within(putAt("late", ConsistencyLevel.ONE, false), Duration.ofSeconds(60)));
+    cluster.passUntil(() -> cluster.network.heldCount() > 0);
+    cluster.skip(Duration.ofSeconds(61));
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
+    cluster.network.release();
+    cluster.settle();
+    assertThat(cluster.owners).noneMatch(owner -> holds(owner, "late"));
+  }
+
+  @Test
+  void requestsAboveTheLimitAreRefusedAtOnce() {
+    cluster.close();
+    cluster = new FakeReplicas(3, 3, 1, 4);
+    cluster.network.silence(B);
+    cluster.network.silence(C);
+    List<CompletableFuture<Outcome>> running =
+        IntStream.range(0, 4)
+            .mapToObj(i -> cluster.node("a").submit(putAt("v" + i, ConsistencyLevel.ALL, true)))
+            .toList();
+    assertThat(cluster.node("a").ask(put("one more"))).isInstanceOf(Outcome.Overloaded.class);
+    cluster.skip(FakeReplicas.TIMEOUT);
+    running.forEach(one -> assertThat(cluster.get(one)).isInstanceOf(Outcome.QuorumNotMet.class));
+  }
+
+  /** Their clients have long been answered by the others. */
+  @Test
+  void writesThatWaitForASilentOwnerTakeNoPlaceFromOthers() {
+    cluster.close();
+    cluster = new FakeReplicas(3, 3, 1, 4, Duration.ofSeconds(1));
+    cluster.network.silence(C);
+    for (int i = 0; i < 20; i++) {
+      done(cluster.node("a").ask(put("v" + i)));
+    }
+  }
+
+  /** An owner with a new disk does not know what it must supersede. */
+  @Test
+  void aCoordinatorThatIsCatchingUpReadsTheContextFromAQuorumOfOthers() {
+    for (int i = 0; i < 5; i++) { // covers both orders of the other owners
+      cluster.network.silence(B);
+      done(cluster.node("c").ask(putAt("newer " + i, ConsistencyLevel.QUORUM, true)));
+      cluster.network.wake(B);
+      cluster.node("a").replica.wipe();
+      cluster.node("a").forgetHealth();
+      done(cluster.node("a").ask(putAt("newest " + i, ConsistencyLevel.ALL, true)));
+      assertThat(cluster.readAt("c")).containsExactly("newest " + i);
+      cluster.node("a").replica.setCaughtUp(true); // otherwise the next write would wait for that
+    }
+  }
+
+  @Test
+  void withoutACaughtUpQuorumAWriteSupersedesWhatReachableOwnersKnow() {
+    done(cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true)));
+    cluster.node("a").replica.wipe();
+    cluster.takeAway("c");
+    done(cluster.node("a").ask(put("new")));
+    assertThat(cluster.readAt("b")).containsExactly("new");
+  }
+}

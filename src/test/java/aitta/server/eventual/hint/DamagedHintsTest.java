@@ -1,0 +1,125 @@
+package aitta.server.eventual.hint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.eventual.replica.Writes;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Delivery from a table of hints with a damaged block that compaction has not met. */
+class DamagedHintsTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final int HINTS = 400;
+  private static final Duration LOOK_EVERY = Duration.ofMillis(200); // while hints are sent
+  private static final List<Siblings> SETS =
+      IntStream.range(0, HINTS).mapToObj(DamagedHintsTest::madeOf).toList();
+  @TempDir Path dir;
+  private final FakeTargets targets = new FakeTargets();
+
+  @Test
+  void hintsBesideADamagedBlockAreDelivered() throws IOException {
+    try (TestSystem system = TestSystem.withLargeMemtables(dir)) {
+      HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+      for (int i = 0; i < HINTS; i += 20) { // the journal of the test takes small events
+        List<CompletableFuture<PeerMessage.Reply>> kept = new ArrayList<>();
+        for (int j = i; j < i + 20; j++) {
+          kept.add(hints.store(key(j), set(j), A, B));
+        }
+        assertThat(kept.stream().map(HintsUnderTest::get))
+            .allMatch(PeerMessage.HintStored.class::isInstance);
+        if (i == 0) {
+          system.store().flush(); // RocksDB rewrites its oldest file; the damage goes into another
+        }
+      }
+      system.store().flush();
+    }
+    flipAThirdIn();
+    // At each interval the store finds its way round the damage, with some hundred scans. At the
+    // usual 50 ms of tests, a busy machine gets to nothing else.
+    targets.setInterval(Duration.ofSeconds(1));
+    try (TestSystem system = TestSystem.withLargeMemtables(dir)) {
+      HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+      targets.reach(A);
+      targets.reach(B);
+      await()
+          .atMost(HintsUnderTest.PATIENCE)
+          .pollInterval(LOOK_EVERY)
+          .until(() -> delivered() > HINTS && hints.statistics.damagedPlaces() > 0);
+      await()
+          .atMost(HintsUnderTest.PATIENCE)
+          .pollInterval(LOOK_EVERY)
+          .until(
+              () -> {
+                int sent = targets.sent();
+                return delivered() > 3 * HINTS / 2 && sent == targets.sent();
+              });
+      assertThat(delivered()).isLessThan(2 * HINTS);
+      Key fresh = Key.of("z-bucket", "fresh");
+      assertThat(HintsUnderTest.get(hints.store(fresh, set(0), A)))
+          .isInstanceOf(PeerMessage.HintStored.class);
+      await()
+          .atMost(HintsUnderTest.PATIENCE)
+          .until(() -> targets.siblings(A, fresh).equals(set(0)));
+    }
+  }
+
+  private int delivered() {
+    int count = 0;
+    for (int i = 0; i < HINTS; i++) {
+      count += targets.siblings(A, key(i)).equals(set(i)) ? 1 : 0;
+      count += targets.siblings(B, key(i)).equals(set(i)) ? 1 : 0;
+    }
+    return count;
+  }
+
+  private void flipAThirdIn() throws IOException {
+    try (Stream<Path> files = Files.walk(dir.resolve("state"))) {
+      Path largest =
+          files
+              .filter(file -> file.toString().endsWith(".sst"))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
+              .orElseThrow();
+      try (RandomAccessFile file = new RandomAccessFile(largest.toFile(), "rw")) {
+        long at = file.length() / 3;
+        file.seek(at);
+        int was = file.read();
+        file.seek(at);
+        file.write(was ^ 0x55);
+      }
+    }
+  }
+
+  private static Key key(int index) {
+    return Key.of("bucket", "key-%03d".formatted(index));
+  }
+
+  private static Siblings set(int index) {
+    return SETS.get(index);
+  }
+
+  private static Siblings madeOf(int index) {
+    byte[] random = new byte[200];
+    new Random(index).nextBytes(random);
+    return Writes.set(1L << 20, index + 1, HexFormat.of().formatHex(random));
+  }
+}

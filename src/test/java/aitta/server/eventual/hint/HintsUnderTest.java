@@ -1,0 +1,194 @@
+package aitta.server.eventual.hint;
+
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Request;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.replica.LocalDisk;
+import aitta.server.eventual.replica.NewVersion;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.eventual.replica.Writes;
+import aitta.server.persistence.ByteBudget;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.support.clock.NodeClock;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Hint store with the requests of a coordinator. */
+final class HintsUnderTest {
+  static final NodeId SELF = new NodeId("self");
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final int BATCH_COUNT = 10;
+
+  final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
+  final AtomicBoolean diskFull = new AtomicBoolean();
+  final ActorRef<HintStore.Command> actor;
+  final Peers peers;
+  private final AtomicLong ids = new AtomicLong();
+
+  final HintStatistics statistics = new HintStatistics();
+
+  private HintsUnderTest(TestSystem system, FakeTargets targets, long maxBytes, Duration maxAge) {
+    this(system, targets, maxBytes, maxAge, false, 0);
+  }
+
+  private HintsUnderTest(
+      TestSystem system,
+      FakeTargets targets,
+      long maxBytes,
+      Duration maxAge,
+      boolean copied,
+      long forgottenBeforeMillis) {
+    peers =
+        new Peers(
+            SELF,
+            clock,
+            (from, question, deadline, reply) ->
+                reply.accept(targets.digest(SELF, (PeerMessage.Fetch) question)),
+            targets);
+    targets.answerTo(peers);
+    actor =
+        system.spawn(
+            HintStore.create(
+                new HintSetup(
+                    new LocalDisk(
+                        system.store(),
+                        new ByteBudget(Long.MAX_VALUE),
+                        diskFull::get,
+                        system.store()::drop),
+                    clock,
+                    peers,
+                    new SecureRandom(),
+                    new HintSetup.Limits(Writes.NO_LIMITS, maxBytes, maxAge),
+                    new HintSetup.Outdated(copied, () -> forgottenBeforeMillis),
+                    () ->
+                        new HintDelivery.Throttling(
+                            targets.interval(), BATCH_COUNT, 1 << 20, () -> 1L << 30),
+                    targets,
+                    statistics),
+                () -> tables(system)));
+  }
+
+  /** Creates a store with the usual settings. */
+  static List<TableId> tables(TestSystem system) {
+    List<TableId> tables =
+        system.store().tables().stream().filter(table -> table.kind() == TableId.HINTS).toList();
+    return tables.isEmpty() ? List.of(HintStore.TABLE) : tables;
+  }
+
+  /** Starts a store that may still be reading its data. */
+  static HintsUnderTest starting(TestSystem system, FakeTargets targets) {
+    return new HintsUnderTest(system, targets, 1 << 20, Duration.ofDays(1));
+  }
+
+  /** Starts a store and waits until it has read its data. */
+  static HintsUnderTest ready(TestSystem system, FakeTargets targets) {
+    return ready(system, targets, 1 << 20);
+  }
+
+  static HintsUnderTest ready(TestSystem system, FakeTargets targets, long maxBytes) {
+    HintsUnderTest hints = new HintsUnderTest(system, targets, maxBytes, Duration.ofDays(1));
+    hints.awaitReady();
+    return hints;
+  }
+
+  /** Creates a store with another maximum age of hints. */
+  static HintsUnderTest withMaxAge(TestSystem system, FakeTargets targets, Duration maxAge) {
+    HintsUnderTest hints = new HintsUnderTest(system, targets, 1 << 20, maxAge);
+    hints.awaitReady();
+    return hints;
+  }
+
+  /** Creates a store in a copied directory, which drops hints from before a time. */
+  static HintsUnderTest inCopiedDirectory(
+      TestSystem system, FakeTargets targets, long forgottenBefore) {
+    HintsUnderTest hints =
+        new HintsUnderTest(system, targets, 1 << 20, Duration.ofDays(1), true, forgottenBefore);
+    hints.awaitReady();
+    return hints;
+  }
+
+  /** Creates a store for which tombstones from before a time may be collected. */
+  static HintsUnderTest rememberingSince(TestSystem system, FakeTargets targets, long millis) {
+    HintsUnderTest hints =
+        new HintsUnderTest(system, targets, 1 << 20, Duration.ofDays(1), false, millis);
+    hints.awaitReady();
+    return hints;
+  }
+
+  void awaitReady() {
+    await().atMost(PATIENCE).until(() -> get(fetchAny()) instanceof PeerMessage.DataReply);
+  }
+
+  private CompletableFuture<PeerMessage.Reply> fetchAny() {
+    Key any = Key.of("any", "any");
+    return ask(
+        new PeerMessage.FetchHint(0, any, List.of(), true), clock.nanos() + PATIENCE.toNanos());
+  }
+
+  CompletableFuture<PeerMessage.Reply> store(Key key, Siblings siblings, NodeId... targets) {
+    return ask(
+        new PeerMessage.StoreHint(ids.incrementAndGet(), key, Set.of(targets), siblings),
+        clock.nanos() + PATIENCE.toNanos());
+  }
+
+  Siblings fetch(Key key, NodeId... owners) {
+    PeerMessage.FetchHint fetch =
+        new PeerMessage.FetchHint(ids.incrementAndGet(), key, List.of(owners), true);
+    return ((PeerMessage.DataReply) get(ask(fetch, clock.nanos() + PATIENCE.toNanos()))).siblings();
+  }
+
+  /** Returns the positions of the keys that have a hint. */
+  int[] held(Key... keys) {
+    CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
+    RangeMessage.HintsAbout about =
+        new RangeMessage.HintsAbout(ids.incrementAndGet(), 0, List.of(keys));
+    actor.tell(new HintStore.About(about, clock.nanos() + PATIENCE.toNanos(), reply::complete));
+    return ((RangeMessage.HeldHints) get(reply)).held();
+  }
+
+  boolean mayHaveLive(String bucket) {
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    actor.tell(new HintStore.FindLive(bucket, answer::complete));
+    return get(answer);
+  }
+
+  CompletableFuture<PeerMessage.Reply> ask(PeerMessage.OfHints question, long deadlineNanos) {
+    CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
+    actor.tell(new HintStore.Answer(question, deadlineNanos, reply::complete));
+    return reply;
+  }
+
+  NewVersion assign(Request.Write write, NodeId... owners) {
+    NewVersion assign = new NewVersion(() -> true);
+    actor.tell(new HintStore.AssignVersion(List.of(owners), write, ClientContext.NOTHING, assign));
+    return assign;
+  }
+
+  /** Returns the counts that were published last. */
+  Map<NodeId, Long> counts() {
+    return statistics.counts();
+  }
+
+  void awaitCounts(Map<NodeId, Long> expected) {
+    await().atMost(PATIENCE).until(() -> expected.equals(counts()));
+  }
+
+  static <T> T get(CompletableFuture<T> future) {
+    return future.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+  }
+}

@@ -1,0 +1,167 @@
+package aitta.server.eventual.hint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.eventual.replica.TestJournal;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.eventual.replica.Writes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Hints past their age, outdated hints, and statistics. */
+class OldHintsTest {
+  private static final NodeId TARGET = new NodeId("a");
+  private static final NodeId OWNER = new NodeId("b");
+  private static final NodeId OTHER = new NodeId("c");
+  private static final Key HELD = Key.of("bucket", "held");
+  private static final Key LONELY = Key.of("bucket", "lonely");
+  private static final Siblings SET = Writes.set(1L << 20, 1, "value");
+  @TempDir Path dir;
+  private final TestJournal journal = new TestJournal();
+  private final FakeTargets targets = new FakeTargets();
+  private TestSystem system;
+
+  @BeforeEach
+  void start() {
+    system = TestSystem.with(journal, dir);
+    targets.setOwners(TARGET, OWNER, OTHER);
+    targets.reach(OWNER);
+    targets.reach(OTHER);
+  }
+
+  @AfterEach
+  void stop() {
+    system.close();
+  }
+
+  /** An acknowledged write may be in the hint and at one owner alone. */
+  @Test
+  void anOldHintGoesOnceAMajorityOfOwnersHasItsVersion() {
+    HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
+    holdAtBoth(HELD);
+    targets.hold(OWNER, LONELY, SET);
+    HintsUnderTest.get(hints.store(HELD, SET, TARGET));
+    HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
+    hints.awaitCounts(Map.of(TARGET, 1L));
+    awaitWalks(hints);
+    assertThat(hints.fetch(LONELY, TARGET)).isEqualTo(SET);
+    assertThat(hints.fetch(HELD, TARGET)).isEqualTo(Siblings.EMPTY);
+    assertThat(hints.statistics.expiredCount()).isEqualTo(1);
+    targets.hold(OTHER, LONELY, SET); // as anti-entropy would
+    hints.awaitCounts(Map.of());
+  }
+
+  /** The new version has counted the hint towards w, however long the hint has existed. */
+  @Test
+  void anOldHintStaysWhileItsNewestVersionIsYoung() {
+    HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
+    long timestamp = HybridTime.ofMillis(hints.clock.millis() + Duration.ofDays(1).toMillis());
+    Siblings young =
+        SET.write(SET.context(), Version.tombstone(new Dot(1L << 21, 1), timestamp, false));
+    targets.hold(OWNER, HELD, young);
+    targets.hold(OTHER, HELD, young);
+    holdAtBoth(LONELY);
+    HintsUnderTest.get(hints.store(HELD, young, TARGET));
+    HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
+    await().atMost(HintsUnderTest.PATIENCE).until(() -> hints.statistics.expiredCount() > 0);
+    awaitWalks(hints);
+    assertThat(hints.fetch(HELD, TARGET)).isEqualTo(young);
+  }
+
+  /** The hint adds no disk to the one that has its version already. */
+  @Test
+  void anOldHintOfAnOwnerGoesOnceThatOwnerHasItsVersion() {
+    targets.setOwners(TARGET, HintsUnderTest.SELF, OTHER);
+    targets.reach(HintsUnderTest.SELF);
+    HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
+    HintsUnderTest.get(hints.store(HELD, SET, TARGET));
+    awaitWalks(hints);
+    assertThat(hints.fetch(HELD, TARGET)).isEqualTo(SET);
+    targets.hold(HintsUnderTest.SELF, HELD, SET);
+    hints.awaitCounts(Map.of());
+  }
+
+  private void holdAtBoth(Key key) {
+    targets.hold(OWNER, key, SET);
+    targets.hold(OTHER, key, SET);
+  }
+
+  @Test
+  void aHintStaysWhileItsOwnerIsCatchingUp() {
+    HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
+    targets.setCaughtUp(false);
+    holdAtBoth(HELD);
+    HintsUnderTest.get(hints.store(HELD, SET, TARGET));
+    awaitWalks(hints);
+    assertThat(hints.fetch(HELD, TARGET)).isEqualTo(SET);
+    targets.setCaughtUp(true);
+    hints.awaitCounts(Map.of());
+  }
+
+  @Test
+  void aHintStaysWhileAnOwnerHasPartOfIt() {
+    HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
+    holdAtBoth(HELD);
+    Siblings more = SET.join(Writes.set((1L << 20) + 1, 1, "more"));
+    HintsUnderTest.get(hints.store(HELD, more, TARGET));
+    awaitWalks(hints);
+    assertThat(hints.fetch(HELD, TARGET)).isEqualTo(more);
+  }
+
+  @Test
+  void aYoungHintStaysThoughAnOwnerHasItsVersion() {
+    HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+    holdAtBoth(HELD);
+    HintsUnderTest.get(hints.store(HELD, SET, TARGET));
+    awaitWalks(hints);
+    assertThat(hints.fetch(HELD, TARGET)).isEqualTo(SET);
+  }
+
+  /** Waits for several delivery intervals: each one also checks hints past their age. */
+  private void awaitWalks(HintsUnderTest hints) {
+    for (int i = 0; i < 3; i++) {
+      HintsUnderTest.get(hints.store(Key.of("bucket", "tick" + i), SET, OWNER));
+      await().atMost(HintsUnderTest.PATIENCE).until(() -> !hints.counts().containsKey(OWNER));
+    }
+  }
+
+  /** Tombstone garbage collection did not see the hints of the copied directory. */
+  @Test
+  void aCopiedDirectoryDropsHintsOlderThanTombstones() {
+    HintsUnderTest before = HintsUnderTest.ready(system, targets);
+    HintsUnderTest.get(before.store(HELD, SET, TARGET));
+    long later = before.clock.millis() + 1;
+    await().atMost(HintsUnderTest.PATIENCE).until(() -> before.clock.millis() > later);
+    HintsUnderTest.get(before.store(LONELY, SET, TARGET));
+    system.stop(before.actor);
+    HintsUnderTest copied = HintsUnderTest.inCopiedDirectory(system, targets, later);
+    copied.awaitCounts(Map.of(TARGET, 1L));
+    await()
+        .atMost(HintsUnderTest.PATIENCE)
+        .until(() -> copied.fetch(HELD, TARGET).equals(Siblings.EMPTY));
+    assertThat(copied.held(HELD, LONELY)).containsExactly(1);
+    assertThat(copied.fetch(LONELY, TARGET)).isEqualTo(SET);
+  }
+
+  @Test
+  void refusalsOfAFullStoreAreCounted() {
+    HintsUnderTest hints = HintsUnderTest.ready(system, targets, 1000);
+    HintsUnderTest.get(hints.store(HELD, Writes.set(1, 1, "x".repeat(1000)), TARGET));
+    HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
+    HintsUnderTest.get(hints.assign(Writes.put(LONELY, "more"), TARGET).assigned());
+    assertThat(hints.statistics.refusedCount()).isEqualTo(2);
+    assertThat(hints.statistics.bytes()).isGreaterThan(1000);
+  }
+}

@@ -1,0 +1,219 @@
+package aitta.server.eventual.ownership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+class NonOwnerReplicaTest {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+  private static final NodeId D = new NodeId("d");
+  private static final ReplicaSet OWNERS = new ReplicaSet(6, 3, List.of(A, B, C));
+  private static final Predicate<NodeId> ALL = node -> true;
+  private static final long INCARNATION = 70;
+
+  private final NonOwnerReplica pending = new NonOwnerReplica(OWNERS, true, 0);
+  private final NonOwnerReplica retiring = new NonOwnerReplica(OWNERS, false, 0);
+
+  @Test
+  void pendingReplicaGoesSoonWhereTheRingDoesNotWantItAnyMore() {
+    assertThat(pending.isOver(15_000, ALL)).isFalse();
+    pending.placedHere(false);
+    assertThat(pending.isOver(5_000, ALL)).isFalse();
+    assertThat(pending.isOver(15_000, ALL)).isTrue();
+    pending.wanted(14_000); // by a rebalancer that has not heard of the change
+    assertThat(pending.isOver(15_000, ALL)).isFalse();
+  }
+
+  @Test
+  void pendingReplicaIsFilledByOneOwnerOfEveryQuorum() {
+    pending.incarnationIs(INCARNATION);
+    assertThat(pending.begin(0, ALL)).as("several would send the same").containsExactly(A);
+    assertThat(pending.begin(0, ALL)).as("while it is under way").isEmpty();
+    pending.ended(A, INCARNATION, 3, true, 10);
+    assertThat(pending.isFilled()).isFalse();
+    assertThat(pending.begin(10, ALL)).containsExactly(B, C);
+    pending.ended(B, 0, 0, true, 10);
+    assertThat(pending.isFilled()).as("one was broken off").isFalse();
+    pending.ended(C, INCARNATION, 3, true, 10);
+    assertThat(pending.isFilled()).isTrue();
+  }
+
+  @Test
+  void replicaThatWaitsForUnreachableOwnersDoesNotCountAsBeingFilled() {
+    pending.incarnationIs(INCARNATION);
+    assertThat(pending.isBeingFilled(A::equals)).isTrue();
+    pending.begin(0, A::equals);
+    pending.ended(A, INCARNATION, 3, true, 10);
+    assertThat(pending.isFilled()).isFalse();
+    assertThat(pending.isBeingFilled(A::equals)).isFalse();
+    assertThat(pending.isBeingFilled(ALL)).isTrue();
+    pending.ended(B, INCARNATION, 3, true, 20);
+    assertThat(pending.isBeingFilled(ALL)).isFalse();
+  }
+
+  @Test
+  void nextOwnerFillsWhereTheFirstCannot() {
+    pending.incarnationIs(INCARNATION);
+    assertThat(pending.begin(0, ALL)).containsExactly(A);
+    pending.ended(A, 0, 0, true, 10);
+    assertThat(pending.begin(10, ALL)).containsExactly(B);
+  }
+
+  @Test
+  void rangesAreFilledByDifferentOwners() {
+    NonOwnerReplica next = new NonOwnerReplica(new ReplicaSet(7, 3, List.of(A, B, C)), true, 0);
+    next.incarnationIs(INCARNATION);
+    assertThat(next.begin(0, ALL)).containsExactly(B);
+  }
+
+  @Test
+  void loneOwnerFillsAPendingReplicaAlone() {
+    NonOwnerReplica replica = new NonOwnerReplica(new ReplicaSet(7, 1, List.of(A)), true, 0);
+    replica.incarnationIs(INCARNATION);
+    replica.begin(0, ALL);
+    replica.ended(A, INCARNATION, 1, true, 1);
+    assertThat(replica.isFilled()).isTrue();
+  }
+
+  @Test
+  void newIncarnationIsNotFilled() {
+    pending.incarnationIs(INCARNATION);
+    pending.begin(0, ALL);
+    pending.ended(A, INCARNATION, 3, true, 1);
+    pending.ended(B, INCARNATION, 3, true, 1);
+    pending.incarnationIs(INCARNATION + 1);
+    assertThat(pending.isFilled()).isFalse();
+    pending.ended(C, INCARNATION, 3, true, 1); // what the one before it was handedOff
+    assertThat(pending.isFilled()).isFalse();
+  }
+
+  @Test
+  void filledReplicaGoesOnExchanging() {
+    pending.incarnationIs(INCARNATION);
+    pending.begin(0, ALL);
+    pending.ended(A, INCARNATION, 3, true, 100);
+    pending.begin(100, ALL).forEach(peer -> pending.ended(peer, INCARNATION, 3, true, 100));
+    assertThat(pending.begin(200, ALL)).isEmpty();
+    assertThat(pending.begin(2_100, ALL)).containsExactly(A, B, C);
+  }
+
+  @Test
+  void pendingReplicaGoesAfterAMinuteWithoutARequest() {
+    assertThat(pending.isOver(60_000, ALL)).isFalse();
+    pending.wanted(50_000);
+    assertThat(pending.isOver(110_000, ALL)).isFalse();
+    assertThat(pending.isOver(110_001, ALL)).isTrue();
+  }
+
+  @Test
+  void pendingReplicaIsKeptWhileAnOwnerIsAway() {
+    pending.waits(59_000, node -> node != A);
+    assertThat(pending.isOver(119_000, ALL)).isFalse();
+    pending.waits(119_000, ALL);
+    assertThat(pending.isOver(119_001, ALL)).isTrue();
+  }
+
+  @Test
+  void retiringReplicaGoesOnceAllReachableOwnersHaveAllOfItInTheNewestEpoch() {
+    retiring.incarnationIs(INCARNATION);
+    assertThat(retiring.begin(0, node -> node != A)).as("one at a time").containsExactly(B);
+    retiring.ended(B, INCARNATION, 2, true, 10);
+    assertThat(retiring.isOver(10, ALL)).as("that owner knew an older epoch").isFalse();
+    assertThat(retiring.begin(600, ALL)).hasSize(1);
+    retiring.ended(A, INCARNATION, 3, true, 700);
+    assertThat(retiring.isOver(700, ALL)).as("it would be on one disk alone").isFalse();
+    assertThat(retiring.begin(1_300, node -> node == A)).as("it has all already").isEmpty();
+    assertThat(retiring.begin(1_300, ALL)).containsExactly(B);
+    retiring.ended(B, INCARNATION, 3, true, 1_400);
+    assertThat(retiring.isOver(1_400, ALL)).as("all three may have acknowledged it").isFalse();
+    assertThat(retiring.isOver(1_400, node -> node != C)).isTrue();
+    assertThat(retiring.begin(1_400, ALL)).containsExactly(C);
+    retiring.ended(C, INCARNATION, 3, true, 1_410);
+    assertThat(retiring.isOver(1_410, ALL)).isTrue();
+  }
+
+  /** Owners that have just crashed may need the replica when they come back. */
+  @Test
+  void retiringReplicaWaitsTwentySecondsForAQuorumOfReachableOwners() {
+    retiring.incarnationIs(INCARNATION);
+    retiring.ended(A, INCARNATION, 3, true, 10);
+    retiring.ended(B, INCARNATION, 3, false, 20);
+    assertThat(retiring.isOver(30, node -> false)).isFalse();
+    assertThat(retiring.isOver(30, node -> node == A)).isFalse();
+    assertThat(retiring.isOver(20_020, node -> false)).isFalse();
+    assertThat(retiring.isOver(20_021, node -> false)).isTrue();
+  }
+
+  @Test
+  void ownerThatTakesNothingIsWaitedForTwentySeconds() {
+    retiring.incarnationIs(INCARNATION);
+    assertThat(retiring.isOver(70_000, ALL)).as("nobody has anything of it").isFalse();
+    retiring.ended(A, INCARNATION, 3, true, 70_000);
+    assertThat(retiring.isOver(140_000, ALL)).as("only one has it").isFalse();
+    retiring.ended(B, INCARNATION, 3, true, 140_000);
+    retiring.ended(C, 0, 0, true, 140_100);
+    assertThat(retiring.isOver(160_000, ALL)).isFalse();
+    retiring.ended(B, INCARNATION, 3, true, 160_000); // that it had it already changes nothing
+    assertThat(retiring.isOver(160_001, ALL)).isTrue();
+  }
+
+  @Test
+  void retiringReplicaStaysWhileAnOwnerIsCatchingUp() {
+    retiring.incarnationIs(INCARNATION);
+    retiring.ended(A, INCARNATION, 3, true, 10);
+    retiring.ended(B, INCARNATION, 3, true, 20);
+    retiring.ended(C, INCARNATION, 3, false, 30);
+    assertThat(retiring.isOver(30, ALL)).isFalse();
+    assertThat(retiring.begin(600, ALL)).containsExactly(C);
+    retiring.ended(C, INCARNATION, 3, true, 610);
+    assertThat(retiring.isOver(610, ALL)).isTrue();
+  }
+
+  @Test
+  void ownersAreGivenItAgainInANewEpoch() {
+    retiring.incarnationIs(INCARNATION);
+    retiring.begin(0, ALL);
+    retiring.ended(A, INCARNATION, 3, true, 10);
+    retiring.learn(new ReplicaSet(6, 4, List.of(A, B, D)));
+    retiring.ended(B, INCARNATION, 4, true, 20);
+    assertThat(retiring.isOver(20, ALL)).isFalse();
+    assertThat(retiring.begin(600, node -> node == A)).containsExactly(A);
+    retiring.ended(A, INCARNATION, 4, true, 700);
+    assertThat(retiring.isOver(700, node -> node != D)).isTrue();
+  }
+
+  /** Nobody verifies a replica that is not an owner's any more; it must go all the same. */
+  @Test
+  void unverifiedReplicaGoesLikeAnyOther() {
+    retiring.incarnationIs(INCARNATION);
+    retiring.begin(0, ALL);
+    retiring.ended(A, NonOwnerReplica.ANY_INCARNATION, 3, true, 10);
+    retiring.ended(B, NonOwnerReplica.ANY_INCARNATION, 3, true, 15);
+    retiring.ended(C, NonOwnerReplica.ANY_INCARNATION, 3, true, 20);
+    assertThat(retiring.isOver(20, ALL)).isTrue();
+  }
+
+  @Test
+  void formerOwnersDoNotCount() {
+    retiring.incarnationIs(INCARNATION);
+    retiring.begin(0, node -> node == A);
+    retiring.learn(new ReplicaSet(7, 4, List.of(D, B, C)));
+    retiring.ended(A, INCARNATION, 4, true, 10);
+    retiring.ended(B, INCARNATION, 4, true, 20);
+    assertThat(retiring.isOver(20, ALL)).isFalse();
+  }
+
+  @Test
+  void retiringReplicaThatMissedCollectionsGoes() {
+    retiring.tooOld();
+    assertThat(retiring.isOver(1, ALL)).isTrue();
+    pending.tooOld();
+    assertThat(pending.isOver(1, ALL)).as("an empty one takes its place").isFalse();
+  }
+}

@@ -1,0 +1,92 @@
+package aitta.server.eventual.replica;
+
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Row store that counts reads of rows. The first read may fail. */
+public final class CountedRows implements RowStore {
+  private final RowStore inner;
+  private final RowStore first;
+  private final AtomicInteger read = new AtomicInteger();
+
+  /**
+   * @param first store that answers the first read, in place of {@code inner}
+   */
+  CountedRows(RowStore inner, RowStore first) {
+    this.inner = inner;
+    this.first = first;
+  }
+
+  public int read() {
+    return read.get();
+  }
+
+  @Override
+  public byte[] get(TableId table, byte[] row) {
+    return (read.getAndIncrement() == 0 ? first : inner).get(table, row);
+  }
+
+  @Override
+  public RowScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+    RowScan scan = inner.scan(table, fromInclusive, toExclusive);
+    return new RowScan() {
+      @Override
+      public boolean next() {
+        read.incrementAndGet();
+        return scan.next();
+      }
+
+      @Override
+      public boolean previous() {
+        read.incrementAndGet();
+        return scan.previous();
+      }
+
+      @Override
+      public void seek(byte[] row) {
+        scan.seek(row);
+      }
+
+      @Override
+      public byte[] row() {
+        return scan.row();
+      }
+
+      @Override
+      public byte[] value() {
+        return scan.value();
+      }
+
+      @Override
+      public void close() {
+        scan.close();
+      }
+    };
+  }
+
+  @Override
+  public void apply(TableId table, long seqNr, List<RowChange> changes, byte[] note) {
+    inner.apply(table, seqNr, changes, note);
+  }
+
+  @Override
+  public Optional<TableMark> mark(TableId table) {
+    return inner.mark(table);
+  }
+
+  @Override
+  public void flush() {
+    inner.flush();
+  }
+
+  @Override
+  public void drop(TableId table) {
+    inner.drop(table);
+  }
+}

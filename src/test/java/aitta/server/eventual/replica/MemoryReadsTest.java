@@ -1,0 +1,111 @@
+package aitta.server.eventual.replica;
+
+import static aitta.server.eventual.replica.ReplicaUnderTest.PEER;
+import static aitta.server.eventual.replica.ReplicaUnderTest.SELF;
+import static aitta.server.eventual.replica.ReplicaUnderTest.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.ring.ProposalNumber;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.version.ClientContext;
+import aitta.core.version.HybridTime;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Reads from memory give the same replies as the replica's actor. */
+class MemoryReadsTest extends ReplicaFixture {
+  private static final Key KEY = Key.of("bucket", "key");
+  private static final long WRITER = 1L << 20;
+  private static final int RANGE = ReplicaUnderTest.TABLE.range();
+  private static final ReplicaSet NEXT = new ReplicaSet(RANGE, 2, List.of(SELF));
+
+  private Siblings write(long counter) {
+    Siblings set = Writes.set(WRITER, counter, "value " + counter);
+    assertThat(get(replica.store(KEY, set))).isInstanceOf(PeerMessage.Stored.class);
+    return set;
+  }
+
+  /** Reads from memory; null if the actor has to be asked. */
+  private PeerMessage.Reply read(int epoch) {
+    return read(new PeerMessage.Fetch(3, KEY, true, epoch), TimeUnit.MINUTES.toNanos(1));
+  }
+
+  private PeerMessage.Reply read(PeerMessage.Question question, long nanosLeft) {
+    long deadline = replica.clock.nanos() + nanosLeft;
+    return new MemoryReads(replica.cache, replica.clock)
+        .to(RANGE, new RangeReplica.Answer(PEER, question, deadline, reply -> {}));
+  }
+
+  @Test
+  void acknowledgedWritesAreReadFromMemory() {
+    write(1);
+    Siblings newest = write(2);
+    assertThat(read(1)).isEqualTo(new PeerMessage.DataReply(3, newest, true));
+    assertThat(read(new PeerMessage.Fetch(4, KEY, false, 1), TimeUnit.MINUTES.toNanos(1)))
+        .isEqualTo(new PeerMessage.DigestReply(4, newest.digest(), true));
+  }
+
+  /** An overwrite needs a higher timestamp than what it replaces, whichever clock is behind. */
+  @Test
+  void memoryAndActorReportAContextWithItsHighestTimestamp() {
+    Siblings both = Writes.set(WRITER, 5_000, "later").join(Writes.set(WRITER + 1, 1, "earlier"));
+    get(replica.store(KEY, both));
+    PeerMessage.FetchContext fetch = new PeerMessage.FetchContext(3, KEY, 1);
+    ClientContext context = new ClientContext(both.context(), HybridTime.ofMillis(5_000));
+    PeerMessage.Reply expected = new PeerMessage.ContextReply(3, context, true);
+    assertThat(read(fetch, TimeUnit.MINUTES.toNanos(1))).isEqualTo(expected);
+    assertThat(get(replica.ask(fetch))).isEqualTo(expected);
+  }
+
+  @Test
+  void writesAndUncachedKeysGoToTheActor() {
+    assertThat(read(1)).isNull();
+    PeerMessage.Store store = new PeerMessage.Store(3, KEY, write(1), 1);
+    assertThat(read(store, TimeUnit.MINUTES.toNanos(1))).isNull();
+  }
+
+  @Test
+  void lateRequestsGoToTheActor() {
+    write(1);
+    assertThat(read(new PeerMessage.Fetch(3, KEY, true, 1), -1)).isNull();
+  }
+
+  @Test
+  void onlyTheCurrentEpochIsAnsweredAndNoneWhileSealed() {
+    write(1);
+    assertThat(read(2)).isNull();
+    assertThat(read(PeerMessage.OfReplica.ANY_EPOCH)).isNull();
+    ProposalNumber proposal = new ProposalNumber(5, PEER);
+    get(replica.ask(new OwnerMessage.Prepare(9, RANGE, 1, proposal)));
+    assertThat(read(1)).as("a promise seals nothing").isNotNull();
+    get(replica.ask(new OwnerMessage.Accept(9, proposal, NEXT)));
+    assertThat(read(1)).isNull();
+    replica.actor.tell(new RangeReplica.Learn(NEXT));
+    replica.fetch(KEY); // the replica has handled it now
+    assertThat(read(1)).isNull();
+    assertThat(read(2)).isNotNull();
+  }
+
+  @Test
+  void readsOfAReplicaThatIsCatchingUpGoToTheActor() {
+    loseDisk();
+    write(1);
+    assertThat(read(1)).isNull();
+    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.awaitCaughtUp();
+    assertThat(read(1)).isNotNull();
+  }
+
+  @Test
+  void aStoppedReplicaIsNotReadFromMemory() {
+    write(1);
+    replica.actor.tell(RangeReplica.End.INSTANCE);
+    await().until(() -> read(1) == null);
+  }
+}

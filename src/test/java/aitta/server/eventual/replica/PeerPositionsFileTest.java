@@ -1,0 +1,52 @@
+package aitta.server.eventual.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PeerPositionsFileTest {
+  private static final NodeId PEER = new NodeId("peer");
+  @TempDir Path folder;
+
+  @Test
+  void positionsReceivedAfterTheLastEventOfARangeSurviveARestart() throws IOException {
+    try (DataDirectory directory = open()) {
+      PeerPositions marks = new PeerPositions();
+      PeerPositionsFile kept = new PeerPositionsFile(directory, marks);
+      marks.record(3, PEER, 11, 5);
+      kept.keep();
+      marks.record(3, PEER, 11, 6);
+      kept.keep();
+    }
+    try (DataDirectory directory = open()) {
+      assertThat(recalled(directory).of(3, PEER)).isEqualTo(new PeerPosition(11, 6, 1));
+    }
+  }
+
+  @Test
+  void aDamagedFileIsIgnored() throws IOException {
+    try (DataDirectory directory = open()) {
+      Files.write(directory.path().resolve("heard"), new byte[] {1, 2, 3});
+      assertThat(recalled(directory).of(3, PEER)).isNull();
+      directory.keepPeerPositions(new byte[] {99});
+      assertThat(recalled(directory).of(3, PEER)).isNull();
+    }
+  }
+
+  private static PeerPositions recalled(DataDirectory directory) {
+    PeerPositions marks = new PeerPositions();
+    new PeerPositionsFile(directory, marks);
+    return marks;
+  }
+
+  private DataDirectory open() throws IOException {
+    return DataDirectory.open(folder.resolve("data"), new NodeId("n1"), "aitta");
+  }
+}

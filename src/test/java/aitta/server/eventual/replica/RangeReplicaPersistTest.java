@@ -1,0 +1,179 @@
+package aitta.server.eventual.replica;
+
+import static aitta.server.eventual.replica.ReplicaFixture.requireRefused;
+import static aitta.server.eventual.replica.ReplicaUnderTest.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A replica with a slow or failing journal. */
+class RangeReplicaPersistTest {
+  private static final Key KEY = Key.of("bucket", "key");
+  private static final Key OTHER = Key.of("bucket", "other");
+  private static final long PEER = 1L << 20;
+  @TempDir Path dir;
+  private final TestJournal journal = new TestJournal();
+  private TestSystem system;
+
+  @BeforeEach
+  void start() {
+    system = TestSystem.with(journal, dir);
+  }
+
+  @AfterEach
+  void stop() {
+    system.close();
+  }
+
+  @Test
+  void readsDoNotWaitForAPersistAndShowOnlyDurableWrites() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    Siblings durable = Writes.set(PEER, 1, "durable");
+    get(replica.store(KEY, durable));
+    journal.hold();
+    CompletableFuture<PeerMessage.Reply> stored =
+        replica.store(KEY, Writes.plus(durable, PEER, 2, "not yet"));
+    awaitHeld();
+    assertThat(replica.fetch(KEY)).isEqualTo(durable);
+    NewVersion assign = replica.assign(Writes.add(KEY, "assigned"));
+    assertThat(Writes.values(assign.outcome().siblings()))
+        .containsExactlyInAnyOrder("durable", "not yet", "assigned");
+    assertThat(replica.fetch(KEY)).isEqualTo(durable);
+    assertThat(stored).isNotDone();
+    assertThat(assign.stored()).isNotDone();
+    journal.release();
+    get(stored);
+    get(assign.stored());
+    assertThat(replica.fetch(KEY)).isEqualTo(assign.outcome().siblings());
+  }
+
+  @Test
+  void aRepeatedWriteIsAcknowledgedOnceItIsOnDisk() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    journal.hold();
+    Siblings siblings = Writes.set(PEER, 1, "value");
+    CompletableFuture<PeerMessage.Reply> first = replica.store(KEY, siblings);
+    awaitHeld();
+    CompletableFuture<PeerMessage.Reply> again = replica.store(KEY, siblings);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY); // earlier requests have been handled
+    assertThat(List.of(first, again)).noneMatch(CompletableFuture::isDone);
+    journal.release();
+    get(first);
+    get(again);
+    assertThat(replica.fetch(KEY)).isEqualTo(siblings);
+    assertThat(journal.events())
+        .hasSize(2); // the first made the replica; the repeated write made none
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aNewTableIsOnDiskBeforeItIsUsedThoughItsFirstPersistHasFailed(TestJournal.Break how) {
+    journal.failNext(how);
+    ReplicaUnderTest.lost(system);
+    assertThat(system.store().flushedSeqNr(ReplicaUnderTest.TABLE)).isPositive();
+  }
+
+  @Test
+  void writesDuringAPersistBecomeOneEvent() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    journal.hold();
+    List<CompletableFuture<PeerMessage.Reply>> replies = new ArrayList<>();
+    replies.add(replica.store(KEY, Writes.set(PEER, 1, "first")));
+    awaitHeld();
+    for (int i = 0; i < 20; i++) {
+      replies.add(replica.store(Key.of("bucket", "key-" + i), Writes.set(PEER, i + 2, "v" + i)));
+    }
+    replica.fetch(KEY); // earlier requests have been handled
+    journal.release();
+    replies.forEach(ReplicaUnderTest::get);
+    assertThat(journal.events()).hasSize(3); // the first made the replica
+    List<byte[]> rows =
+        journal.events().get(2).changes().stream().map(change -> change.row()).toList();
+    assertThat(rows.stream().filter(row -> row[0] != 0)).hasSize(20);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFailedPersistFailsWaitingWritesAndRenewsTheWriterId(TestJournal.Break how) {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    Siblings durable = Writes.set(PEER, 1, "durable");
+    get(replica.store(OTHER, durable));
+    journal.hold();
+    NewVersion assign = replica.assign(Writes.put(KEY, "assigned"));
+    long writer = assign.writer();
+    awaitHeld();
+    CompletableFuture<PeerMessage.Reply> behind = replica.store(OTHER, Writes.set(PEER, 2, "x"));
+    replica.fetch(KEY); // earlier requests have been handled
+    journal.failNext(how);
+    journal.release();
+    for (CompletableFuture<PeerMessage.Reply> reply : List.of(assign.stored(), behind)) {
+      requireRefused(get(reply), Reason.DISK);
+    }
+    assertThat(replica.budget.used()).isZero();
+    replica.awaitReady();
+    assertThat(replica.fetch(OTHER)).isEqualTo(durable);
+    assertThat(Writes.values(replica.fetch(KEY)))
+        .isEqualTo(
+            Writes.values(
+                how == TestJournal.Break.AFTER_WRITING
+                    ? assign.outcome().siblings()
+                    : Siblings.EMPTY));
+    NewVersion next = replica.assign(Writes.add(KEY, "next"));
+    assertThat(next.writer()).isNotEqualTo(writer);
+    assertThat(get(next.stored())).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(Writes.values(next.outcome().siblings())).containsExactly("next");
+    assertThat(replica.fetch(KEY).includes(next.outcome().siblings())).isTrue();
+  }
+
+  @Test
+  void aStartingReplicaRefusesRequests() {
+    journal.hold();
+    ReplicaUnderTest replica = ReplicaUnderTest.starting(system);
+    awaitHeld();
+    requireRefused(get(replica.ask(new PeerMessage.Fetch(9, KEY, true))), Reason.STARTING);
+    requireRefused(get(replica.store(KEY, Writes.set(PEER, 1, "1"))), Reason.STARTING);
+    WaitingWrite.Assignment assigned = get(replica.assign(Writes.put(KEY, "x")).assigned());
+    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.STARTING);
+    assertThat(replica.statistics.readyRanges()).isZero();
+    journal.release();
+    replica.awaitReady();
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void writesAboveTheBudgetAreRefusedAndReadsAreNot() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system, 100);
+    journal.hold();
+    CompletableFuture<PeerMessage.Reply> first =
+        replica.store(KEY, Writes.set(PEER, 1, "x".repeat(100)));
+    awaitHeld();
+    Siblings second = Writes.set(PEER, 2, "2");
+    requireRefused(get(replica.store(OTHER, second)), Reason.OVERLOADED);
+    WaitingWrite.Assignment assigned = get(replica.assign(Writes.put(KEY, "x")).assigned());
+    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.OVERLOADED);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    journal.release();
+    get(first);
+    await().atMost(Duration.ofSeconds(30)).until(() -> replica.budget.used() == 0);
+    assertThat(get(replica.store(OTHER, second))).isInstanceOf(PeerMessage.Stored.class);
+  }
+
+  private void awaitHeld() {
+    await().atMost(Duration.ofSeconds(30)).until(() -> journal.held() == 1);
+  }
+}

@@ -1,0 +1,229 @@
+package aitta.server.eventual.replica;
+
+import static aitta.server.eventual.replica.ReplicaUnderTest.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.version.Digest;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.eventual.replica.table.RangeStatistics;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+/** A replica with a real store and a node's journal. */
+class RangeReplicaTest extends ReplicaFixture {
+  private static final Key KEY = Key.of("bucket", "key");
+  private static final long PEER = 1L << 20;
+
+  @Test
+  void acknowledgedWritesAreRead() {
+    Siblings siblings = Writes.set(PEER, 1, "value");
+    PeerMessage.Reply reply = get(replica.store(KEY, siblings));
+    assertThat(reply).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(replica.fetch(KEY)).isEqualTo(siblings);
+    assertThat(replica.statistics.total()).isEqualTo(new RangeStatistics(1, 5));
+  }
+
+  /** Each owner may have taken a full key while they could not reach each other. */
+  @Test
+  void whatThreeOwnersTookApartFitsIntoOneEventAndMoreIsRefused() {
+    int limit = 56 << 10; // the settings allow no more with this journal
+    system.stop(replica.actor);
+    replica = ReplicaUnderTest.limited(system, limit);
+    Siblings all = Siblings.EMPTY;
+    for (int owner = 1; owner <= 3; owner++) {
+      Siblings full = Siblings.EMPTY;
+      for (int i = 1; i <= 7; i++) {
+        full = Writes.plus(full, PEER + owner, i, "v".repeat(limit / 7));
+      }
+      all = all.join(full);
+      assertThat(get(replica.store(KEY, full))).isInstanceOf(PeerMessage.Stored.class);
+    }
+    assertThat(get(replica.store(KEY, Writes.set(PEER, 1, "too much"))))
+        .isInstanceOfSatisfying(
+            PeerMessage.Refused.class,
+            refused -> assertThat(refused.reason()).isEqualTo(Reason.TOO_LARGE));
+    assertThat(get(replica.store(Key.of("bucket", "other"), Writes.set(PEER, 1, "v"))))
+        .isInstanceOf(PeerMessage.Stored.class);
+    assertThat(replica.fetch(KEY)).isEqualTo(all);
+  }
+
+  @Test
+  void anUnknownKeyIsEmpty() {
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    assertThat(get(replica.ask(new PeerMessage.Fetch(9, KEY, false))))
+        .isEqualTo(new PeerMessage.DigestReply(9, Digest.EMPTY, true));
+  }
+
+  @Test
+  void digestsHaveVersionsWithoutValues() {
+    Siblings siblings = Writes.set(PEER, 1, "value");
+    get(replica.store(KEY, siblings));
+    assertThat(get(replica.ask(new PeerMessage.Fetch(9, KEY, false))))
+        .isEqualTo(new PeerMessage.DigestReply(9, siblings.digest(), true));
+  }
+
+  @Test
+  void anAssignedVersionIsStored() {
+    NewVersion assign = replica.assign(Writes.put(KEY, "value"));
+    Siblings sent = assign.outcome().siblings();
+    assertThat(get(assign.stored())).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(replica.fetch(KEY)).isEqualTo(sent);
+  }
+
+  @Test
+  void writesThatArriveTogetherAreOneEvent() {
+    List<CompletableFuture<PeerMessage.Reply>> replies = new ArrayList<>();
+    replica.together(
+        () -> {
+          for (int i = 0; i < 50; i++) {
+            replies.add(replica.store(key(i), Writes.set(PEER, i + 1, "value " + i)));
+            replies.add(replica.assign(Writes.put(key(50 + i), "assigned")).stored());
+          }
+        });
+    assertThat(replies.stream().map(reply -> ((PeerMessage.Stored) get(reply)).seqNr()).distinct())
+        .hasSize(1);
+    assertThat(replica.statistics.total().keys()).isEqualTo(100);
+  }
+
+  @Test
+  void acknowledgedWritesSurviveARestartAndTheWriterIdDoesNot() {
+    List<CompletableFuture<PeerMessage.Reply>> replies = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      replies.add(replica.store(key(i), Writes.set(PEER, i + 1, "value " + i)));
+    }
+    NewVersion assign = replica.assign(Writes.put(KEY, "assigned"));
+    long writer = assign.writer();
+    get(assign.stored());
+    replies.forEach(ReplicaUnderTest::get);
+    RangeStatistics before = replica.statistics.total();
+    restart();
+    requireAllThere(before);
+    assertThat(replica.assign(Writes.add(KEY, "again")).writer()).isNotEqualTo(writer);
+  }
+
+  @Test
+  void unflushedWritesAreReplayedFromTheJournal() {
+    for (int i = 0; i < 50; i++) {
+      get(replica.store(key(i), Writes.set(PEER, i + 1, "value " + i)));
+    }
+    get(replica.assign(Writes.put(KEY, "assigned")).stored());
+    RangeStatistics before = replica.statistics.total();
+    system.close();
+    TestSystem.loseUnflushedRows(dir);
+    startReplica();
+    requireAllThere(before);
+  }
+
+  private void requireAllThere(RangeStatistics before) {
+    for (int i = 0; i < 50; i++) {
+      assertThat(Writes.values(replica.fetch(key(i)))).containsExactly("value " + i);
+    }
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("assigned");
+    assertThat(replica.statistics.total()).isEqualTo(before);
+  }
+
+  @Test
+  void aRestartedReplicaHasAnotherWriterIdAndAllItsSiblings() {
+    NewVersion assign = replica.assign(Writes.put(KEY, "first"));
+    long writer = assign.writer();
+    get(assign.stored());
+    system.stop(replica.actor);
+    replica = ReplicaUnderTest.ready(system);
+    NewVersion second = replica.assign(Writes.add(KEY, "second"));
+    assertThat(second.writer()).isNotEqualTo(writer);
+    assertThat(Writes.values(second.outcome().siblings()))
+        .containsExactlyInAnyOrder("first", "second");
+  }
+
+  @Test
+  void aReplicaIsReadAgainAfterADiskError() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "value")));
+    system.stop(replica.actor);
+    StateStore closed = StateStore.open(dir.resolve("closed"), StateSettings.defaults());
+    closed.close();
+    replica = ReplicaUnderTest.onceUnreadable(system, closed);
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("value");
+  }
+
+  /** Siblings that arrive while the client is asked came after the write, and stay. */
+  @Test
+  void aWriteReplacesOnlyWhatWasThereWhenItsClientStillWaited() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "before")));
+    CompletableFuture<PeerMessage.Reply> since = new CompletableFuture<>();
+    BooleanSupplier isWanted =
+        () -> {
+          replica.store(KEY, Writes.set(PEER, 2, "since")).thenAccept(since::complete);
+          return true;
+        };
+    get(
+        replica
+            .assign(PeerMessage.OfReplica.ANY_EPOCH, Writes.put(KEY, "late"), isWanted)
+            .stored());
+    get(since);
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactlyInAnyOrder("late", "since");
+  }
+
+  @Test
+  void aWriteThatNobodyWantsAnyMoreIsNotDone() {
+    assertThat(
+            get(
+                replica
+                    .assign(PeerMessage.OfReplica.ANY_EPOCH, Writes.put(KEY, "late"), () -> false)
+                    .assigned()))
+        .isInstanceOf(WaitingWrite.Refused.class);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void lateRequestsAreRefused() {
+    long past = replica.clock.nanos() - 1;
+    PeerMessage.Store store = new PeerMessage.Store(9, KEY, Writes.set(PEER, 1, "late"));
+    requireRefused(get(replica.ask(store, past)), Reason.LATE);
+    requireRefused(get(replica.ask(new PeerMessage.Fetch(9, KEY, true), past)), Reason.LATE);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void aFullDiskIsReadButNotWritten() {
+    Siblings siblings = Writes.set(PEER, 1, "value");
+    get(replica.store(KEY, siblings));
+    replica.diskFull.set(true);
+    Siblings more = Writes.plus(siblings, PEER, 2, "more");
+    requireRefused(get(replica.store(KEY, more)), Reason.DISK);
+    WaitingWrite.Assignment assigned = get(replica.assign(Writes.put(KEY, "more")).assigned());
+    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.DISK);
+    assertThat(replica.fetch(KEY)).isEqualTo(siblings);
+  }
+
+  private static Key key(int index) {
+    return Key.of("bucket", "key-" + index);
+  }
+
+  @Test
+  void replicaThatStartsAgainGoesOnWithTheTableThatHasReplacedItsFirst() {
+    int range = ReplicaUnderTest.TABLE.range();
+    get(replica.store(KEY, Writes.set(PEER, 1, "outdated")));
+    replica.actor.tell(new RangeReplica.Rebuild(replica.replica().status().incarnation(), 5));
+    await()
+        .ignoreExceptions()
+        .until(() -> replica.replica().recovery() == RecoveryState.CATCHING_UP);
+    Siblings later = Writes.set(PEER + 1, 1, "acknowledged");
+    await().until(() -> get(replica.store(KEY, later)) instanceof PeerMessage.Stored);
+
+    system.stop(replica.actor);
+    replica.statistics.restarting(range);
+    replica.startAgain(system);
+    replica.awaitReady();
+    assertThat(replica.fetch(KEY)).isEqualTo(later);
+  }
+}

@@ -1,0 +1,192 @@
+package aitta.server.eventual.replica;
+
+import static aitta.server.eventual.replica.ReplicaUnderTest.PEER;
+import static aitta.server.eventual.replica.ReplicaUnderTest.SELF;
+import static aitta.server.eventual.replica.ReplicaUnderTest.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Acceptor;
+import aitta.core.ring.AcceptorState;
+import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
+import aitta.core.ring.ProposalNumber;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Requests and votes under one replica set at a time. */
+class ReplicaEpochTest extends ReplicaFixture {
+  private static final Key KEY = Key.of("bucket", "key");
+  private static final long WRITER = 1L << 20;
+  private static final int RANGE = ReplicaUnderTest.TABLE.range();
+  private static final NodeId NEWCOMER = new NodeId("newcomer");
+  private static final ReplicaSet WITH_NEWCOMER = new ReplicaSet(RANGE, 2, List.of(SELF, NEWCOMER));
+  private static final ReplicaSet WITHOUT_SELF = new ReplicaSet(RANGE, 2, List.of(PEER));
+  private static final ProposalNumber LOW = new ProposalNumber(5, PEER);
+  private static final ProposalNumber HIGH = new ProposalNumber(6, PEER);
+
+  private PeerMessage.Reply fetch(int epoch) {
+    return get(replica.ask(new PeerMessage.Fetch(9, KEY, true, epoch)));
+  }
+
+  private PeerMessage.Reply store(int epoch) {
+    Siblings siblings = Writes.set(WRITER, 1, "value");
+    return get(replica.ask(new PeerMessage.Store(9, KEY, siblings, epoch)));
+  }
+
+  private Acceptor.Reply prepare(ProposalNumber proposal) {
+    return vote(new OwnerMessage.Prepare(9, RANGE, 1, proposal));
+  }
+
+  private Acceptor.Reply accept(ProposalNumber proposal, ReplicaSet next) {
+    return vote(new OwnerMessage.Accept(9, proposal, next));
+  }
+
+  private Acceptor.Reply vote(PeerMessage.Question question) {
+    return ((OwnerMessage.Voted) get(replica.ask(question))).reply();
+  }
+
+  private void learn(ReplicaSet replicaSet) {
+    replica.actor.tell(new RangeReplica.Learn(replicaSet));
+  }
+
+  @Test
+  void requestsUnderTheCurrentEpochAreAnswered() {
+    assertThat(store(1)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(fetch(1)).isInstanceOf(PeerMessage.DataReply.class);
+  }
+
+  @Test
+  void requestsUnderAnOlderEpochGetTheNewReplicaSet() {
+    learn(WITH_NEWCOMER);
+    assertThat(fetch(1)).isEqualTo(new OwnerMessage.ReplicaSetIs(9, WITH_NEWCOMER));
+    assertThat(store(1)).isEqualTo(new OwnerMessage.ReplicaSetIs(9, WITH_NEWCOMER));
+    assertThat(fetch(2)).isInstanceOf(PeerMessage.DataReply.class);
+    assertThat(replica.replica().replicaSet()).isEqualTo(WITH_NEWCOMER);
+    assertThat(replica.replica().status().epoch()).isEqualTo(2);
+  }
+
+  @Test
+  void requestsUnderAnUnknownEpochAreRefused() {
+    requireRefused(fetch(2), Reason.UNAWARE);
+    requireRefused(store(2), Reason.UNAWARE);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void aFormerOwnerRefusesRequests() {
+    learn(WITHOUT_SELF);
+    assertThat(fetch(1)).isInstanceOf(OwnerMessage.ReplicaSetIs.class);
+    requireRefused(fetch(2), Reason.NOT_OWNER);
+    assertThat(prepareSecond()).isEqualTo(new Acceptor.Unaware(2));
+  }
+
+  @Test
+  void noCollectionIsApprovedByASealedReplicaOrAFormerOwner() {
+    RangeMessage.ApproveCollection collection =
+        new RangeMessage.ApproveCollection(9, RANGE, 1, 5, List.of());
+    assertThat(get(replica.ask(collection))).isInstanceOf(RangeMessage.Approved.class);
+    prepare(LOW);
+    accept(LOW, WITH_NEWCOMER);
+    requireRefused(get(replica.ask(collection)), Reason.SEALED);
+    learn(WITHOUT_SELF);
+    requireRefused(get(replica.ask(collection)), Reason.NOT_OWNER);
+  }
+
+  @Test
+  void aLostReplicaHasNoVoteUntilItHasAdoptedTheVotesOfOthers() {
+    prepare(LOW);
+    accept(LOW, WITH_NEWCOMER);
+    loseDisk();
+    assertThat(prepare(HIGH)).isEqualTo(new Acceptor.Unaware(1));
+    assertThat(accept(HIGH, WITHOUT_SELF)).isEqualTo(new Acceptor.Unaware(1));
+    AcceptedReplicaSet accepted = new AcceptedReplicaSet(LOW, WITH_NEWCOMER);
+    hear(new AcceptorState(HIGH, null));
+    hear(new AcceptorState(LOW, accepted));
+    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.awaitCaughtUp();
+    assertThat(prepare(LOW)).isEqualTo(new Acceptor.Rejected(HIGH));
+    assertThat(prepare(HIGH)).isEqualTo(new Acceptor.Promised(accepted));
+    requireRefused(store(1), Reason.SEALED);
+  }
+
+  @Test
+  void votesOfAnotherEpochAreNotAdopted() {
+    loseDisk();
+    get(replica.ask(compare(2, new AcceptorState(HIGH, null))));
+    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.awaitCaughtUp();
+    assertThat(prepare(LOW)).isEqualTo(new Acceptor.Promised(null));
+  }
+
+  private void hear(AcceptorState state) {
+    get(replica.ask(compare(1, state)));
+  }
+
+  private static RangeMessage.Compare compare(int epoch, AcceptorState state) {
+    return new RangeMessage.Compare(1, RANGE, new ReplicaStatus(77, 9, 0, true, epoch, state), 0);
+  }
+
+  private Acceptor.Reply prepareSecond() {
+    return vote(new OwnerMessage.Prepare(9, RANGE, 2, LOW));
+  }
+
+  @Test
+  void acceptingASuccessorSealsUntilTheDecisionIsKnown() {
+    assertThat(prepare(LOW)).isEqualTo(new Acceptor.Promised(null));
+    assertThat(fetch(1)).as("a promise seals nothing").isInstanceOf(PeerMessage.DataReply.class);
+    assertThat(accept(LOW, WITH_NEWCOMER)).isEqualTo(new Acceptor.Sealed());
+    requireRefused(fetch(1), Reason.SEALED);
+    requireRefused(store(1), Reason.SEALED);
+    WaitingWrite.Assignment assigned =
+        get(replica.assignUnder(1, Writes.put(KEY, "assigned")).assigned());
+    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.SEALED);
+    assertThat(replica.replica().sealed()).isTrue();
+    learn(WITH_NEWCOMER);
+    assertThat(store(2)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(replica.replica().sealed()).isFalse();
+  }
+
+  @Test
+  void sealAndPromiseSurviveARestart() {
+    prepare(HIGH);
+    accept(HIGH, WITH_NEWCOMER);
+    restart();
+    requireRefused(fetch(1), Reason.SEALED);
+    assertThat(prepare(LOW)).isEqualTo(new Acceptor.Rejected(HIGH));
+    ProposalNumber higher = new ProposalNumber(7, NEWCOMER);
+    assertThat(prepare(higher))
+        .isEqualTo(new Acceptor.Promised(new AcceptedReplicaSet(HIGH, WITH_NEWCOMER)));
+  }
+
+  /** Writes acknowledged under the old epoch are readable after the seal. */
+  @Test
+  void theSealIsReportedOnceEarlierWritesAreStored() {
+    List<CompletableFuture<PeerMessage.Reply>> before = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      Siblings siblings = Writes.set(WRITER, i + 1, "value " + i);
+      before.add(replica.ask(new PeerMessage.Store(9, Key.of("bucket", "key-" + i), siblings, 1)));
+    }
+    assertThat(accept(LOW, WITH_NEWCOMER)).isEqualTo(new Acceptor.Sealed());
+    assertThat(before).allMatch(CompletableFuture::isDone);
+    before.forEach(reply -> assertThat(get(reply)).isInstanceOf(PeerMessage.Stored.class));
+  }
+
+  @Test
+  void aStoppedReplicaDropsAllItsTables() {
+    store(1);
+    replica.actor.tell(RangeReplica.End.INSTANCE);
+    await().until(() -> replica.discarded.contains(ReplicaUnderTest.TABLE));
+    assertThat(replica.statistics.readyRanges()).isZero();
+  }
+}

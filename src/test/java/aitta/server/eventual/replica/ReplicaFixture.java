@@ -1,0 +1,75 @@
+package aitta.server.eventual.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.server.cluster.peer.message.PeerMessage;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs one replica actor on a real store for each test, and restarts it on request. */
+public abstract class ReplicaFixture {
+  @TempDir public Path dir;
+  public TestSystem system;
+  public ReplicaUnderTest replica;
+
+  /** Opens the actor system. A test class overrides this to use a journal that it controls. */
+  TestSystem openSystem() {
+    return TestSystem.real(dir);
+  }
+
+  /** Starts the replica with which each test begins, by default a caught-up one. */
+  ReplicaUnderTest firstReplica() {
+    return ReplicaUnderTest.ready(system);
+  }
+
+  @BeforeEach
+  final void startReplica() {
+    system = openSystem();
+    replica = firstReplica();
+  }
+
+  @AfterEach
+  final void closeSystem() {
+    system.close();
+  }
+
+  /** Restarts the actor system on the same data. The caller starts the next replica. */
+  public final void reopen() {
+    system.close();
+    system = openSystem();
+  }
+
+  /** Restarts the actor system on an empty disk. The caller starts the next replica. */
+  final void reopenEmpty() {
+    system.close();
+    TestSystem.loseAll(dir);
+    system = openSystem();
+  }
+
+  /** Restarts the replica and confirms it, as the other owners would. */
+  public final void restart() {
+    reopen();
+    replica = ReplicaUnderTest.ready(system);
+  }
+
+  /** Restarts the replica without confirming it. */
+  public final void restartUnverified() {
+    reopen();
+    replica = ReplicaUnderTest.starting(system);
+    replica.awaitReady();
+  }
+
+  /** Restarts the replica on an empty disk, so that it has to catch up. */
+  public final void loseDisk() {
+    reopenEmpty();
+    replica = ReplicaUnderTest.lost(system);
+  }
+
+  public static void requireRefused(PeerMessage.Reply reply, PeerMessage.Reason reason) {
+    assertThat(reply)
+        .isInstanceOfSatisfying(
+            PeerMessage.Refused.class, refused -> assertThat(refused.reason()).isEqualTo(reason));
+  }
+}

@@ -1,0 +1,271 @@
+package aitta.server.eventual.replica;
+
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Request;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.changes.ChangeSignals;
+import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.peer.Inbox;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.eventual.replica.table.RowCache;
+import aitta.server.persistence.ByteBudget;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.support.clock.NodeClock;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+
+/** Replica actor with the requests of a coordinator. */
+public final class ReplicaUnderTest {
+  public static final TableId TABLE = TableId.range(3, 1);
+  public static final NodeId SELF = new NodeId("self");
+  public static final NodeId PEER = new NodeId("peer");
+
+  /** Id of a directory that is known to be a copy. */
+  static final String COPIED_DIRECTORY = "copied";
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
+  public final AtomicBoolean diskFull = new AtomicBoolean();
+  public final ReplicaStatistics statistics = new ReplicaStatistics();
+  public final PeerPositions peerPositions = new PeerPositions();
+  public final List<TableId> discarded = new CopyOnWriteArrayList<>();
+  final RowCache cache = new RowCache(1 << 20);
+  final Queue<Integer> compared = new ConcurrentLinkedQueue<>(); // to be compared
+  final ByteBudget budget;
+  public final CountedRows rows;
+  public final ActorRef<RangeReplica.Command> actor;
+  private final Behavior<RangeReplica.Command> behavior;
+  private Inbox<RangeReplica.Command> inbox;
+  private final AtomicLong ids = new AtomicLong();
+
+  private ReplicaUnderTest(TestSystem system, long budgetBytes, boolean fresh) {
+    this(system, budgetBytes, fresh, Writes.NO_LIMITS);
+  }
+
+  private ReplicaUnderTest(
+      TestSystem system, long budgetBytes, boolean fresh, ReplicaState.Limits limits) {
+    this(
+        system,
+        system.store(),
+        budgetBytes,
+        fresh,
+        "directory-1",
+        List.of(SELF, PEER),
+        1,
+        0,
+        limits);
+  }
+
+  private ReplicaUnderTest(
+      TestSystem system,
+      RowStore first,
+      long budgetBytes,
+      boolean fresh,
+      String directoryId,
+      List<NodeId> owners,
+      int epoch,
+      int forced,
+      ReplicaState.Limits limits) {
+    budget = new ByteBudget(budgetBytes);
+    rows = new CountedRows(system.store(), first);
+    ReplicaSetup shared =
+        new ReplicaSetup(
+            new LocalDisk(rows, budget, diskFull::get, discarded::add),
+            new ReplicaSetup.Directory(directoryId, () -> directoryId.equals(COPIED_DIRECTORY)),
+            clock,
+            new SecureRandom(),
+            limits,
+            Duration.ZERO,
+            new ReplicaSetup.Ownership(
+                SELF,
+                128,
+                range -> new ReplicaSet(range, epoch, owners),
+                replicaSet -> forced == replicaSet.epoch(),
+                any -> true,
+                compared::add),
+            new ReplicaSetup.Published(statistics, peerPositions, cache, new ChangeSignals()),
+            new LogStarts(SELF, new SecureRandom().nextLong()));
+    List<TableId> tables = new ArrayList<>(List.of(TABLE));
+    while (system.store().tables().contains(tables.get(tables.size() - 1).next())) {
+      tables.add(tables.get(tables.size() - 1).next());
+    }
+    behavior = RangeReplica.create(tables, fresh, shared);
+    actor = system.spawn(behavior);
+    inbox = new Inbox<>(actor, RangeReplica.Arrived::new);
+  }
+
+  /** Starts the same behavior once more, as a supervisor does. For requests alone. */
+  void startAgain(TestSystem system) {
+    inbox = new Inbox<>(system.spawn(behavior), RangeReplica.Arrived::new);
+  }
+
+  /** Starts a replica that may still be reading its data. */
+  public static ReplicaUnderTest starting(TestSystem system) {
+    return new ReplicaUnderTest(system, 1 << 20, true);
+  }
+
+  /** Starts a replica, waits until it has read its data, and confirms it. */
+  static ReplicaUnderTest ready(TestSystem system) {
+    return ready(system, 1 << 20);
+  }
+
+  static ReplicaUnderTest ready(TestSystem system, long budgetBytes) {
+    ReplicaUnderTest replica = new ReplicaUnderTest(system, budgetBytes, true);
+    replica.awaitReady();
+    replica.judge(RangeReplica.Verdict.CONFIRMED);
+    return replica;
+  }
+
+  /** Starts a replica that takes siblings up to this limit from a client. */
+  static ReplicaUnderTest limited(TestSystem system, int maxSiblingsBytes) {
+    ReplicaState.Limits limits = new ReplicaState.Limits(100, maxSiblingsBytes);
+    ReplicaUnderTest replica = new ReplicaUnderTest(system, 1 << 20, true, limits);
+    replica.awaitReady();
+    return replica;
+  }
+
+  /** Starts a replica whose first read of a row may fail, and waits until it has read its data. */
+  static ReplicaUnderTest onceUnreadable(TestSystem system, RowStore first) {
+    ReplicaUnderTest replica =
+        new ReplicaUnderTest(
+            system,
+            first,
+            1 << 20,
+            true,
+            "directory-1",
+            List.of(SELF, PEER),
+            1,
+            0,
+            Writes.NO_LIMITS);
+    replica.awaitReady();
+    return replica;
+  }
+
+  /** Starts a lost replica, which has an empty table. */
+  public static ReplicaUnderTest lost(TestSystem system) {
+    ReplicaUnderTest replica = new ReplicaUnderTest(system, 1 << 20, false);
+    replica.awaitReady();
+    return replica;
+  }
+
+  /** Starts a replica, new or not, on a node that knows this replica set. */
+  public static ReplicaUnderTest knowing(
+      TestSystem system, String directoryId, ReplicaSet replicaSet) {
+    return forced(system, directoryId, replicaSet, false);
+  }
+
+  /** Starts a replica, new or not, on a node that knows whether this replica set was forced. */
+  static ReplicaUnderTest forced(
+      TestSystem system, String directoryId, ReplicaSet replicaSet, boolean forced) {
+    ReplicaUnderTest replica =
+        new ReplicaUnderTest(
+            system,
+            system.store(),
+            1 << 20,
+            false,
+            directoryId,
+            replicaSet.owners(),
+            replicaSet.epoch(),
+            forced ? replicaSet.epoch() : 0,
+            Writes.NO_LIMITS);
+    replica.awaitReady();
+    return replica;
+  }
+
+  /** Returns the published state of the replica. */
+  public ReplicaStatistics.ReplicaSummary replica() {
+    return statistics.of(TABLE.range()).orElseThrow();
+  }
+
+  /** Sends a verdict on the current incarnation, and waits until it has been handled. */
+  public void judge(RangeReplica.Verdict verdict) {
+    actor.tell(new RangeReplica.Judge(verdict, replica().status().incarnation()));
+    fetch(Key.of("bucket", "any"));
+  }
+
+  /** Waits until the replica is caught up, which its disk says then, too. */
+  public void awaitCaughtUp() {
+    await().atMost(PATIENCE).until(() -> replica().recovery() == RecoveryState.CAUGHT_UP);
+  }
+
+  public void awaitReady() {
+    await().atMost(PATIENCE).until(() -> statistics.readyRanges() == 1);
+  }
+
+  public CompletableFuture<PeerMessage.Reply> store(Key key, Siblings siblings) {
+    return ask(new PeerMessage.Store(ids.incrementAndGet(), key, siblings));
+  }
+
+  public Siblings fetch(Key key) {
+    PeerMessage.Reply reply = get(ask(new PeerMessage.Fetch(ids.incrementAndGet(), key, true)));
+    return ((PeerMessage.DataReply) reply).siblings();
+  }
+
+  /** Makes requests, all of which have arrived when the replica looks at the first. */
+  void together(Runnable requests) {
+    Inbox<RangeReplica.Command> usual = inbox;
+    inbox =
+        new Inbox<>(TestInbox.<RangeReplica.Command>create().getRef(), RangeReplica.Arrived::new);
+    requests.run();
+    actor.tell(new RangeReplica.Arrived(inbox));
+    inbox = usual;
+  }
+
+  public CompletableFuture<PeerMessage.Reply> ask(PeerMessage.Question question) {
+    return ask(question, clock.nanos() + PATIENCE.toNanos());
+  }
+
+  CompletableFuture<PeerMessage.Reply> ask(PeerMessage.Question question, long deadlineNanos) {
+    CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
+    inbox.tell(new RangeReplica.Answer(PEER, question, deadlineNanos, reply::complete));
+    return reply;
+  }
+
+  public NewVersion assign(Request.Write write) {
+    return assignUnder(PeerMessage.OfReplica.ANY_EPOCH, write);
+  }
+
+  NewVersion assignUnder(int epoch, Request.Write write) {
+    return assign(epoch, write, () -> true);
+  }
+
+  NewVersion assign(int epoch, Request.Write write, BooleanSupplier isWanted) {
+    return assign(epoch, write, RangeReplica.Mode.Store.INSTANCE, isWanted);
+  }
+
+  NewVersion assign(Request.Write write, RangeReplica.Mode mode) {
+    return assign(PeerMessage.OfReplica.ANY_EPOCH, write, mode, () -> true);
+  }
+
+  private NewVersion assign(
+      int epoch, Request.Write write, RangeReplica.Mode mode, BooleanSupplier isWanted) {
+    NewVersion version = new NewVersion(isWanted);
+    inbox.tell(new RangeReplica.AssignVersion(epoch, write, ClientContext.NOTHING, mode, version));
+    return version;
+  }
+
+  public static <T> T get(CompletableFuture<T> future) {
+    return future.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+  }
+}

@@ -1,0 +1,165 @@
+package aitta.server.eventual.replica.table;
+
+import static aitta.server.eventual.replica.ReplicaUnderTest.TABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.codec.Input;
+import aitta.core.model.Key;
+import aitta.core.version.Context;
+import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.core.version.Version;
+import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.Writes;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowScan;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sizes of a bucket as its objects come and go. */
+class BucketSizesTest {
+  private static final long NOW = 1_700_000_000_000L;
+  private static final long HOUR = 3_600_000;
+  private static final Key RYE = Key.of("b", "rye");
+  private static final Key OATS = Key.of("b", "oats");
+
+  @TempDir Path dir;
+
+  private final ReplicaState state = new ReplicaState(-5, RangeStatistics.NONE, Writes.NO_LIMITS);
+  private StateStore store;
+  private BucketSizes sizes;
+  private long events;
+  private long dots;
+
+  @BeforeEach
+  void open() {
+    store = StateStore.open(dir, StateSettings.defaults());
+    sizes = new BucketSizes(TABLE, store, 128);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private Siblings stored(Key key) {
+    byte[] row = store.get(TABLE, RowNames.of(key));
+    return row == null ? Siblings.EMPTY : SiblingsFormat.decode(row);
+  }
+
+  private Version version(long expires, String value) {
+    return new Version(
+        new Dot(-9, ++dots),
+        HybridTime.ofMillis(NOW),
+        false,
+        false,
+        expires,
+        "a/b",
+        "",
+        value.getBytes());
+  }
+
+  /** Writes a version over all that is there, or deletes the key. */
+  private void write(Key key, Version version) {
+    Version written =
+        version != null
+            ? version
+            : Version.tombstone(new Dot(-9, ++dots), HybridTime.ofMillis(NOW), false);
+    state.join(key, stored(key), stored(key).write(stored(key).context(), written));
+  }
+
+  private void forget(Key key) {
+    state.collect(key, stored(key));
+  }
+
+  /** Writes all changes as one event, and returns the number and size of the objects at a time. */
+  private List<Long> sizeAt(long now) {
+    ReplicaState.Batch batch = state.nextBatch(1 << 20);
+    if (batch != null) {
+      List<RowChange> rows = new ArrayList<>();
+      sizes.addRows(batch, rows);
+      batch
+          .after()
+          .forEach(
+              (key, siblings) ->
+                  rows.add(
+                      new RowChange(
+                          RowNames.of(key),
+                          siblings.isEmpty() ? null : SiblingsFormat.encode(siblings))));
+      store.apply(TABLE, ++events, rows, new byte[0]);
+      state.written();
+    }
+    RangeStatistics sum = RangeStatistics.NONE;
+    try (RowScan scan = store.scan(TABLE, RowNames.SIZES, RowNames.endOf(RowNames.SIZES))) {
+      while (scan.next()) {
+        byte[] end = Arrays.copyOfRange(scan.row(), RowNames.size("b\0").length, scan.row().length);
+        if (end.length == 0 || new Input(end).getLong() > now) {
+          sum = sum.plus(RangeStatistics.decode(scan.value()));
+        }
+      }
+    }
+    return List.of(sum.keys(), sum.bytes());
+  }
+
+  private void addSibling(Key key, Version version) {
+    state.join(key, stored(key), stored(key).write(Context.EMPTY, version));
+  }
+
+  @Test
+  void sizeFollowsOverwritesAndDeletes() {
+    write(RYE, version(0, "x"));
+    write(OATS, version(0, "xyz"));
+    assertThat(sizeAt(NOW)).containsExactly(2L, 4L);
+    write(RYE, version(0, "longer"));
+    assertThat(sizeAt(NOW)).containsExactly(2L, 9L);
+    write(RYE, null);
+    assertThat(sizeAt(NOW)).containsExactly(1L, 3L);
+    forget(RYE);
+    assertThat(sizeAt(NOW)).containsExactly(1L, 3L);
+  }
+
+  @Test
+  void expiredValueStopsCountingBeforeItIsCollected() {
+    write(RYE, version(NOW + HOUR, "x"));
+    write(OATS, version(NOW + 2 * HOUR, "x"));
+    assertThat(sizeAt(NOW)).containsExactly(2L, 2L);
+    assertThat(sizeAt(NOW + HOUR * 31 / 32)).containsExactly(2L, 2L);
+    assertThat(sizeAt(NOW + HOUR * 33 / 32)).containsExactly(1L, 1L);
+    assertThat(sizeAt(NOW + HOUR * 66 / 32)).containsExactly(0L, 0L);
+    write(RYE, version(NOW + 3 * HOUR, "x"));
+    assertThat(sizeAt(NOW + HOUR * 66 / 32)).containsExactly(1L, 1L);
+    forget(RYE);
+    forget(OATS);
+    assertThat(sizeAt(0)).containsExactly(0L, 0L);
+  }
+
+  @Test
+  void keyWithSiblingsCountsOnceUntilItsLastValueExpires() {
+    write(RYE, version(NOW + HOUR, "x"));
+    assertThat(sizeAt(NOW)).containsExactly(1L, 1L);
+    addSibling(RYE, version(NOW + 3 * HOUR, "yz"));
+    assertThat(sizeAt(NOW + 2 * HOUR)).containsExactly(1L, 3L);
+    assertThat(sizeAt(NOW + 4 * HOUR)).containsExactly(0L, 0L);
+    addSibling(RYE, version(0, "z"));
+    assertThat(sizeAt(NOW + 4 * HOUR)).containsExactly(1L, 4L);
+  }
+
+  @Test
+  void tombstoneDoesNotKeepAnExpiredSiblingCounted() {
+    write(RYE, null);
+    assertThat(sizeAt(NOW)).containsExactly(0L, 0L);
+    addSibling(RYE, version(NOW + HOUR, "x"));
+    assertThat(sizeAt(NOW)).containsExactly(1L, 1L);
+    assertThat(sizeAt(NOW + 2 * HOUR)).containsExactly(0L, 0L);
+  }
+}

@@ -1,0 +1,495 @@
+package aitta.server.eventual.replica.table;
+
+import static aitta.server.eventual.replica.ReplicaUnderTest.TABLE;
+import static aitta.server.eventual.replica.ReplicaUnderTest.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.merkle.MerkleTree;
+import aitta.core.model.Key;
+import aitta.core.ring.AcceptorState;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.ReplicaFixture;
+import aitta.server.eventual.replica.ReplicaUnderTest;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.eventual.replica.Writes;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Comparison, repair and recovery of a whole replica. */
+class WholeRangeTest extends ReplicaFixture {
+  private static final long PEER = 1L << 20;
+  private static final int RANGE = TABLE.range();
+  private static final Key KEY = Key.of("bucket", "key");
+  private static final Key OTHER = Key.of("bucket", "other");
+  private static final ReplicaStatus ELSEWHERE =
+      new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
+
+  private RangeMessage.Compared compare(ReplicaStatus mine, long root) {
+    return (RangeMessage.Compared) get(replica.ask(new RangeMessage.Compare(1, RANGE, mine, root)));
+  }
+
+  private PeerMessage.Reply storeSets(ReplicaStatus mine, KeySiblings... sets) {
+    return get(replica.ask(new RangeMessage.StoreSiblings(2, RANGE, mine, List.of(sets))));
+  }
+
+  @Test
+  void anEmptyReplicaHasTheRootZero() {
+    assertThat(compare(ELSEWHERE, 0).branches()).isEmpty();
+    assertThat(compare(ELSEWHERE, 1).branches()).hasSize(32).containsOnly(0);
+  }
+
+  @Test
+  void differentKeysAreFoundThroughBranchesAndLeaves() {
+    Siblings siblings = Writes.set(PEER, 1, "value");
+    get(replica.store(KEY, siblings));
+    RangeMessage.Compared compared = compare(ELSEWHERE, 0);
+    assertThat(compared.keys()).isEqualTo(1);
+    assertThat(compare(ELSEWHERE, MerkleTree.rootOf(compared.branches())).branches()).isEmpty();
+    int branch =
+        IntStream.range(0, 32).filter(i -> compared.branches()[i] != 0).findFirst().orElseThrow();
+    RangeMessage.Leaves leaves =
+        (RangeMessage.Leaves)
+            get(replica.ask(new RangeMessage.FetchLeaves(3, RANGE, new int[] {branch})));
+    int leaf =
+        IntStream.range(0, 32).filter(i -> leaves.hashes()[i] != 0).findFirst().orElseThrow();
+    RangeMessage.KeyList list = list(branch * 32 + leaf, new byte[0]);
+    assertThat(list.keys()).singleElement().matches(entry -> entry.key().equals(KEY));
+    assertThat(list.keys().get(0).hash()).isEqualTo(leaves.hashes()[leaf]);
+    assertThat(list.more()).isFalse();
+    assertThat(list(branch * 32 + leaf, RowNames.of(KEY)).keys()).isEmpty();
+    RangeMessage.SiblingsPage sets =
+        (RangeMessage.SiblingsPage)
+            get(replica.ask(new RangeMessage.FetchSiblings(4, RANGE, List.of(KEY))));
+    assertThat(sets.siblings()).containsExactly(new KeySiblings(KEY, siblings));
+  }
+
+  private RangeMessage.KeyList list(int leaf, byte[] after) {
+    return (RangeMessage.KeyList)
+        get(replica.ask(new RangeMessage.ListKeys(5, RANGE, new int[] {leaf}, after)));
+  }
+
+  @Test
+  void theTreeIsTheSameWhateverTheOrderAndAfterARestart() {
+    List<KeySiblings> sets = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      sets.add(new KeySiblings(Key.of("bucket", "key-" + i), Writes.set(PEER, i + 1, "v")));
+    }
+    sets.forEach(set -> get(replica.store(set.key(), set.siblings())));
+    long[] branches = compare(ELSEWHERE, 0).branches();
+    restart();
+    assertThat(compare(ELSEWHERE, 0).branches()).isEqualTo(branches);
+    MerkleTree tree = new MerkleTree(MerkleTree.leavesFor(128));
+    for (int i = sets.size() - 1; i >= 0; i--) {
+      Key key = sets.get(i).key();
+      tree.change(
+          MerkleTree.leafOf(key.token(), 128, tree.leafCount()),
+          0,
+          KeyIndex.hash(RowNames.of(key), sets.get(i).siblings()));
+    }
+    assertThat(branches).isEqualTo(tree.branches());
+  }
+
+  @Test
+  void siblingsOfPeersAreJoinedAndAcknowledgedWithThePosition() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "here")));
+    PeerMessage.Reply reply =
+        storeSets(
+            ELSEWHERE,
+            new KeySiblings(KEY, Writes.set(PEER + 1, 1, "there")),
+            new KeySiblings(Key.of("bucket", "other"), Writes.set(PEER + 1, 2, "other")));
+    PeerMessage.Stored stored = (PeerMessage.Stored) reply;
+    assertThat(stored.incarnation())
+        .isEqualTo(replica.replica().status().incarnation())
+        .isNotZero();
+    assertThat(stored.seqNr()).isEqualTo(replica.replica().status().seqNr());
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactlyInAnyOrder("here", "there");
+    assertThat(replica.peerPositions.of(RANGE, ReplicaUnderTest.PEER))
+        .isEqualTo(new PeerPosition(77, 9, 1));
+  }
+
+  @Test
+  void peerPositionsSurviveARestart() {
+    storeSets(ELSEWHERE, new KeySiblings(KEY, Writes.set(PEER, 1, "x")));
+    restart();
+    assertThat(replica.peerPositions.of(RANGE, ReplicaUnderTest.PEER))
+        .isEqualTo(new PeerPosition(77, 9, 1));
+  }
+
+  @Test
+  void siblingsOfAReplicaWithOtherCollectionsAreRefused() {
+    ReplicaStatus ahead = new ReplicaStatus(77, 9, 1, true, 1, AcceptorState.NONE);
+    requireRefused(
+        storeSets(ahead, new KeySiblings(KEY, Writes.set(PEER, 1, "x"))), Reason.OTHER_COLLECTIONS);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void aLostReplicaTakesWritesAndDoesNotCountUntilItIsCaughtUp() {
+    loseDisk();
+    assertThat(acknowledged("plain").caughtUp()).isFalse();
+    assertThat(
+            ((PeerMessage.Stored) get(replica.assign(Writes.add(KEY, "own")).stored())).caughtUp())
+        .isFalse();
+    assertThat(full().caughtUp()).isFalse();
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    replica.judge(RangeReplica.Verdict.CONFIRMED); // a lost replica cannot be confirmed
+    assertThat(full().caughtUp()).isFalse();
+    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.awaitCaughtUp();
+    assertThat(full().caughtUp()).isTrue();
+    assertThat(acknowledged("plain").caughtUp()).isTrue();
+    assertThat(
+            ((PeerMessage.Stored) get(replica.assign(Writes.add(KEY, "more")).stored())).caughtUp())
+        .isTrue();
+  }
+
+  private PeerMessage.Stored acknowledged(String value) {
+    return (PeerMessage.Stored) get(replica.store(KEY, Writes.set(PEER, 2, value)));
+  }
+
+  @Test
+  void aRestartedReplicaDoesNotCountUntilItIsConfirmed() {
+    Siblings siblings = Writes.set(PEER, 1, "value");
+    assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isNotZero();
+    restartUnverified();
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
+    assertThat(full().caughtUp()).isFalse();
+    assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isZero();
+    assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isZero();
+    replica.judge(RangeReplica.Verdict.CONFIRMED);
+    await().until(() -> full().caughtUp()); // once its claim is on disk
+    assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isNotZero();
+  }
+
+  @Test
+  void aDeniedReplicaCatchesUpUnderAnotherIncarnation() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "value")));
+    long incarnation = replica.replica().status().incarnation();
+    restartUnverified();
+    replica.judge(RangeReplica.Verdict.DENIED);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
+    get(
+        replica.store(
+            Key.of("bucket", "other"), Writes.set(PEER, 2, "x"))); // earlier writes are on disk
+    restart();
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("value");
+  }
+
+  private PeerMessage.DataReply full() {
+    return (PeerMessage.DataReply) get(replica.ask(new PeerMessage.Fetch(6, KEY, true)));
+  }
+
+  @Test
+  void deadKeysAreCollectedWithOneEvent() {
+    get(replica.assign(Writes.put(KEY, "x")).stored());
+    get(replica.assign(Writes.delete(KEY)).stored());
+    List<DeadKey> dead = awaitDead();
+    assertThat(dead).singleElement().matches(one -> one.key().equals(KEY));
+    assertThat(approve(1, dead).held()).containsExactly(0);
+    assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    assertThat(compare(new ReplicaStatus(77, 9, 1, true, 1, AcceptorState.NONE), 0).branches())
+        .isEmpty();
+    assertThat(dead()).isEmpty();
+    restart();
+    assertThat(
+            compare(new ReplicaStatus(77, 9, 1, true, 1, AcceptorState.NONE), 0)
+                .theirs()
+                .collections())
+        .isEqualTo(1);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    RangeMessage.LastCollection last =
+        (RangeMessage.LastCollection) get(replica.ask(new RangeMessage.FetchCollection(8, RANGE)));
+    assertThat(last.number()).isEqualTo(1);
+    assertThat(last.keys()).isEqualTo(dead);
+    assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class); // repeating it does no harm
+  }
+
+  @Test
+  void liveAndDifferentKeysAreNotApprovedAndNewerOnesStay() {
+    get(replica.assign(Writes.delete(KEY)).stored());
+    List<DeadKey> dead = awaitDead();
+    get(replica.assign(Writes.put(KEY, "new")).stored());
+    assertThat(approve(1, dead).held()).isEmpty();
+    assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("new");
+  }
+
+  @Test
+  void aReplicaThatMissedACollectionIsReplacedAndNotJoined() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "old")));
+    long incarnation = replica.replica().status().incarnation();
+    Siblings old = Writes.set(PEER, 1, "old");
+    Version tombstone = Version.tombstone(new Dot(PEER, 2), 2 << 16, false);
+    Siblings deleted = old.write(old.context(), tombstone);
+    requireRefused(apply(1, List.of(new DeadKey(KEY, deleted.digest()))), Reason.OTHER_COLLECTIONS);
+    awaitOtherIncarnation(incarnation);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    assertThat(replica.replica().status().collections()).isEqualTo(1);
+    assertThat(replica.discarded).isEmpty();
+    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.awaitCaughtUp();
+    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+  }
+
+  private void awaitOtherIncarnation(long incarnation) {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(
+            () ->
+                replica
+                    .statistics
+                    .of(RANGE)
+                    .filter(replica -> replica.status().incarnation() != incarnation)
+                    .isPresent());
+  }
+
+  @Test
+  void anEmptyReplicaAdoptsThePeersCollectionsAndKeepsItsWrites() {
+    loseDisk();
+    long incarnation = replica.replica().status().incarnation();
+    get(replica.store(KEY, Writes.set(PEER, 1, "since")));
+    compare(new ReplicaStatus(77, 9, 57, true, 1, AcceptorState.NONE), 0);
+    await().until(() -> replica.replica().status().collections() == 57);
+    assertThat(replica.replica().status().incarnation()).isEqualTo(incarnation);
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("since");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplicaWithPeersDataIsReplacedAfterAMissedCollection(boolean restarted) {
+    loseDisk();
+    compare(ofMark(5), 0);
+    storeSets(ofMark(5), new KeySiblings(KEY, Writes.set(PEER, 1, "deleted since")));
+    if (restarted) {
+      reopen();
+      replica = ReplicaUnderTest.lost(system);
+    }
+    long incarnation = replica.replica().status().incarnation();
+    assertThat(replica.replica().status().collections()).isEqualTo(5);
+    // Refused if the replica is replaced before it has replied.
+    get(replica.ask(new RangeMessage.Compare(1, RANGE, ofMark(7), 0)));
+    awaitOtherIncarnation(incarnation);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    assertThat(replica.replica().status().collections()).isEqualTo(7);
+  }
+
+  @Test
+  void salvagedDataIsDroppedAfterACollectionByTheOthers() throws IOException {
+    get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
+    loseAnEvent();
+    await().until(() -> Writes.values(replica.fetch(KEY)).equals(Set.of("deleted since")));
+    long incarnation = replica.replica().status().incarnation();
+    compare(ofMark(2), 0);
+    awaitOtherIncarnation(incarnation);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    assertThat(replica.replica().status().collections()).isEqualTo(2);
+  }
+
+  @Test
+  void salvagedDataStaysWithoutACollectionByTheOthers() throws IOException {
+    get(replica.assign(Writes.put(KEY, "x")).stored());
+    get(replica.assign(Writes.delete(KEY)).stored());
+    apply(1, awaitDead());
+    Key other = Key.of("bucket", "other");
+    get(replica.store(other, Writes.set(PEER, 1, "whole")));
+    loseAnEvent();
+    await().until(() -> Writes.values(replica.fetch(other)).equals(Set.of("whole")));
+    compare(ofMark(1), 0);
+    assertThat(Writes.values(replica.fetch(other))).containsExactly("whole");
+    assertThat(replica.replica().status().collections()).isEqualTo(1);
+  }
+
+  @Test
+  void salvageResumesWithinALeafThatHoldsMoreThanOneBatch() throws IOException {
+    KeyIndex index = new KeyIndex(128);
+    List<Key> keys =
+        Stream.iterate(0, i -> i + 1)
+            .map(i -> Key.of("bucket", "key-" + i))
+            .filter(key -> index.leafOf(key) == 7)
+            .limit(150)
+            .toList();
+    keys.forEach(key -> get(replica.store(key, Writes.set(PEER, 1, "whole"))));
+    loseAnEvent();
+    for (Key key : keys) {
+      await()
+          .pollDelay(Duration.ZERO)
+          .until(() -> Writes.values(replica.fetch(key)).equals(Set.of("whole")));
+    }
+  }
+
+  /** Deletes an event that was not in the table yet, which damages the replica. */
+  private void loseAnEvent() throws IOException {
+    system.store().flush();
+    Path flushed = dir.resolve("flushed");
+    copy(dir.resolve("state"), flushed);
+    get(replica.store(Key.of("bucket", "lost"), Writes.set(PEER, 9, "lost event")));
+    get(replica.store(Key.of("bucket", "next"), Writes.set(PEER, 9, "next event")));
+    system.close();
+    TestSystem.loseUnflushedRows(dir);
+    Files.move(flushed, dir.resolve("state"));
+    try (Stream<Path> files = Files.list(dir.resolve("journal"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+        Files.writeString(
+            file, bytes.replace("lost event", "lost evenT"), StandardCharsets.ISO_8859_1);
+      }
+    }
+    system = TestSystem.real(dir);
+    replica = ReplicaUnderTest.starting(system);
+    replica.awaitReady();
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    Files.createDirectory(to);
+    try (Stream<Path> files = Files.list(from)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.copy(file, to.resolve(file.getFileName()));
+      }
+    }
+  }
+
+  private static ReplicaStatus ofMark(long collections) {
+    return new ReplicaStatus(77, 9, collections, true, 1, AcceptorState.NONE);
+  }
+
+  @Test
+  void aDamagedRowIsNotServedAndOtherRowsAreSaved() {
+    Key other = Key.of("bucket", "other");
+    get(replica.store(other, Writes.set(PEER, 1, "whole")));
+    long incarnation = replica.replica().status().incarnation();
+    TableMark mark = system.store().mark(TABLE).orElseThrow();
+    RowChange damage = new RowChange(RowNames.of(KEY), new byte[] {9, 9, 9});
+    system.store().apply(TABLE, mark.seqNr() + 1, List.of(damage), mark.note());
+    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    awaitOtherIncarnation(incarnation);
+    await().until(() -> Writes.values(replica.fetch(other)).equals(Set.of("whole")));
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+    assertThat(full().caughtUp()).isFalse();
+    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.awaitCaughtUp();
+    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+    assertThat(system.store().tables()).contains(TableId.range(RANGE, TABLE.taken() + 1));
+  }
+
+  @Test
+  void aSingleOwnerGoesOnWithItsSalvageAfterARestart() {
+    get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
+    replica.diskFull.set(true); // holds the salvage up
+    damage(TABLE);
+    restartAlone();
+    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
+  }
+
+  @Test
+  void damageDuringASalvageDoesNotEndIt() {
+    get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
+    replica.diskFull.set(true);
+    damage(TABLE);
+    damage(TABLE.next());
+    replica.diskFull.set(false);
+    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    await().until(() -> replica.discarded.equals(List.of(TABLE, TABLE.next())));
+    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
+  }
+
+  @Test
+  void anOutdatedTableIsNotSalvagedByAnOwnerThatIsLeftAlone() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
+    long incarnation = replica.replica().status().incarnation();
+    get(replica.ask(new RangeMessage.Compare(1, RANGE, ofMark(2), 0)));
+    awaitOtherIncarnation(incarnation);
+    restartAlone();
+    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void noTombstoneIsOfferedForCollectionDuringASalvage() {
+    get(replica.assign(Writes.delete(OTHER)).stored());
+    awaitDead();
+    for (int batch = 0; batch < 50; batch++) {
+      String bucket = "bucket-" + batch;
+      storeSets(
+          ELSEWHERE,
+          IntStream.range(0, 64)
+              .mapToObj(i -> new KeySiblings(Key.of(bucket, "k" + i), Writes.set(PEER, 1, "x")))
+              .toArray(KeySiblings[]::new));
+    }
+    damage(TABLE);
+    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.awaitCaughtUp();
+    await().pollInterval(Duration.ofMillis(1)).until(() -> !dead().isEmpty());
+    assertThat(replica.discarded).containsExactly(TABLE);
+  }
+
+  /** Has a request meet a damaged row, and waits for the next table. */
+  private void damage(TableId table) {
+    long incarnation = replica.replica().status().incarnation();
+    TableMark mark = system.store().mark(table).orElseThrow();
+    RowChange damage = new RowChange(RowNames.of(KEY), new byte[] {9, 9, 9});
+    system.store().apply(table, mark.seqNr() + 1, List.of(damage), mark.note());
+    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    awaitOtherIncarnation(incarnation);
+  }
+
+  private void restartAlone() {
+    reopen();
+    ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
+    replica = ReplicaUnderTest.knowing(system, "directory-1", alone);
+    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+  }
+
+  private List<DeadKey> dead() {
+    CompletableFuture<List<DeadKey>> found = new CompletableFuture<>();
+    replica.actor.tell(new RangeReplica.FindDead(100, found::complete));
+    return get(found);
+  }
+
+  /** Waits until a tombstone is older than the current time. */
+  private List<DeadKey> awaitDead() {
+    await().until(() -> !dead().isEmpty());
+    return dead();
+  }
+
+  private RangeMessage.Approved approve(long number, List<DeadKey> keys) {
+    return (RangeMessage.Approved)
+        get(replica.ask(new RangeMessage.ApproveCollection(9, RANGE, number, 5, keys)));
+  }
+
+  private PeerMessage.Reply apply(long number, List<DeadKey> keys) {
+    return get(replica.ask(new RangeMessage.ApplyCollection(10, RANGE, number, 5, keys)));
+  }
+}

@@ -1,0 +1,65 @@
+package aitta.server.frontend.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ConnectionServerTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private final BlockingQueue<ClientConnection> opened = new LinkedBlockingQueue<>();
+  private ConnectionServer server;
+
+  @BeforeEach
+  void bind() throws IOException {
+    server =
+        ConnectionServer.bind(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            new ConnectionServer.Limits(2, HOUR, HOUR),
+            (connection, bytes) -> opened.add(connection));
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+  }
+
+  private Socket connect() throws IOException {
+    Socket client = new Socket();
+    client.connect(server.address());
+    client.setSoTimeout(30_000);
+    return client;
+  }
+
+  private ClientConnection next() throws InterruptedException {
+    return opened.poll(30, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void newcomerTakesThePlaceOfTheConnectionThatHasBeenIdleLongest() throws Exception {
+    try (Socket working = connect();
+        Socket idle = connect()) {
+      next().begun();
+      next().last(); // which is no place for ever
+      try (Socket newcomer = connect()) {
+        assertThat(next().address()).isEqualTo(newcomer.getLocalSocketAddress());
+        assertThat(idle.getInputStream().read()).isEqualTo(-1);
+        assertThat(working.getInputStream().available()).isZero();
+        try (Socket another = connect()) {
+          assertThat(next().address()).isEqualTo(another.getLocalSocketAddress());
+          assertThat(newcomer.getInputStream().read()).isEqualTo(-1);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package aitta.server.frontend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.quorum.Outcome;
+import aitta.server.frontend.backend.Protection;
+import aitta.server.support.security.AuditSink;
+import aitta.server.support.security.TestAuthority;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of what a connection tells about its client, and of its limits. */
+class ConnectionTest {
+  private static final String PUT = RunningEdge.request("PUT /v1/buckets/b/keys/k", "v");
+  private static final String GET = RunningEdge.request("GET /v1/buckets/b/keys/k", "");
+  private static final String LIVE = RunningEdge.request("GET /health/live", "");
+
+  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+
+  @Test
+  void aClientIsKnownToHaveGoneAsSoonAsItHas() throws Exception {
+    edge.backend.script = request -> new CompletableFuture<Outcome>();
+    try (RawConnection client = edge.connect()) {
+      client.send(PUT);
+      Awaitility.await().until(() -> edge.backend.requests.size() == 1);
+      assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isTrue();
+      client.send(GET); // which is behind the write, and before the end
+      assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isTrue();
+    }
+    assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isFalse();
+  }
+
+  @Test
+  void requestsThatWereReadAheadAreAnsweredInTheirOrder() throws Exception {
+    CompletableFuture<Outcome> late = new CompletableFuture<>();
+    edge.backend.script = request -> late;
+    try (RawConnection client = edge.connect()) {
+      client.send(PUT);
+      Awaitility.await().until(() -> edge.backend.requests.size() == 1);
+      String health = "GET /health/live HTTP/1.1\r\nHost: ";
+      for (String part : new String[] {health, "edge\r\n\r\n", health + "edge\r\n", "\r\n"}) {
+        client.send(part);
+        assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isTrue();
+      }
+      late.complete(new Outcome.Overloaded("busy"));
+      assertThat(client.read().status()).isEqualTo(429);
+      assertThat(client.read().status()).isEqualTo(200);
+      assertThat(client.read().status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void everyHeadHasToBecomeCompleteInTimeAndAnIdleConnectionStays() throws Exception {
+    try (RawConnection idle = edge.connect();
+        RawConnection silent = edge.connect();
+        RawConnection slow = edge.connect()) {
+      assertThat(idle.send(LIVE).read().status()).isEqualTo(200);
+      assertThat(slow.send(LIVE).read().status()).isEqualTo(200);
+      assertThat(slow.send("GET /health").read().status()).isEqualTo(400);
+      assertThat(slow.isAtEnd()).isTrue();
+      assertThat(idle.send(LIVE).read().status()).isEqualTo(200);
+      assertThat(silent.send(LIVE).read().status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void anEncryptedConnectionIsAskedInTheSameWay(@TempDir Path folder) throws Exception {
+    TestAuthority authority = new TestAuthority(folder, "ca");
+    SSLContext context = authority.client(authority.issue("node"));
+    Supplier<SSLEngine> engines =
+        () -> {
+          SSLEngine engine = context.createSSLEngine();
+          engine.setUseClientMode(false);
+          return engine;
+        };
+    RunningEdge secure = RunningEdge.start(new Protection(null, engines, AuditSink.NONE));
+    secure.backend.script = request -> new CompletableFuture<Outcome>();
+    int port = secure.edge.address().getPort();
+    try (Socket client = context.getSocketFactory().createSocket("127.0.0.1", port)) {
+      client.getOutputStream().write(LIVE.getBytes(StandardCharsets.US_ASCII));
+      assertThat(client.getInputStream().readNBytes(15)).asString().isEqualTo("HTTP/1.1 200 OK");
+      client.getOutputStream().write(PUT.getBytes(StandardCharsets.US_ASCII));
+      Awaitility.await().until(() -> secure.backend.requests.size() == 1);
+      assertThat(secure.backend.caller.isWaiting().getAsBoolean()).isTrue();
+    }
+    assertThat(secure.backend.caller.isWaiting().getAsBoolean()).isFalse();
+    secure.afterAll(null);
+  }
+
+  @Test
+  void connectionsPastTheLimitWaitWhileAllAreBusy() throws Exception {
+    RunningEdge small = RunningEdge.start(RunningEdge.withConnections(1));
+    CompletableFuture<Outcome> first = new CompletableFuture<>();
+    small.backend.script = request -> first;
+    try (RawConnection busy = small.connect().send(GET)) {
+      Awaitility.await().until(() -> small.edge.requests() == 1);
+      try (RawConnection waiting = small.connect().send(LIVE)) {
+        first.complete(new Outcome.Overloaded("busy"));
+        assertThat(busy.read().text()).contains("busy");
+        assertThat(waiting.read().status()).isEqualTo(200);
+      }
+    } finally {
+      small.afterAll(null);
+    }
+  }
+}

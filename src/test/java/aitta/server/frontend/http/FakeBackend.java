@@ -1,0 +1,459 @@
+package aitta.server.frontend.http;
+
+import aitta.api.ClusterReport;
+import aitta.api.DeletionReport;
+import aitta.api.ExplainReport;
+import aitta.api.LocateReport;
+import aitta.api.LossReport;
+import aitta.api.MetricsReport;
+import aitta.api.MovePlan;
+import aitta.api.RepairReport;
+import aitta.api.RingReport;
+import aitta.core.feed.FeedCursors;
+import aitta.core.merkle.MerkleTree;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.strong.DecidedRows;
+import aitta.core.strong.request.RequestJudge;
+import aitta.core.version.ClientContext;
+import aitta.core.version.ClientView;
+import aitta.core.version.Context;
+import aitta.core.version.ContextTokens;
+import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.cluster.settings.BucketSamples;
+import aitta.server.cluster.settings.BucketUpdate;
+import aitta.server.frontend.backend.Administration;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.backend.MemberOutcome;
+import aitta.server.frontend.backend.NodeReply;
+import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.store.feed.FeedOutcome;
+import aitta.server.store.feed.FeedRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.apache.pekko.Done;
+
+/**
+ * Backend in memory that fails on demand. Eventual buckets are one replica with real versions, and
+ * strong buckets are executed by the real {@link RequestJudge}.
+ */
+public final class FakeBackend implements Backend {
+  static final long WRITER = Dot.FIRST_RANDOM + 7;
+  private static final byte[] SECRET = "sixteen bytes at least".getBytes(StandardCharsets.US_ASCII);
+
+  /** Contents of the eventual buckets. */
+  public final Map<Key, Siblings> state = new ConcurrentHashMap<>();
+
+  public final Map<String, BucketProperties> properties = new ConcurrentHashMap<>();
+  public final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+
+  /** Told which clients wait no longer. */
+  public volatile LongConsumer releases = client -> {};
+
+  /** Client of the last request. */
+  public volatile Caller caller;
+
+  final Queue<String> repairs = new ConcurrentLinkedQueue<>();
+  public final Queue<String> memberChanges = new ConcurrentLinkedQueue<>();
+  public volatile Function<Request, CompletionStage<Outcome>> script;
+  public final Map<String, DeletionReport> deletions = new ConcurrentHashMap<>();
+  final Queue<ListRequest> lists = new ConcurrentLinkedQueue<>();
+  public volatile Function<ListRequest, CompletionStage<ListOutcome>> listScript;
+  public volatile Function<FeedRequest, FeedOutcome> feeds;
+  public final FakeAdministration administration = new FakeAdministration();
+  public volatile Channels channels; // null if the test needs none
+  volatile int ranges = 128;
+  public volatile String notReady;
+  public volatile String stoodStill;
+  public volatile RuntimeException changesFail;
+  volatile RuntimeException propertiesFail;
+  private final ContextTokens tokens = new ContextTokens(List.of(SECRET));
+  private DecidedRows strongRows = new DecidedRows();
+  private long counter;
+  private long lastTime;
+
+  /** Returns to an empty node without faults. */
+  public synchronized void reset() {
+    state.clear();
+    strongRows = new DecidedRows();
+    properties.clear();
+    requests.clear();
+    repairs.clear();
+    memberChanges.clear();
+    lists.clear();
+    deletions.clear();
+    script = null;
+    listScript = null;
+    ranges = 128;
+    feeds = request -> new FeedOutcome.Incomplete("no feed in this test");
+    notReady = null;
+    stoodStill = null;
+    changesFail = null;
+    propertiesFail = null;
+    administration.changesFail = null;
+    lastTime = 0;
+  }
+
+  /** Stores a version from a node whose clock is an hour ahead. */
+  public synchronized void writeFromTheFuture(Key key) {
+    long time = HybridTime.ofMillis(System.currentTimeMillis() + 3_600_000);
+    Version version =
+        new Version(
+            new Dot(WRITER, ++counter), time, false, false, 0, "text/plain", "", new byte[1]);
+    state.put(key, Siblings.EMPTY.write(Context.EMPTY, version));
+  }
+
+  /** Outcome of a read that found this value. */
+  static Outcome valueOf(byte[] value) {
+    Version version =
+        new Version(new Dot(WRITER, 1), 1, false, false, 0, Version.DEFAULT_TYPE, "", value);
+    return new Outcome.ReadDone(Siblings.EMPTY.write(Context.EMPTY, version), 2, 3, false);
+  }
+
+  @Override
+  public CompletionStage<Outcome> submit(Request request, Caller caller) {
+    caller.trace().add("asked", new NodeId("n2"));
+    caller.trace().add("answer of", new NodeId("n2"));
+    this.caller = caller;
+    requests.add(request);
+    Function<Request, CompletionStage<Outcome>> told = script;
+    return told != null ? told.apply(request) : CompletableFuture.completedFuture(done(request));
+  }
+
+  /** Lists what another one has. */
+  public void lists(FakeBackend other) {
+    listScript = other::list;
+  }
+
+  @Override
+  public void release(long client, boolean isGone) {
+    releases.accept(client);
+  }
+
+  @Override
+  public CompletionStage<ListOutcome> list(ListRequest request) {
+    lists.add(request);
+    Function<ListRequest, CompletionStage<ListOutcome>> told = listScript;
+    return told != null ? told.apply(request) : CompletableFuture.completedFuture(listed(request));
+  }
+
+  @Override
+  public CompletionStage<FeedOutcome> follow(FeedRequest request) {
+    return CompletableFuture.completedFuture(feeds.apply(request));
+  }
+
+  @Override
+  public FeedCursors feedCursors() {
+    return new FeedCursors(SECRET);
+  }
+
+  /** Outcome of a listing. */
+  ListOutcome listed(ListRequest request) {
+    TreeMap<String, ListEntry> found = new TreeMap<>();
+    boolean hashed = request.show() == ListRequest.Show.HASHED;
+    state.forEach(
+        (key, siblings) -> {
+          ClientView view = ClientView.of(siblings, request.latest(), System.currentTimeMillis());
+          String plain = key.bucket() + '\0' + new String(key.name(), StandardCharsets.ISO_8859_1);
+          String row = hashed ? leafOf(key) + plain : plain;
+          boolean isWanted =
+              hashed
+                  ? plain.startsWith(request.to())
+                  : request.to().isEmpty() || row.compareTo(request.to()) < 0;
+          boolean conflicts = request.show() == ListRequest.Show.CONFLICTS;
+          boolean sizes = request.show() == ListRequest.Show.SIZES;
+          if (view != ClientView.Nothing.INSTANCE
+              && (!conflicts || view instanceof ClientView.Several)
+              && isWanted
+              && row.compareTo(request.from()) >= 0) {
+            boolean buckets = request.show() == ListRequest.Show.BUCKETS;
+            String name = buckets ? key.bucket() : sizes ? key.bucket() + '\0' : row;
+            found.merge(name, entry(name, view, request.show()), ListEntry::joined);
+          }
+        });
+    List<ListEntry> all = List.copyOf(found.values());
+    int shown = Math.min(request.limit(), all.size());
+    String next = shown < all.size() ? all.get(shown).name() : null;
+    return new ListOutcome.Page(all.subList(0, shown), next);
+  }
+
+  private static String leafOf(Key key) {
+    int leaf = MerkleTree.leafOf(key.token(), 128, 1024);
+    return new String(new byte[] {(byte) (leaf >> 8), (byte) leaf}, StandardCharsets.ISO_8859_1);
+  }
+
+  private static ListEntry entry(String name, ClientView view, ListRequest.Show show) {
+    if (show == ListRequest.Show.BUCKETS || show == ListRequest.Show.KEYS) {
+      return new ListEntry(name, List.of(), List.of());
+    }
+    List<Version> versions =
+        view instanceof ClientView.One one
+            ? List.of(one.version())
+            : ((ClientView.Several) view).versions();
+    if (show == ListRequest.Show.SIZES) {
+      long bytes = versions.stream().mapToLong(version -> version.value().length).sum();
+      return new ListEntry(name, List.of(), List.of(1L, bytes, 0L, 0L));
+    }
+    return new ListEntry(
+        name, versions, versions.stream().map(version -> (long) version.value().length).toList());
+  }
+
+  /** Makes a bucket strong. */
+  public void makeStrong(String bucket) {
+    properties.put(bucket, BucketProperties.of(Map.of("consistency", "strong")));
+  }
+
+  /** Executes a request without recording it. */
+  public synchronized Outcome done(Request request) {
+    String bucket = request.key().bucket();
+    if (properties.getOrDefault(bucket, BucketProperties.DEFAULT).strong()) {
+      strongRows.passTo(System.currentTimeMillis());
+      return strongRows.decide(objects -> new RequestJudge(objects, 3).run(request));
+    }
+    if (request.needsStrongBucket()) {
+      return new Outcome.StrongBucketRequired(bucket);
+    }
+    Siblings now = state.getOrDefault(request.key(), Siblings.EMPTY);
+    return request instanceof Request.Write write
+        ? written(write, now)
+        : new Outcome.ReadDone(now, 2, 3, false);
+  }
+
+  private Outcome written(Request.Write write, Siblings now) {
+    Context superseded = superseded(write, now);
+    Dot dot = new Dot(WRITER, ++counter);
+    lastTime = HybridTime.next(lastTime, System.currentTimeMillis());
+    Request.Content content = write.content();
+    Version version =
+        content == null
+            ? Version.tombstone(dot, lastTime, write.latest())
+            : new Version(
+                dot,
+                lastTime,
+                write.latest(),
+                false,
+                content.expiresAtMillis(),
+                content.contentType(),
+                content.contentEncoding(),
+                content.value());
+    Siblings after = now.write(superseded, version);
+    state.put(write.key(), after);
+    ClientContext seen = after.seenByWriterOf(dot, superseded);
+    return new Outcome.WriteDone(after, dot, seen, 2, 3);
+  }
+
+  private static Context superseded(Request.Write write, Siblings now) {
+    if (write.supersedes() instanceof Request.Supersedes.Exactly exactly) {
+      return exactly.seen().context();
+    }
+    boolean nothing = write.supersedes() == Request.Supersedes.Nothing.INSTANCE;
+    return nothing ? Context.EMPTY : now.context();
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MetricsReport>> metrics(String node, int count) {
+    return given(
+        node == null || node.equals("n2")
+            ? new MetricsReport(9, List.of("x"), List.of(List.of(7.0, (double) count)))
+            : null);
+  }
+
+  @Override
+  public NodeReply<DeletionReport> startDeletion(String bucket, String prefix, String to) {
+    if (stoodStill != null) {
+      return new NodeReply.NotReady<>(stoodStill);
+    }
+    if (deletions.size() == 4) {
+      return new NodeReply.Given<>(null);
+    }
+    String id = "n1." + deletions.size();
+    DeletionReport report =
+        new DeletionReport(
+            id, bucket, prefix, DeletionReport.State.RUNNING, 0, "2026-11-22T10:00:00Z", null);
+    deletions.put(id, report);
+    return new NodeReply.Given<>(report);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<DeletionReport>> deletion(String id) {
+    return given(deletions.get(id));
+  }
+
+  @Override
+  public BucketProperties properties(String bucket) {
+    if (propertiesFail != null) {
+      throw propertiesFail;
+    }
+    return properties.getOrDefault(bucket, BucketProperties.DEFAULT);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<BucketProperties>> changeProperties(
+      String bucket, BucketUpdate change) {
+    if (changesFail != null) {
+      return CompletableFuture.failedFuture(changesFail);
+    }
+    BucketProperties changed = BucketSamples.changed(properties(bucket), change);
+    properties.put(bucket, changed);
+    return CompletableFuture.completedFuture(new NodeReply.Given<>(changed));
+  }
+
+  @Override
+  public ContextTokens tokens() {
+    return tokens;
+  }
+
+  @Override
+  public String notReadyBecause() {
+    return notReady;
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ClusterReport>> cluster() {
+    ClusterReport.Node node =
+        new ClusterReport.Node(
+            "n1",
+            "127.0.0.1:7600",
+            "127.0.0.1:8080",
+            "default",
+            1.0,
+            ClusterReport.Status.UP,
+            128,
+            3,
+            4,
+            0,
+            Map.of("n2", 17L),
+            0,
+            false,
+            0,
+            null);
+    return given(new ClusterReport("n1", 3, 128, 7, List.of(node), List.of(), List.of()));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<RingReport>> ring() {
+    if (notReady != null) {
+      return CompletableFuture.completedFuture(new NodeReply.NotReady<>(notReady));
+    }
+    RingReport.Range range =
+        new RingReport.Range(17, "0".repeat(32), "f".repeat(32), List.of("n1"), List.of(), 4);
+    return given(new RingReport("ring", 7, 3, List.of(range)));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<LocateReport>> locate(Key key) {
+    String hash = key.token().toString();
+    return given(new LocateReport(hash, key.range(128), List.of("n1", "n2", "n3"), List.of("n4")));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MemberOutcome>> leave(
+      String node, boolean force, boolean dryRun) {
+    return change("leave " + node, force, dryRun);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MemberOutcome>> remove(
+      String node, boolean force, boolean dryRun) {
+    return change("remove " + node, force, dryRun);
+  }
+
+  private CompletionStage<NodeReply<MemberOutcome>> change(
+      String what, boolean force, boolean dryRun) {
+    memberChanges.add(what + (force ? " by force" : "") + (dryRun ? ", dry" : ""));
+    if (what.endsWith("nobody")) {
+      return given(new MemberOutcome.Unknown("no node is named nobody"));
+    }
+    if (!force && what.endsWith("alive")) {
+      return given(new MemberOutcome.Conflict("it is alive"));
+    }
+    return given(
+        dryRun
+            ? new MemberOutcome.Planned(
+                new MovePlan(
+                    List.of(new MovePlan.Move(3, "n1", "n2"), new MovePlan.Move(4, null, "n2"))))
+            : MemberOutcome.Begun.INSTANCE);
+  }
+
+  @Override
+  public int ranges() {
+    return ranges;
+  }
+
+  @Override
+  public CompletionStage<NodeReply<Done>> repair(int range) {
+    repairs.add("" + range);
+    return given(Done.getInstance());
+  }
+
+  @Override
+  public CompletionStage<NodeReply<LossReport>> acceptLoss(int range) {
+    repairs.add(range + " accept loss");
+    return given(new LossReport(1, List.of("n3")));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<RepairReport>> lostRanges(int range) {
+    return given(
+        new RepairReport(
+            List.of(new RepairReport.Range(range, null, 0, 0, false, List.of("n2"))), List.of()));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<RepairReport>> repairs() {
+    return given(
+        new RepairReport(
+            List.of(
+                new RepairReport.Range(0, "2026-11-22T10:00:00Z", 7, 2, true, List.of()),
+                new RepairReport.Range(1, null, 0, 0, false, List.of())),
+            List.of()));
+  }
+
+  @Override
+  public Channels channels() {
+    return channels;
+  }
+
+  @Override
+  public Administration administration() {
+    return administration;
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ExplainReport>> explain(Key key, Duration timeout) {
+    ExplainReport.HeldVersion version =
+        new ExplainReport.HeldVersion(
+            "a-1", false, "2026-11-22T10:00:00Z", timeout.toMillis(), "a:1");
+    return given(
+        new ExplainReport(
+            key.encodedName(),
+            key.range(128),
+            List.of(
+                new ExplainReport.Replica("n1", "owner", true, false, List.of(version)),
+                new ExplainReport.Replica("n2", "stand-in", false, true, List.of()))));
+  }
+
+  private static <T> CompletionStage<NodeReply<T>> given(T report) {
+    return CompletableFuture.completedFuture(new NodeReply.Given<>(report));
+  }
+}

@@ -1,0 +1,335 @@
+package aitta.server.frontend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.api.Json;
+import aitta.core.feed.FeedCursors;
+import aitta.core.feed.FeedCursors.FeedCursor;
+import aitta.core.feed.FeedPart;
+import aitta.core.feed.Place;
+import aitta.core.model.Key;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListRequest;
+import aitta.core.version.Dot;
+import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.RangeMessage.Changed;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.backend.Protection;
+import aitta.server.store.feed.Feed;
+import aitta.server.store.feed.FeedOutcome;
+import aitta.server.store.feed.FeedRequest;
+import aitta.server.support.security.Grant;
+import aitta.server.support.security.Role;
+import aitta.server.support.security.TokenTable;
+import aitta.server.support.security.TokenText;
+import aitta.server.support.security.TokensFile;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests of feeds: what is asked for, and what is sent. */
+class FeedTest {
+  private static final String PATH = "/v1/buckets/b/changes";
+  private static final FeedCursor CURSOR =
+      new FeedCursor(false, FeedPart.WHOLE, Collections.nCopies(128, new Place(7, 9)));
+
+  private static final AtomicReference<TokenTable> tokens = new AtomicReference<>();
+
+  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+
+  @RegisterExtension
+  static final RunningEdge guarded = RunningEdge.start(new Protection(tokens::get, null, e -> {}));
+
+  /** Feed that gives what the test has put in, and then waits. */
+  private static final class ScriptedFeed implements Feed {
+    private final List<News> news;
+    private final CompletableFuture<News> end;
+    volatile boolean isClosed;
+
+    ScriptedFeed(CompletableFuture<News> end, News... news) {
+      this.news = new ArrayList<>(List.of(news));
+      this.end = end;
+    }
+
+    @Override
+    public synchronized CompletionStage<News> next() {
+      return news.isEmpty() ? end : CompletableFuture.completedFuture(news.remove(0));
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+    }
+  }
+
+  private static Changed value(String key, int bytes) {
+    Version version =
+        new Version(new Dot(1, 2), 1L << 40, false, false, 0, "a/b", "", new byte[bytes]);
+    return new Changed(
+        Key.of("b", key), ListEntry.of("b\0" + key, List.of(version), ListRequest.Show.VALUES));
+  }
+
+  private static Changed deleted(Key key) {
+    return new Changed(key, new ListEntry("b\0" + key.encodedName(), List.of(), List.of()));
+  }
+
+  /** Changes and a cursor behind them; null for none. */
+  private static Feed.News news(boolean isLast, FeedCursor cursor, Changed... changes) {
+    List<Feed.Line> lines = new ArrayList<>();
+    List.of(changes).forEach(change -> lines.add(new Feed.Change(change)));
+    if (cursor != null) {
+      lines.add(new Feed.Mark(cursor));
+    }
+    return new Feed.News(lines, isLast);
+  }
+
+  private static ScriptedFeed serve(RunningEdge by, Feed.News... news) {
+    return serve(by, new CompletableFuture<>(), news);
+  }
+
+  private static ScriptedFeed serve(
+      RunningEdge by, CompletableFuture<Feed.News> end, Feed.News... news) {
+    ScriptedFeed feed = new ScriptedFeed(end, news);
+    by.backend.feeds = request -> new FeedOutcome.Opened(feed);
+    return feed;
+  }
+
+  private static HttpResponse<String> get(String query, String... headers) throws Exception {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(
+            URI.create("http://127.0.0.1:" + edge.edge.address().getPort() + PATH + query));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
+    return HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  @Test
+  void newsThatComeAsTheClientGoesLeaveNoMemoryTaken() throws Exception {
+    CompletableFuture<Void> asked = new CompletableFuture<>();
+    CompletableFuture<Feed.News> last = new CompletableFuture<>();
+    Feed feed =
+        new Feed() {
+          @Override
+          public CompletionStage<News> next() {
+            return asked.complete(null) ? last : new CompletableFuture<>();
+          }
+
+          @Override
+          public void close() {
+            last.complete(news(false, null, value("k", 90_000)));
+          }
+        };
+    edge.backend.feeds = request -> new FeedOutcome.Opened(feed);
+    try (RawConnection client = edge.connect()) {
+      client.send(RunningEdge.request("GET " + PATH + "?values=true", ""));
+      assertThat(client.read().status()).isEqualTo(200);
+      await().until(asked::isDone);
+    }
+    await().until(last::isDone);
+    await().during(Duration.ofMillis(500)).until(() -> edge.edge.bodyBytes() == 0);
+  }
+
+  @Test
+  void changesAreLinesWithACursorBehindThem() throws Exception {
+    serve(edge, news(false, null, value("k/1", 3)), news(true, CURSOR, deleted(Key.of("b", "k2"))));
+    HttpResponse<String> answer = get("");
+    assertThat(answer.headers().firstValue("content-type")).hasValue("application/x-ndjson");
+    List<String> lines = answer.body().lines().toList();
+    assertThat(Json.MAPPER.readTree(lines.get(0)).properties())
+        .extracting(Map.Entry::getKey)
+        .containsExactly("key", "etag", "lastModified", "size");
+    assertThat(lines.get(0)).startsWith("{\"key\":\"k%2F1\"");
+    assertThat(lines.get(1)).isEqualTo("{\"key\":\"k2\",\"deleted\":true}");
+    String cursor = Json.MAPPER.readTree(lines.get(2)).get("cursor").asText();
+    assertThat(edge.backend.feedCursors().decode("b", cursor)).isEqualTo(CURSOR);
+  }
+
+  @Test
+  void valuesComeAsInListings() throws Exception {
+    serve(edge, news(true, CURSOR, value("k", 3)));
+    JsonNode line = Json.MAPPER.readTree(get("?values=true").body().lines().findFirst().get());
+    assertThat(line.get("value").asText()).isEqualTo("AAAA");
+    assertThat(line.get("contentType").asText()).isEqualTo("a/b");
+  }
+
+  @Test
+  void browserReadsEventsAndGoesOnWhereItWas() throws Exception {
+    List<FeedRequest> asked = new ArrayList<>();
+    ScriptedFeed feed = new ScriptedFeed(null, news(true, CURSOR, deleted(Key.of("b", "k"))));
+    edge.backend.feeds =
+        request -> {
+          asked.add(request);
+          return new FeedOutcome.Opened(feed);
+        };
+    String cursor = edge.backend.feedCursors().encode("b", CURSOR);
+    HttpResponse<String> answer =
+        get("?since=0&wait=1h", "Accept", "text/event-stream", "Last-Event-ID", cursor);
+    assertThat(answer.headers().firstValue("content-type").get()).startsWith("text/event-stream");
+    assertThat(answer.body())
+        .isEqualTo("data: {\"key\":\"k\",\"deleted\":true}\n\nid: " + cursor + "\n\n");
+    assertThat(asked.get(0).places()).isEqualTo(CURSOR.places());
+    assertThat(asked.get(0).quiet()).hasHours(1);
+  }
+
+  @Test
+  void requestThatCannotBeRightIsRefused() throws Exception {
+    String ofC = edge.backend.feedCursors().encode("c", CURSOR);
+    String ofPart =
+        edge.backend
+            .feedCursors()
+            .encode("b", new FeedCursor(false, new FeedPart(1, 2), CURSOR.places()));
+    for (String wrong :
+        List.of(
+            "since=1",
+            "since=",
+            "since=" + ofC,
+            "since=" + ofPart,
+            "wait=61m",
+            "wait=1",
+            "part=0/2",
+            "part=3/2",
+            "part=1/129",
+            "part=x",
+            "values=yes",
+            "limit=3",
+            "prefix=" + "a".repeat(1025))) {
+      assertThat(get("?" + wrong).statusCode()).as(wrong).isEqualTo(400);
+    }
+    assertThat(get("?since=" + ofPart).body()).contains("part=1/2");
+    assertThat(get("", "Accept", "application/json").statusCode()).isEqualTo(406);
+    assertThat(edge.ask("POST " + PATH).status()).isEqualTo(405);
+    try (RawConnection old = edge.connect()) {
+      old.send("GET " + PATH + " HTTP/1.0\r\nHost: edge\r\n\r\n");
+      assertThat(old.read().status()).isEqualTo(426);
+    }
+  }
+
+  @Test
+  void bucketWithManyRangesIsFollowedInParts() throws Exception {
+    edge.backend.ranges = 8192;
+    assertThat(get("").body()).contains("'part' is missing", "32 to 8192 parts", "part=1/32");
+    assertThat(get("?part=1/31").statusCode()).isEqualTo(400);
+    List<FeedRequest> asked = new ArrayList<>();
+    edge.backend.feeds =
+        request -> {
+          asked.add(request);
+          return FeedOutcome.Expired.INSTANCE;
+        };
+    get("?part=3/32");
+    assertThat(asked.get(0).ranges()).hasSize(256).startsWith(512).endsWith(767);
+    edge.backend.properties.put(
+        "b", BucketProperties.of(Map.of("consistency", "strong", "together", "true")));
+    get("");
+    assertThat(asked.get(1).ranges()).hasSize(1);
+  }
+
+  @Test
+  void feedThatCannotBeginIsATypedAnswer() throws Exception {
+    edge.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
+    assertThat(get("?since=0").statusCode()).isEqualTo(410);
+    assertThat(get("").body()).contains("/problems/cursor-expired", "since=0");
+    edge.backend.feeds = request -> new FeedOutcome.Incomplete("no owner of range 17");
+    assertThat(get("").statusCode()).isEqualTo(503);
+    edge.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
+    assertThat(get("").statusCode()).isEqualTo(429);
+  }
+
+  @Test
+  void browserIsAskedToReconnectAfterATemporaryFailure() throws Exception {
+    edge.backend.feeds = request -> new FeedOutcome.Incomplete("no owner of range 17");
+    assertAsksBrowserToReconnect();
+    edge.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
+    assertAsksBrowserToReconnect();
+    serve(edge, CompletableFuture.failedFuture(new Feed.CutException("this node is stopping")));
+    assertAsksBrowserToReconnect();
+    edge.backend.notReady = "this node is starting";
+    assertAsksBrowserToReconnect();
+  }
+
+  private static void assertAsksBrowserToReconnect() throws Exception {
+    HttpResponse<String> response = get("", "Accept", "text/event-stream");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.headers().firstValue("content-type").get()).startsWith("text/event-stream");
+    assertThat(response.body()).isEqualTo("retry: 1000\n\n");
+  }
+
+  @Test
+  void browserGetsTheStatusOfAPermanentFailure() throws Exception {
+    edge.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
+    assertThat(get("?since=0", "Accept", "text/event-stream").statusCode()).isEqualTo(410);
+    assertThat(get("?since=1", "Accept", "text/event-stream").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void cursorFromBeforeARestoreIntoThisClusterIsExpired() throws Exception {
+    byte[] otherSecret = new byte[32];
+    new Random(1).nextBytes(otherSecret);
+    String cursor = new FeedCursors(otherSecret).encode("b", CURSOR);
+    assertThat(get("?since=" + cursor).statusCode()).isEqualTo(410);
+  }
+
+  @Test
+  void cursorFromBeforeTheBucketBecameStrongIsExpired() throws Exception {
+    edge.backend.properties.put("b", BucketProperties.of(Map.of("consistency", "strong")));
+    String cursor = edge.backend.feedCursors().encode("b", CURSOR);
+    assertThat(get("?since=" + cursor).statusCode()).isEqualTo(410);
+  }
+
+  @Test
+  void feedThatCannotGoOnIsCut() throws Exception {
+    CompletableFuture<Feed.News> end = new CompletableFuture<>();
+    ScriptedFeed feed = serve(edge, end, news(false, null, value("k", 1)));
+    end.completeExceptionally(new Feed.CutException("for a test"));
+    try (RawConnection connection = edge.connect()) {
+      connection.send(RunningEdge.request("GET " + PATH, ""));
+      assertThat(connection.readToEnd()).contains("\"k\"").doesNotEndWith("0\r\n\r\n");
+    }
+    await().until(() -> feed.isClosed);
+  }
+
+  @Test
+  void feedOfAClientThatHasGoneIsClosed() throws Exception {
+    ScriptedFeed feed = serve(edge, news(false, CURSOR));
+    try (RawConnection connection = edge.connect()) {
+      connection.send(RunningEdge.request("GET " + PATH + "?wait=1h", ""));
+      assertThat(connection.read().status()).isEqualTo(200);
+      assertThat(feed.isClosed).isFalse();
+    }
+    await().until(() -> feed.isClosed);
+  }
+
+  @Test
+  void withdrawnTokenEndsItsFeeds() throws Exception {
+    String token = TokenText.fresh("reader", new Random(5));
+    List<Grant> grants = List.of(new Grant(Role.READER, "b"));
+    String line = TokensFile.line("reader", TokenText.hash(token), grants);
+    tokens.set(TokensFile.parse(line));
+    ScriptedFeed feed = serve(guarded, news(false, CURSOR));
+    try (RawConnection connection = guarded.connect()) {
+      connection.send(
+          RunningEdge.request("GET " + PATH + "?wait=1h", "", "Authorization: Bearer " + token));
+      assertThat(connection.read().status()).isEqualTo(200);
+      tokens.set(TokensFile.parse(line + "\n")); // another table with the same token
+      await().pollDelay(java.time.Duration.ZERO).until(() -> !feed.isClosed);
+      String other = TokensFile.line("other", TokenText.hash(token), grants);
+      tokens.set(TokensFile.parse(other));
+      assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n");
+    }
+    await().until(() -> feed.isClosed);
+  }
+}

@@ -1,0 +1,65 @@
+package aitta.server.frontend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.server.frontend.connection.ClientConnection;
+import aitta.server.frontend.connection.ConnectionServer;
+import aitta.server.frontend.connection.WaitingLine;
+import aitta.server.frontend.http.message.BodyReader;
+import aitta.server.frontend.http.message.EdgeSettings;
+import aitta.server.frontend.http.message.InFlightRequests;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Test;
+
+class RequestHandlerTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private static WaitingLine lineThatStandsStill() {
+    return new WaitingLine(task -> {}, () -> 0, HOUR.toNanos());
+  }
+
+  private static long freePlaces(WaitingLine line) {
+    return Stream.generate(line::enter).takeWhile(WaitingLine.Turn::isDone).count();
+  }
+
+  @Test
+  void refusedRequestLetsOthersRunWhileItsBodyIsAwaited() throws Exception {
+    EdgeSettings settings = RunningEdge.settings(9, 1000, HOUR);
+    BodyReader bodies =
+        BodyReader.of(
+            SystemMaterializer.get(RunningEdge.SYSTEM).materializer(),
+            new InFlightRequests(9, 1000),
+            settings);
+    WaitingLine line = lineThatStandsStill();
+    RequestHandler handler =
+        new RequestHandler(null, null, bodies, null, RunningEdge.NO_TELEMETRY, line, settings);
+    HttpRequest tooLong =
+        HttpRequest.PUT("/v1/a")
+            .addHeader(RawRequestURI.create("/v1/" + "a".repeat(1 << 20)))
+            .withEntity(
+                HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, 5, Source.never()));
+    CompletableFuture<ClientConnection> client = new CompletableFuture<>();
+    ConnectionServer server =
+        ConnectionServer.bind(
+            new InetSocketAddress("127.0.0.1", 0),
+            new ConnectionServer.Limits(9, HOUR, HOUR),
+            (opened, bytes) -> client.complete(opened));
+    try {
+      new RawConnection(server.address()).close();
+      handler.answer(tooLong, client.get(1, TimeUnit.MINUTES));
+      assertThat(freePlaces(line)).isEqualTo(freePlaces(lineThatStandsStill()));
+    } finally {
+      server.close();
+    }
+  }
+}

@@ -1,0 +1,214 @@
+package aitta.server.frontend.http;
+
+import aitta.core.version.ContextTokens;
+import aitta.server.frontend.backend.Backend;
+import aitta.server.frontend.backend.Protection;
+import aitta.server.frontend.backend.RequestKind;
+import aitta.server.frontend.backend.Telemetry;
+import aitta.server.frontend.http.message.EdgeSettings;
+import aitta.server.frontend.http.message.ServerNames;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.ActorSystem;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Bound server in front of a {@link FakeBackend}. In a static field it serves a class of tests, and
+ * each finds the backend empty; in another it serves one test.
+ */
+public final class RunningEdge implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+  /** Counts nothing and reports nothing. */
+  static final Telemetry NO_TELEMETRY =
+      new Telemetry() {
+        @Override
+        public void answered(RequestKind kind, int status, long nanos) {}
+
+        @Override
+        public CompletionStage<String> text() {
+          return CompletableFuture.completedFuture("");
+        }
+
+        @Override
+        public Duration slowRequest() {
+          return Duration.ofDays(1);
+        }
+      };
+
+  public static final int MAX_VALUE = 100_000;
+
+  /**
+   * Actor system shared by all tests, since it takes a second to start; its threads end with the
+   * JVM.
+   */
+  public static final ActorSystem SYSTEM =
+      ActorSystem.create(
+          "edge",
+          ConfigFactory.parseString(
+                  "pekko { daemonic = on, loglevel = ERROR, actor.default-dispatcher"
+                      + ".fork-join-executor { parallelism-min = 2, parallelism-max = 2 } }")
+              .withFallback(ConfigFactory.load()));
+
+  public final FakeBackend backend = new FakeBackend();
+
+  /** Names of all requests to the backend. */
+  final Queue<String> asked = new ConcurrentLinkedQueue<>();
+
+  public final HttpEdge edge;
+  private boolean forOneTest;
+
+  private RunningEdge(EdgeSettings settings, Telemetry telemetry, Protection protection) {
+    edge =
+        HttpEdge.bind(SYSTEM, settings, watched(backend, asked), telemetry, protection)
+            .toCompletableFuture()
+            .join();
+  }
+
+  private static Backend watched(Backend backend, Queue<String> asked) {
+    return (Backend)
+        Proxy.newProxyInstance(
+            Backend.class.getClassLoader(),
+            new Class<?>[] {Backend.class},
+            (proxy, method, arguments) -> {
+              asked.add(method.getName());
+              try {
+                return method.invoke(backend, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+
+  public static RunningEdge start() {
+    return start(settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30)));
+  }
+
+  public static RunningEdge start(EdgeSettings settings) {
+    return start(settings, NO_TELEMETRY);
+  }
+
+  public static RunningEdge start(EdgeSettings settings, Telemetry telemetry) {
+    return new RunningEdge(settings, telemetry, Protection.NONE);
+  }
+
+  static RunningEdge start(Protection protection) {
+    EdgeSettings settings = settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30));
+    return new RunningEdge(settings, NO_TELEMETRY, protection);
+  }
+
+  RunningEdge forOneTest() {
+    forOneTest = true;
+    return this;
+  }
+
+  public static EdgeSettings settings(int maxRequests, long maxBodyBytes, Duration bodyStall) {
+    return settings(0, MAX_VALUE, maxRequests, maxBodyBytes, bodyStall);
+  }
+
+  /** Usual settings, with a limit on the number of connections. */
+  static EdgeSettings withConnections(int max) {
+    return settings(
+        0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofSeconds(1), Duration.ofSeconds(30), max);
+  }
+
+  static EdgeSettings withoutLimitOnHeads() {
+    return settings(
+        0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofHours(1), Duration.ofSeconds(30), 9);
+  }
+
+  /** Settings with the usual limits on connections. */
+  static EdgeSettings settings(
+      int port, int maxValueBytes, int maxRequests, long maxBodyBytes, Duration bodyStall) {
+    return settings(
+        port, maxValueBytes, maxRequests, maxBodyBytes, Duration.ofSeconds(1), bodyStall, 4096);
+  }
+
+  private static EdgeSettings settings(
+      int port,
+      int maxValueBytes,
+      int maxRequests,
+      long maxBodyBytes,
+      Duration head,
+      Duration bodyStall,
+      int maxConnections) {
+    return new EdgeSettings(
+        "127.0.0.1",
+        port,
+        3,
+        maxValueBytes,
+        Duration.ofSeconds(2),
+        maxRequests,
+        maxBodyBytes,
+        head,
+        bodyStall,
+        1024,
+        maxConnections,
+        Duration.ofSeconds(90),
+        8192,
+        ContextTokens.USUAL_MAX,
+        Duration.ofSeconds(30),
+        new ServerNames(Set.of("edge", "aitta-0.aitta.svc.local"), Set.of("aitta.example")));
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    backend.reset();
+    asked.clear();
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    if (forOneTest) {
+      stop();
+    }
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    stop();
+  }
+
+  private void stop() {
+    edge.stop(Duration.ofMillis(500)).toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+  }
+
+  public RawConnection connect() throws IOException {
+    return new RawConnection(edge.address());
+  }
+
+  /** Sends one request on a new connection. */
+  public RawConnection.Answer ask(String head, String... headers) throws IOException {
+    return askWithBody(head, "", headers);
+  }
+
+  public RawConnection.Answer askWithBody(String head, String body, String... headers)
+      throws IOException {
+    try (RawConnection connection = connect()) {
+      connection.send(request(head, body, headers));
+      return head.startsWith("HEAD") ? connection.readHead() : connection.read();
+    }
+  }
+
+  /** Text of a request, one character per byte. */
+  public static String request(String head, String body, String... headers) {
+    StringBuilder text = new StringBuilder(head).append(" HTTP/1.1\r\nHost: edge\r\n");
+    for (String header : headers) {
+      text.append(header).append("\r\n");
+    }
+    if (!body.isEmpty()) {
+      text.append("Content-Length: ").append(body.length()).append("\r\n");
+    }
+    return text.append("\r\n").append(body).toString();
+  }
+}

@@ -1,0 +1,69 @@
+package aitta.server.frontend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.core.quorum.Outcome;
+import aitta.server.frontend.http.message.EdgeSettings;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class StopTest {
+  private static final String GET = RunningEdge.request("GET /v1/buckets/b/keys/k", "");
+
+  @RegisterExtension final RunningEdge edge = RunningEdge.start().forOneTest();
+
+  @Test
+  void openRequestsAreAnsweredBeforeConnectionsEnd() throws Exception {
+    CompletableFuture<Outcome> late = new CompletableFuture<>();
+    edge.backend.script = request -> late;
+    try (RawConnection busy = edge.connect();
+        RawConnection idle = edge.connect()) {
+      idle.send(RunningEdge.request("GET /health/live", ""));
+      assertThat(idle.read().header("connection")).isNull();
+      busy.send(GET);
+      Awaitility.await().until(() -> edge.edge.open() == 1);
+      CompletionStage<Done> stopped = edge.edge.stop(Duration.ofSeconds(5));
+      Awaitility.await().untilAsserted(() -> assertThatThrownBy(edge::connect).isNotNull());
+      idle.send(RunningEdge.request("GET /health/live", ""));
+      RawConnection.Answer last = idle.read();
+      assertThat(last.status()).isEqualTo(200);
+      assertThat(last.header("connection")).isEqualTo("close");
+      assertThat(stopped.toCompletableFuture()).isNotDone();
+      late.complete(new Outcome.QuorumNotMet(2, 1, "late"));
+      RawConnection.Answer answer = busy.read();
+      assertThat(answer.status()).isEqualTo(503);
+      assertThat(answer.header("connection")).isEqualTo("close");
+      assertThat(busy.isAtEnd()).isTrue();
+      stopped.toCompletableFuture().get(5, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void stopEndsEvenIfARequestDoesNot() throws Exception {
+    edge.backend.script = request -> new CompletableFuture<>();
+    try (RawConnection read = edge.connect();
+        RawConnection write = edge.connect()) {
+      read.send(GET);
+      write.send(RunningEdge.request("PUT /v1/buckets/b/keys/k", "x"));
+      Awaitility.await().until(() -> edge.edge.open() == 2);
+      edge.edge.stop(Duration.ofMillis(300)).toCompletableFuture().get(5, TimeUnit.SECONDS);
+      assertThat(read.read().text()).contains("/problems/not-ready");
+      assertThat(write.read().text()).contains("/problems/quorum-not-met", "may still take effect");
+    }
+  }
+
+  @Test
+  void bindingFailsOnAPortInUse() {
+    Duration second = Duration.ofSeconds(1);
+    int port = edge.edge.address().getPort();
+    EdgeSettings same = RunningEdge.settings(port, 9, 9, 9, second);
+    assertThatThrownBy(() -> RunningEdge.start(same)).hasMessageContaining("Bind failed");
+  }
+}

@@ -1,0 +1,74 @@
+package aitta.server.frontend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.api.Json;
+import aitta.core.strong.DecidedRows;
+import aitta.core.strong.request.RequestJudge;
+import aitta.server.cluster.settings.BucketProperties;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Answers of a node whose clock is 45 s ahead of the log, about objects that last 30 s. */
+class StrongExpiryTest {
+  private static final String DOOR = "/v1/buckets/b/keys/door";
+
+  @RegisterExtension
+  static final RunningEdge edge =
+      RunningEdge.start(RunningEdge.settings(64, 40_000_000, Duration.ofSeconds(30)));
+
+  private final DecidedRows rows = new DecidedRows();
+  private final long logMillis = System.currentTimeMillis() - 45_000;
+
+  @BeforeEach
+  void leadAStrongBucket() {
+    edge.backend.properties.put("b", BucketProperties.of(Map.of("consistency", "strong")));
+    rows.passTo(logMillis);
+    edge.backend.script =
+        request ->
+            CompletableFuture.completedFuture(
+                rows.decide(objects -> new RequestJudge(objects, 3).run(request)));
+  }
+
+  private static RawConnection.Answer lock() throws Exception {
+    return edge.askWithBody("PUT " + DOOR + "?ttl=30s&return=body", "mine", "If-None-Match: *");
+  }
+
+  private static JsonNode batchGet(String query) throws Exception {
+    String body = "{\"operations\":[{\"op\":\"get\",\"bucket\":\"b\",\"key\":\"door\"}]}";
+    RawConnection.Answer answer =
+        edge.askWithBody("POST /v1/batch" + query, body, "Content-Type: application/json");
+    return Json.MAPPER.readTree(answer.body()).path("results").get(0);
+  }
+
+  @Test
+  void lockIsHeldByOneClientUntilItEndsByTheTimeOfTheLog() throws Exception {
+    RawConnection.Answer taken = lock();
+    assertThat(taken.status()).isEqualTo(200);
+    RawConnection.Answer refused = lock();
+    assertThat(refused.status()).isEqualTo(412);
+    assertThat(refused.header("ETag")).isEqualTo(taken.header("ETag"));
+    assertThat(edge.ask("GET " + DOOR).status()).isEqualTo(200);
+    assertThat(batchGet("").path("value").asText()).isEqualTo("bWluZQ==");
+    assertThat(batchGet("?atomic=true").path("value").asText()).isEqualTo("bWluZQ==");
+
+    rows.passTo(logMillis + 30_000);
+    assertThat(edge.ask("GET " + DOOR).status()).isEqualTo(404);
+  }
+
+  @Test
+  void fieldsAreShown() throws Exception {
+    assertThat(edge.ask("POST " + DOOR + "/map/rye/add?number=7&ttl=30s").status()).isEqualTo(200);
+    for (String path : List.of(DOOR, DOOR + "/map")) {
+      JsonNode page = Json.MAPPER.readTree(edge.ask("GET " + path).body());
+      assertThat(page.path("fields")).as(path).hasSize(1);
+    }
+    assertThat(batchGet("").path("status").asInt()).isEqualTo(200);
+  }
+}

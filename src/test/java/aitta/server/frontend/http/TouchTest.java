@@ -1,0 +1,94 @@
+package aitta.server.frontend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.settings.BucketProperties;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests of new times to live for stored values. */
+class TouchTest {
+  private static final String KEY = "/v1/buckets/b/keys/k";
+  private static final String TOUCH = "POST " + KEY + "/touch";
+
+  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+
+  @BeforeEach
+  void createStrongBucket() {
+    edge.backend.makeStrong("b");
+  }
+
+  private static Instant expiry() throws Exception {
+    String text = edge.ask("GET " + KEY).header("aitta-expires");
+    return ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
+  }
+
+  @Test
+  void keepsTheValueAndItsTypeAndMovesTheExpiry() throws Exception {
+    edge.askWithBody("PUT " + KEY + "?ttl=5s", "v", "Content-Type: a/b", "Content-Encoding: br");
+    RawConnection.Answer touched = edge.ask(TOUCH + "?ttl=1h&timeout=5s");
+    assertThat(touched.status()).isEqualTo(204);
+    assertThat(touched.header("aitta-context")).isNotEmpty();
+    RawConnection.Answer now = edge.ask("GET " + KEY);
+    assertThat(now.text()).isEqualTo("v");
+    assertThat(now.header("content-type")).isEqualTo("a/b");
+    assertThat(now.header("content-encoding")).isEqualTo("br");
+    assertThat(now.header("etag")).isEqualTo(touched.header("etag"));
+    assertThat(expiry()).isAfter(Instant.now().plus(Duration.ofMinutes(59)));
+    edge.ask(TOUCH + "?ttl=1m");
+    assertThat(expiry()).isBefore(Instant.now().plus(Duration.ofMinutes(2)));
+  }
+
+  @Test
+  void missingKeyIsNotFound() throws Exception {
+    RawConnection.Answer nothing = edge.ask(TOUCH + "?ttl=1h");
+    assertThat(nothing.status()).isEqualTo(404);
+    assertThat(nothing.header("aitta-context")).isNotEmpty();
+    edge.askWithBody("PUT " + KEY, "one");
+    edge.ask("DELETE " + KEY);
+    assertThat(edge.ask(TOUCH + "?ttl=1h").status()).isEqualTo(404);
+  }
+
+  @Test
+  void usesTheBucketsTimeToLiveByDefault() throws Exception {
+    edge.askWithBody("PUT " + KEY, "v");
+    assertThat(edge.ask(TOUCH).text()).contains("'ttl' is missing");
+    edge.backend.properties.put(
+        "b", BucketProperties.of(Map.of("consistency", "strong", "ttl", "2h")));
+    assertThat(edge.ask(TOUCH).status()).isEqualTo(204);
+    assertThat(expiry()).isAfter(Instant.now().plus(Duration.ofMinutes(119)));
+  }
+
+  @Test
+  void refusesInvalidParametersAndConditions() throws Exception {
+    edge.askWithBody("PUT " + KEY, "v");
+    for (String query : new String[] {"?ttl=0s", "?ttl=x", "?ttl=1h&w=1", "?ttl=1h&timeout=2m"}) {
+      assertThat(edge.ask(TOUCH + query).status()).as(query).isEqualTo(400);
+    }
+    assertThat(edge.ask(TOUCH + "?ttl=1h", "If-Match: *").status()).isEqualTo(400);
+    assertThat(edge.ask("GET " + KEY + "/touch").status()).isEqualTo(405);
+    assertThat(edge.ask("POST /v1/buckets/b/keys//touch?ttl=1h").status()).isEqualTo(400);
+    edge.backend.script =
+        request -> CompletableFuture.completedFuture(new Outcome.QuorumNotMet(2, 1, "few"));
+    assertThat(edge.ask(TOUCH + "?ttl=1h").status()).isEqualTo(503);
+  }
+
+  @Test
+  void keyNamedTouchIsAnOrdinaryKey() throws Exception {
+    assertThat(edge.askWithBody("POST /v1/buckets/b/keys/touch", "v").status()).isEqualTo(204);
+    assertThat(edge.askWithBody("PUT /v1/buckets/b/keys/k%2Ftouch", "w").status()).isEqualTo(204);
+    assertThat(edge.backend.requests)
+        .extracting(Request::key)
+        .containsExactly(Key.of("b", "touch"), Key.of("b", "k/touch"));
+  }
+}

@@ -1,0 +1,70 @@
+package aitta.server.frontend.http.bucket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.api.Json;
+import aitta.server.frontend.http.RawConnection;
+import aitta.server.frontend.http.RunningEdge;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests of deletion by prefix. */
+class DeletionRoutesTest {
+  private static final String KEYS = "/v1/buckets/b/keys";
+  private static final String ALL = "DELETE " + KEYS + "?all=true";
+
+  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+
+  @Test
+  void startsAndPointsToItsProgress() throws Exception {
+    RawConnection.Answer begun = edge.ask("DELETE " + KEYS + "?prefix=a%FF");
+    assertThat(begun.status()).isEqualTo(202);
+    assertThat(begun.header("location")).isEqualTo("/v1/buckets/b/deletions/n1.0");
+    RawConnection.Answer progress = edge.ask("GET " + begun.header("location"));
+    assertThat(progress.status()).isEqualTo(200);
+    JsonNode report = Json.MAPPER.readTree(progress.body());
+    assertThat(report.properties().stream().map(Map.Entry::getKey))
+        .containsExactly("id", "bucket", "prefix", "state", "deleted", "started");
+    assertThat(report.get("state").asText()).isEqualTo("running");
+    assertThat(edge.backend.deletions.get("n1.0").prefix()).isEqualTo("a\u00ff");
+  }
+
+  @Test
+  void isOfTheWholeBucketOnlyWhereThatIsSaid() throws Exception {
+    for (String query : List.of("", "?prefix=", "?all=false", "?all=true&prefix=a", "?all=")) {
+      RawConnection.Answer answer = edge.ask("DELETE " + KEYS + query);
+      assertThat(answer.status()).as(query).isEqualTo(400);
+    }
+    assertThat(edge.ask("DELETE " + KEYS + "?prefix=").text()).contains("all=true");
+    assertThat(edge.backend.deletions).isEmpty();
+    assertThat(edge.ask(ALL).status()).isEqualTo(202);
+    assertThat(edge.backend.deletions.get("n1.0").prefix()).isEmpty();
+  }
+
+  @Test
+  void nodeAfterAPauseStartsNone() throws Exception {
+    edge.backend.stoodStill = "it may be old";
+    RawConnection.Answer answer = edge.ask(ALL);
+    assertThat(answer.status()).isEqualTo(503);
+    assertThat(answer.text()).contains("/problems/not-ready", "it may be old");
+  }
+
+  @Test
+  void invalidRequestsAreRefused() throws Exception {
+    assertThat(edge.ask("DELETE " + KEYS + "?limit=1").status()).isEqualTo(400);
+    assertThat(edge.ask("DELETE " + KEYS + "?prefix=" + "p".repeat(1025)).status()).isEqualTo(400);
+    assertThat(edge.ask("DELETE /v1/buckets/.b/keys").status()).isEqualTo(400);
+    assertThat(edge.ask("GET /v1/buckets/b/deletions/n1.9").status()).isEqualTo(404);
+    assertThat(edge.backend.deletions).isEmpty();
+    edge.ask(ALL);
+    assertThat(edge.ask("GET /v1/buckets/c/deletions/n1.0").status()).isEqualTo(404);
+    assertThat(edge.ask("DELETE /v1/buckets/b/deletions/n1.0").status()).isEqualTo(405);
+    for (int i = 1; i < 4; i++) {
+      edge.ask(ALL);
+    }
+    assertThat(edge.ask(ALL).status()).isEqualTo(429);
+  }
+}

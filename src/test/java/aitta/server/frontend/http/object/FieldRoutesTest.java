@@ -1,0 +1,75 @@
+package aitta.server.frontend.http.object;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Request;
+import aitta.server.frontend.http.RawConnection;
+import aitta.server.frontend.http.RunningEdge;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests of reading a whole object that has fields, in a strong bucket. */
+class FieldRoutesTest {
+  private static final String PATH = "/v1/buckets/b/keys/k";
+  private static final Key KEY = Key.of("b", "k");
+
+  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+
+  @BeforeEach
+  void writeAField() throws Exception {
+    edge.backend.makeStrong("b");
+    edge.askWithBody("PUT " + PATH + "/map/rye", "12");
+  }
+
+  /** Builds an unconditional write; a null value deletes. */
+  private static Request.Write write(Key key, String value) {
+    Request.Content content =
+        value == null
+            ? null
+            : new Request.Content(value.getBytes(StandardCharsets.UTF_8), "a/b", "", 0);
+    return new Request.Write(
+        key,
+        content,
+        Request.Supersedes.AllKnown.INSTANCE,
+        null,
+        ConsistencyLevel.QUORUM,
+        false,
+        false,
+        Duration.ofSeconds(1));
+  }
+
+  /** Reads the object while another client's writes land between the requests, one per gap. */
+  private static RawConnection.Answer readDuring(Request.Write... writes) throws Exception {
+    Queue<Request.Write> pending = new ArrayDeque<>(List.of(writes));
+    edge.backend.script =
+        request -> {
+          var outcome = CompletableFuture.completedFuture(edge.backend.done(request));
+          if (!pending.isEmpty()) {
+            edge.backend.done(pending.remove());
+          }
+          return outcome;
+        };
+    return edge.ask("GET " + PATH);
+  }
+
+  @Test
+  void returnsTheValueThatReplacedTheFieldsDuringTheRead() throws Exception {
+    assertThat(readDuring(write(KEY, "value")).text()).isEqualTo("value");
+  }
+
+  @Test
+  void returnsTheFieldsOfAnObjectThatWasRecreatedDuringTheRead() throws Exception {
+    RawConnection.Answer answer = readDuring(write(KEY, null), write(KEY.inMap("oats"), "9"));
+    assertThat(answer.status()).isEqualTo(200);
+    assertThat(answer.text()).contains("oats").doesNotContain("rye");
+  }
+}

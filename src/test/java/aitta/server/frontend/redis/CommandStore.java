@@ -1,0 +1,146 @@
+package aitta.server.frontend.redis;
+
+import aitta.core.model.Key;
+import aitta.core.model.Spread;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.strong.DecidedRows;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.row.Notice;
+import aitta.core.strong.row.RangePages;
+import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.execution.CommandJudge;
+import aitta.server.frontend.redis.script.LuaScripts;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Objects in memory, with commands that run as at the leader of all keys. */
+public final class CommandStore {
+  /** Ranges over which the keys of a Redis cluster are spread. */
+  static final int RANGES = 16;
+
+  /** Stops scripts soon, for tests that wait for that. */
+  private static final Duration LONGEST = Duration.ofMillis(700);
+
+  private static final LuaScripts SCRIPTS = new LuaScripts();
+
+  private final CommandJudge judge = new CommandJudge(new Random(7), SCRIPTS, LONGEST);
+  private final Map<Integer, DecidedRows> ranges = new HashMap<>();
+  private final List<Asked> waiting = new ArrayList<>();
+
+  /** A request whose client may wait. */
+  private record Asked(Request.RunCommands request, CompletableFuture<Outcome> outcome) {}
+
+  /** Is told of what was decided. */
+  volatile Consumer<List<Notice>> told = notices -> {};
+
+  synchronized void clear() {
+    ranges.clear();
+  }
+
+  synchronized Outcome done(Request request) {
+    return done(request, judge);
+  }
+
+  /** Runs a request, and then all that wait, in their order. */
+  synchronized CompletionStage<Outcome> submit(Request request) {
+    Request.RunCommands run = (Request.RunCommands) request;
+    Asked asked = new Asked(run, new CompletableFuture<>());
+    List<Asked> before = List.copyOf(waiting);
+    waiting.add(asked);
+    answer(asked, false);
+    before.forEach(one -> answer(one, true));
+    return asked.outcome();
+  }
+
+  private void answer(Asked one, boolean hasWaited) {
+    Request.Waiter client = one.request().waiter();
+    Request.Waiter now =
+        client == null
+            ? null
+            : new Request.Waiter(client.id(), 1, client.maxMillis(), hasWaited ? 1 : 0, 1);
+    Outcome outcome = done(one.request().with(now));
+    if (outcome instanceof Outcome.NothingYet nothing) {
+      Asked again = new Asked(one.request().with(nothing.commands()), one.outcome());
+      waiting.set(waiting.indexOf(one), again);
+    } else {
+      waiting.remove(one);
+      one.outcome().complete(outcome);
+    }
+  }
+
+  /** Ends the waiting of a client. */
+  synchronized void release(long client) {
+    for (Asked one : List.copyOf(waiting)) {
+      if (one.request().waiter().id() == client) {
+        waiting.remove(one);
+        one.outcome().complete(done(one.request().with((Request.Waiter) null)));
+      }
+    }
+  }
+
+  private Outcome done(Request request, CommandJudge leader) {
+    boolean isOfCluster = request.key().bucket().equals("redis-cluster");
+    int range = isOfCluster ? Spread.BY_TAG.rangeOf(request.key(), RANGES) : -1;
+    return decide(range, objects -> leader.run((Request.RunCommands) request, objects));
+  }
+
+  /** Runs commands as a leader that has not seen any before. */
+  synchronized Outcome doneByAnother(Request request) {
+    return done(request, new CommandJudge(new Random(8), SCRIPTS, LONGEST));
+  }
+
+  <T> T decide(Function<ObjectStore, T> work) {
+    return decide(-1, work);
+  }
+
+  /** Lists what is in one range. */
+  ListOutcome list(ListRequest request) {
+    return decide(objects -> RangePages.page(objects, request));
+  }
+
+  private synchronized <T> T decide(int range, Function<ObjectStore, T> work) {
+    DecidedRows rows = ranges.computeIfAbsent(range, one -> new DecidedRows());
+    rows.passTo(System.currentTimeMillis());
+    List<Notice> notices = new ArrayList<>();
+    T result =
+        rows.decide(
+            objects -> {
+              T done = work.apply(objects);
+              notices.addAll(objects.takeNotices());
+              return done;
+            });
+    told.accept(notices);
+    return result;
+  }
+
+  boolean has(String bucket, String name) {
+    return decide(objects -> objects.find(Key.of(bucket, name)) != null);
+  }
+
+  boolean isEmpty(String bucket) {
+    return decide(objects -> objects.bucket(bucket).size().keys() == 0);
+  }
+
+  /** Runs a command on the first database. */
+  Outcome run(String... words) {
+    List<byte[]> command =
+        Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList();
+    CommandRequest commands =
+        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false);
+    Key key = Key.of("redis-0", "any");
+    return done(new Request.RunCommands(key, commands.encode(), false, Duration.ofSeconds(1)));
+  }
+}

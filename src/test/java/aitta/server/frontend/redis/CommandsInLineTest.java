@@ -1,0 +1,85 @@
+package aitta.server.frontend.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.server.frontend.backend.Protection;
+import aitta.server.frontend.connection.ConnectionServer;
+import aitta.server.frontend.connection.WaitingLine;
+import aitta.server.frontend.http.RunningEdge;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Commands in a waiting line that is full, and moves when the test says so. */
+class CommandsInLineTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
+
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final WaitingLine line = new WaitingLine(tasks::add, System::nanoTime, HOUR.toNanos());
+  private final WaitingLine.Turn running = line.enter();
+  private ConnectionServer server;
+
+  private RespClient connect(Duration timeout) throws IOException {
+    WaitingLine.Turn last = running;
+    while (last.isDone()) {
+      last = line.enter();
+    }
+    last.leave();
+    CommandRunner runner =
+        new CommandRunner(
+            CommandTable.all(), REDIS.backend, line, timeout, 1000, null, Runnable::run);
+    server =
+        ConnectionServer.bind(
+            new InetSocketAddress("127.0.0.1", 0),
+            new ConnectionServer.Limits(9, HOUR, HOUR),
+            (client, bytes) -> {
+              client.last();
+              Flow.fromGraph(
+                      new CommandStage(
+                          runner, new OpenCommands(), REDIS.traffic, client, Protection.NONE))
+                  .join(bytes)
+                  .run(RunningEdge.SYSTEM);
+            });
+    return new RespClient("127.0.0.1", server.address().getPort());
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+  }
+
+  @Test
+  void commandWhoseTurnNeverComesIsRefused() throws IOException {
+    try (RespClient client = connect(Duration.ofMillis(10))) {
+      assertThat(client.ask("GET", "a")).startsWith("-TRYAGAIN ");
+    }
+  }
+
+  @Test
+  void clientThatGoesBeforeItsTurnDoesNotBeginToWaitForAJob() throws IOException {
+    try (RespClient client = connect(HOUR)) {
+      assertThat(client.ask("PING")).isEqualTo("+PONG");
+      client.send("BLPOP", "jobs", "0");
+    }
+    await().pollDelay(Duration.ofMillis(200)).until(() -> true); // mostly its end has come then
+    running.leave();
+    await()
+        .until(
+            () -> {
+              for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+                task.run();
+              }
+              return REDIS.traffic.sessions().isEmpty();
+            });
+    assertThat(REDIS.traffic.waiting()).isZero();
+  }
+}

@@ -1,0 +1,290 @@
+package aitta.server.frontend.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.quorum.Outcome;
+import aitta.server.frontend.backend.Protection;
+import aitta.server.frontend.redis.CommandRunner.RefusedCommands;
+import aitta.server.frontend.redis.command.Keys;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replies to commands, by {@link Transcript transcripts} and where these cannot tell. */
+class CommandsTest {
+  @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
+
+  private static final String WORKS = chapter("What works");
+  private static final String REFUSED = chapter("What is refused");
+
+  private static String chapter(String title) {
+    try {
+      String page = Files.readString(Path.of("src/site/markdown/redis.md"));
+      return page.split("\n## " + title + "\n")[1].split("\n## ")[0];
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static List<String> transcripts() {
+    return Transcript.ALL;
+  }
+
+  @ParameterizedTest
+  @MethodSource("transcripts")
+  void repliesAreThoseOfRedis(String name) {
+    try (RespClient client = REDIS.connect()) {
+      Transcript.check(name, client, "k");
+    }
+  }
+
+  @Test
+  void everyCommandOfRedisIsThereOrRefusedByName() {
+    CommandTable table = CommandTable.all();
+    for (String line : Transcript.lines("commands")) {
+      String name = line.split(" ")[0].toUpperCase(Locale.ROOT);
+      Command command = table.find(name.getBytes(StandardCharsets.US_ASCII));
+      if (command == null) {
+        assertThat(RefusedCommands.instead(name)).as(line).isNotNull();
+        assertThat(REFUSED).containsPattern("[` ]" + name + "[` ]");
+      } else {
+        Keys keys = command.keys();
+        assertThat(List.of(command.arity(), keys.first(), keys.last(), keys.step()))
+            .asString()
+            .isEqualTo(List.of(line.split(" ")).subList(1, 5).toString());
+      }
+    }
+    for (Command command : table.commands()) {
+      assertThat(WORKS).containsPattern("[` ]" + command.name() + "[` ]");
+    }
+  }
+
+  @Test
+  void connectionsAreToldWhatTheySpeakTo() {
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("HELLO"))
+          .startsWith("[\"server\", \"redis\", \"version\", \"7.2.0\", \"proto\", 2,");
+      assertThat(client.ask("INFO", "server")).contains("redis_version:7.2.0");
+      assertThat(client.ask("COMMAND")).contains("[\"get\", 2, [+readonly], 1, 1, 1]");
+      assertThat(client.ask("COMMAND", "DOCS")).startsWith("-ERR unknown subcommand");
+      Transcript.check("connections", client, "k");
+      assertThat(client.read()).isEqualTo("end");
+    }
+  }
+
+  @Test
+  void version3HasTypesOfItsOwn() {
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("HELLO", "3", "SETNAME", "me")).contains("\"proto\": 3");
+      assertThat(client.ask("CLIENT", "GETNAME")).isEqualTo("\"me\"");
+      assertThat(client.ask("INFO")).startsWith("=\"txt:# Server");
+      Transcript.check("version-3", client, "k");
+    }
+  }
+
+  @Test
+  void keysAreListedPageByPageFromAnyConnection() {
+    Set<String> found = new HashSet<>();
+    try (RespClient one = REDIS.connect();
+        RespClient other = REDIS.connect()) {
+      for (int i = 0; i < 2500; i++) {
+        one.send("SET", "user:" + i, "x");
+      }
+      for (int i = 0; i < 2500; i++) {
+        assertThat(one.read()).isEqualTo("+OK");
+      }
+      one.ask("SADD", "tags", "a");
+      assertThat(one.ask("DBSIZE")).isEqualTo("2501");
+      assertThat(one.ask("KEYS", "t*")).isEqualTo("[\"tags\"]");
+      String cursor = "0";
+      int steps = 0;
+      do {
+        String reply = (steps++ % 2 == 0 ? one : other).ask("SCAN", cursor, "MATCH", "user:*");
+        String[] parts = reply.replaceAll("[\\[\\]\" ]", "").split(",");
+        cursor = parts[0];
+        assertThat(Long.parseLong(cursor)).isLessThan(1L << 53);
+        found.addAll(List.of(parts).subList(1, parts.length));
+      } while (!cursor.equals("0"));
+      assertThat(steps).isEqualTo(3);
+      assertThat(found).hasSize(2500);
+      assertThat(one.ask("SCAN", "x")).startsWith("-ERR invalid cursor");
+    }
+  }
+
+  /** As every node does, also one that knows nothing of the scan. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void scansMissNothingThatIsThereAllTheTime(boolean isOfFields) {
+    RunningRedis other = new RunningRedis(Protection.NONE);
+    other.backend.script =
+        request -> CompletableFuture.completedFuture(REDIS.store.doneByAnother(request));
+    try (RespClient client = REDIS.connect();
+        RespClient next = other.connect()) {
+      for (int i = 0; i < 5000; i++) {
+        String name = "user:" + i % 5000;
+        client.send(isOfFields ? new String[] {"SADD", "s", name} : new String[] {"SET", name, ""});
+      }
+      for (int i = 0; i < 5000; i++) {
+        client.read();
+      }
+      Set<String> found = new HashSet<>();
+      String cursor = "0";
+      for (int step = 0; step == 0 || !cursor.equals("0"); step++) {
+        RespClient asked = step % 2 == 0 ? client : next;
+        String reply = isOfFields ? asked.ask("SSCAN", "s", cursor) : asked.ask("SCAN", cursor);
+        String[] parts = reply.replaceAll("[\\[\\]\" ]", "").split(",");
+        cursor = parts[0];
+        for (String name : List.of(parts).subList(1, parts.length)) {
+          found.add(name);
+          if (name.endsWith("7")) { // as those do who clean up
+            client.ask(isOfFields ? new String[] {"SREM", "s", name} : new String[] {"DEL", name});
+          }
+        }
+        assertThat(step).isLessThan(20);
+      }
+      assertThat(found).hasSize(5000);
+    } finally {
+      other.stop(Duration.ZERO);
+    }
+  }
+
+  @Test
+  void databasesAreEmptied() {
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("RANDOMKEY")).isEqualTo("nil");
+      client.ask("SELECT", "3");
+      client.ask("SET", "b", "2");
+      assertThat(client.ask("RANDOMKEY")).isEqualTo("\"b\"");
+      client.ask("SELECT", "0");
+      client.ask("SET", "a", "1");
+      assertThat(client.ask("FLUSHDB", "NOW")).isEqualTo("-ERR syntax error");
+      assertThat(client.ask("FLUSHDB")).isEqualTo("+OK");
+      assertThat(client.ask("KEYS", "*")).isEqualTo("[]");
+      client.ask("SELECT", "3");
+      assertThat(client.ask("DBSIZE")).isEqualTo("1");
+      client.ask("SELECT", "0");
+      assertThat(client.ask("FLUSHALL", "ASYNC")).isEqualTo("+OK");
+      client.ask("SELECT", "3");
+      assertThat(client.ask("DBSIZE")).isEqualTo("0");
+    }
+  }
+
+  @Test
+  void cursorOfAnotherScanBeginsAnew() {
+    try (RespClient client = REDIS.connect()) {
+      for (int i = 1000; i <= 2000; i++) {
+        client.send("HSET", "hash", "" + i, "x");
+      }
+      for (int i = 1000; i <= 2000; i++) {
+        assertThat(client.read()).isEqualTo("1");
+      }
+      String cursor = client.ask("HSCAN", "hash", "0").split("\"")[1];
+      assertThat(cursor).isNotEqualTo("0");
+      assertThat(client.ask("SCAN", cursor)).isEqualTo("[\"0\", [\"hash\"]]");
+    }
+  }
+
+  @Test
+  void databaseIsABucket() {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("SELECT", "3");
+      client.ask("SET", "a", "1");
+      assertThat(REDIS.store.has("redis-3", "a")).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET a", "SET a 1", "INCR a", "HGETALL a"})
+  void clientsRepeatOnlyWhatWasNotDone(String command) {
+    try (RespClient client = REDIS.connect()) {
+      boolean isRead = command.contains("GET");
+      answerWith(new Outcome.QuorumNotMet(2, 1, "too few"));
+      assertThat(client.ask(command.split(" ")))
+          .isEqualTo(isRead ? "-CLUSTERDOWN too few" : "-ERR too few");
+      answerWith(new Outcome.Overloaded("busy"));
+      assertThat(client.ask(command.split(" "))).isEqualTo("-TRYAGAIN busy; nothing was done");
+      REDIS.backend.script =
+          request -> {
+            throw new IllegalStateException("a defect");
+          };
+      assertThat(client.ask(command.split(" "))).startsWith("-ERR internal error");
+      REDIS.backend.notReady = "no ring yet";
+      assertThat(client.ask(command.split(" "))).isEqualTo("-LOADING no ring yet");
+      assertThat(client.ask("PING")).isEqualTo("+PONG");
+    }
+  }
+
+  @Test
+  void allAttemptsAtACommandShareItsTime() {
+    List<Duration> left = new CopyOnWriteArrayList<>();
+    REDIS.backend.script =
+        request -> {
+          left.add(request.timeout());
+          return CompletableFuture.completedFuture(
+              left.size() < 3 ? new Outcome.Overloaded("busy") : REDIS.store.done(request));
+        };
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("GET", "a")).isEqualTo("nil");
+    }
+    assertThat(left)
+        .hasSize(3)
+        .doesNotHaveDuplicates()
+        .isSortedAccordingTo(Comparator.reverseOrder());
+  }
+
+  @Test
+  void commandOfWhichAPartWasDoneIsNotToBeRepeated() {
+    try (RespClient client = REDIS.connect()) {
+      for (Outcome refusal :
+          List.of(new Outcome.Overloaded("busy"), new Outcome.NotReady("busy"))) {
+        REDIS.backend.script =
+            request ->
+                CompletableFuture.completedFuture(
+                    request.key().bucket().equals("redis-7") ? refusal : REDIS.store.done(request));
+        assertThat(client.ask("FLUSHALL")).isEqualTo("-ERR only a part was done: busy");
+      }
+    }
+  }
+
+  private static void answerWith(Outcome outcome) {
+    REDIS.backend.script = request -> CompletableFuture.completedFuture(outcome);
+  }
+
+  @Test
+  void namesAndValuesHaveLimits() {
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("SET", "", "x")).startsWith("-ERR a key has 1 to 1024 bytes, not 0");
+      assertThat(client.ask("SADD", "a", "x".repeat(1025))).startsWith("-ERR the name of a field");
+      assertThat(client.ask("SET", "a", "x".repeat((1 << 20) + 1)))
+          .startsWith("-ERR string exceeds maximum allowed size");
+      assertThat(client.ask("SET", "a", "x".repeat(1 << 20))).isEqualTo("+OK");
+      assertThat(client.ask("APPEND", "a", "x")).startsWith("-ERR string exceeds");
+    }
+  }
+
+  @Test
+  void nothingIsWrittenWhereOneOfSeveralValuesIsTooLarge() {
+    String large = "x".repeat((1 << 20) + 1);
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("MSET", "a", "1", "b", large)).startsWith("-ERR string exceeds");
+      assertThat(client.ask("HSET", "a", "f", "1", "g", large)).startsWith("-ERR string exceeds");
+      assertThat(client.ask("HMSET", "a", "f", "1", "g", large)).startsWith("-ERR string exceeds");
+      assertThat(client.ask("EXISTS", "a")).isEqualTo("0");
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package aitta.server.frontend.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.frontend.backend.Protection;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Order, ends and limits of connections. */
+class ConnectionTest {
+  @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
+
+  private record Asked(Request request, CompletableFuture<Outcome> outcome) {
+    void answer() {
+      outcome.complete(REDIS.store.done(request));
+    }
+  }
+
+  private final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
+
+  /** Lets each request wait until it is told to go on. */
+  private void hold() {
+    REDIS.backend.script =
+        request -> {
+          Asked one = new Asked(request, new CompletableFuture<>());
+          asked.add(one);
+          return one.outcome();
+        };
+  }
+
+  private List<String> names() {
+    return asked.stream()
+        .map(one -> new String(one.request().key().name(), StandardCharsets.US_ASCII))
+        .toList();
+  }
+
+  @Test
+  void readsOverlapAndWritesWaitForAllBeforeThem() {
+    hold();
+    try (RespClient client = REDIS.connect()) {
+      client.send("GET", "a").send("GET", "b").send("SET", "c", "1").send("SET", "d", "1");
+      client.send("GET", "c").send("GET", "d");
+      Awaitility.await().untilAsserted(() -> assertThat(names()).containsExactly("a", "b"));
+      Asked first = asked.poll();
+      asked.poll().answer();
+      assertThat(names()).isEmpty();
+      first.answer();
+      for (String next : List.of("c", "d")) {
+        Awaitility.await().untilAsserted(() -> assertThat(names()).containsExactly(next));
+        asked.poll().answer();
+      }
+      Awaitility.await().untilAsserted(() -> assertThat(names()).containsExactly("c", "d"));
+      asked.forEach(Asked::answer);
+      assertThat(List.of(client.read(), client.read())).containsExactly("nil", "nil");
+      assertThat(List.of(client.read(), client.read())).containsExactly("+OK", "+OK");
+      assertThat(List.of(client.read(), client.read())).containsExactly("\"1\"", "\"1\"");
+    }
+  }
+
+  /** As some programs do, which would else wait for ever. */
+  @Test
+  void clientMayWriteItsWholePipelineBeforeItReads() {
+    String large = "x".repeat(600_000);
+    try (RespClient client = REDIS.connect()) {
+      client.ask("SET", "a", large);
+      for (int i = 0; i < 40; i++) {
+        client.send("GET", "a");
+      }
+      for (int i = 0; i < 40; i++) {
+        client.send("SET", "b" + i, large);
+      }
+      for (int i = 0; i < 40; i++) {
+        assertThat(client.read()).hasSize(large.length() + 2);
+      }
+      for (int i = 0; i < 40; i++) {
+        assertThat(client.read()).isEqualTo("+OK");
+      }
+    }
+  }
+
+  @Test
+  void valueThatIsTooLargeIsAnErrorOfItsCommandAlone() {
+    try (RespClient client = REDIS.connect()) {
+      for (int megabytes : new int[] {2, 16, 17, 40}) {
+        client.send("SET", "a", "x".repeat(megabytes << 20)).send("GET", "a");
+        assertThat(client.read())
+            .startsWith("-ERR string exceeds maximum allowed size (1048576 bytes)");
+        assertThat(client.read()).isEqualTo("nil");
+      }
+    }
+  }
+
+  @Test
+  void moreCommandsThanFitIntoAnyQueueAreAnsweredInOrder() {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("SET", "large", "x".repeat(10_000));
+      Thread sender =
+          new Thread(
+              () -> {
+                for (int i = 0; i < 2000; i++) {
+                  client.send("GET", "large").send("ECHO", "" + i);
+                }
+              });
+      sender.start();
+      for (int i = 0; i < 2000; i++) {
+        assertThat(client.read()).hasSize(10_002);
+        assertThat(client.read()).isEqualTo("\"" + i + "\"");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"POST / HTTP/1.1\r\n", "GET / HTTP/1.1\r\nHost: localhost\r\n"})
+  void browserIsNotAnswered(String request) {
+    try (RespClient browser = REDIS.connect()) {
+      browser.send((request + "SET a 1\r\n").getBytes(StandardCharsets.US_ASCII));
+      while (!browser.read().equals("end")) {
+        // the first line alone may be a command
+      }
+    }
+    assertThat(REDIS.store.isEmpty("redis-0")).isTrue();
+  }
+
+  @Test
+  void whatIsNoCommandEndsItsConnectionAlone() {
+    try (RespClient good = REDIS.connect();
+        RespClient bad = REDIS.connect()) {
+      good.ask("SET", "a", "1");
+      bad.send("*1\r\n$4\r\nPING\r\n*x\r\nSET a 2\r\n".getBytes(StandardCharsets.US_ASCII));
+      assertThat(bad.read()).isEqualTo("+PONG");
+      assertThat(bad.read()).isEqualTo("-ERR Protocol error: invalid multibulk length");
+      assertThat(bad.read()).isEqualTo("end");
+      assertThat(good.ask("GET", "a")).isEqualTo("\"1\"");
+    }
+  }
+
+  /** Unless the machine stands still between the command and the end. */
+  @Test
+  void clientThatEndsItsSideAtOnceHasNotGivenUpItsCommands() {
+    Awaitility.await()
+        .until(
+            () -> {
+              try (RespClient client = REDIS.connect()) {
+                client.send("SET", "a", "1").finish();
+                assertThat(client.read()).isEqualTo("+OK");
+                return REDIS.backend.caller.isWaiting().getAsBoolean();
+              }
+            });
+  }
+
+  @Test
+  void commandsAreCarriedOutThoughTheirClientDoesNotReadTheReplies() {
+    RunningRedis own = new RunningRedis(Protection.NONE); // which may still be at work afterwards
+    own.backend.script =
+        request ->
+            CompletableFuture.supplyAsync(
+                () -> own.store.done(request),
+                CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS));
+    byte[] commands =
+        "SET a 1\r\nSET b 1\r\nSET c 1\r\nSET d 1\r\nSET e 1\r\nSET f 1\r\n"
+            .getBytes(StandardCharsets.US_ASCII);
+    Awaitility.await()
+        .until(
+            () -> {
+              try (RespClient client = own.connect()) {
+                client.send(commands);
+              }
+              return own.store.has("redis-0", "f");
+            });
+    own.stop(Duration.ZERO);
+  }
+
+  @Test
+  void commandsUnderWayAreAnsweredBeforeTheServerStops() {
+    RunningRedis own = new RunningRedis(Protection.NONE);
+    CompletableFuture<Outcome> late = new CompletableFuture<>();
+    own.backend.script = request -> late;
+    try (RespClient client = own.connect()) {
+      client.send("GET", "a");
+      Awaitility.await().until(() -> !own.backend.requests.isEmpty());
+      CompletableFuture<Void> stopped =
+          CompletableFuture.runAsync(() -> own.stop(Duration.ofSeconds(9)));
+      late.complete(new Outcome.QuorumNotMet(2, 1, "late"));
+      assertThat(client.read()).isEqualTo("-CLUSTERDOWN late");
+      assertThat(client.read()).isEqualTo("end");
+      stopped.join();
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package aitta.server.frontend.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.server.frontend.backend.Protection;
+import aitta.server.support.config.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Clients that listen or wait keep their places on a full port, but leave half of them to others.
+ */
+class CrowdedPortTest {
+  private static final int PLACES = 6;
+
+  @RegisterExtension
+  static final RunningRedis REDIS = new RunningRedis(Protection.NONE, null, settings());
+
+  private static Settings settings() {
+    try {
+      Path file = Files.createTempFile("aitta", ".conf");
+      Files.writeString(file, "aitta.http.max-connections = " + PLACES);
+      Settings settings = Settings.load(Optional.of(file), Map.of());
+      Files.delete(file);
+      return settings;
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Test
+  void newcomersTakeThePlacesOfThoseWhoDoNotListen() {
+    List<RespClient> listening = new ArrayList<>();
+    List<RespClient> others = new ArrayList<>();
+    for (int i = 0; i < PLACES / 2; i++) {
+      listening.add(REDIS.connect());
+      assertThat(listening.get(i).ask("SUBSCRIBE", "a")).contains("subscribe");
+    }
+    for (int i = 0; i < PLACES; i++) {
+      others.add(REDIS.connect());
+      assertThat(others.get(i).ask("SUBSCRIBE", "a")).startsWith("-ERR half of the 6 connections");
+    }
+    assertThat(others.get(PLACES - 1).ask("PUBLISH", "a", "1")).isEqualTo("" + PLACES / 2);
+    assertThat(listening).allMatch(client -> client.read().contains("message"));
+    listening.get(0).ask("UNSUBSCRIBE");
+    assertThat(others.get(PLACES - 1).ask("SUBSCRIBE", "a")).contains("subscribe");
+    listening.forEach(RespClient::close);
+    others.forEach(RespClient::close);
+  }
+
+  @Test
+  void thoseWhoListenAndThoseWhoWaitShareTheirHalf() {
+    try (RespClient listening = REDIS.connect();
+        RespClient waiting = REDIS.connect();
+        RespClient both = REDIS.connect();
+        RespClient other = REDIS.connect()) {
+      assertThat(listening.ask("SUBSCRIBE", "a")).contains("subscribe");
+      waiting.send("BLPOP", "jobs", "0");
+      both.ask("HELLO", "3");
+      assertThat(both.ask("SUBSCRIBE", "a")).contains("subscribe");
+      await().until(() -> REDIS.traffic.waiting() == 1);
+      assertThat(other.ask("SUBSCRIBE", "a")).startsWith("-ERR half of the 6 connections");
+      assertThat(other.ask("BLPOP", "jobs", "0")).startsWith("-ERR half of the 6 connections");
+      assertThat(other.ask("RPUSH", "jobs", "1")).isEqualTo("1");
+      assertThat(waiting.read()).contains("jobs");
+      other.send("BLPOP", "jobs", "0");
+      await().until(() -> REDIS.traffic.waiting() == 1);
+      assertThat(waiting.ask("SUBSCRIBE", "a")).startsWith("-ERR half of the 6 connections");
+    }
+  }
+}

@@ -1,0 +1,291 @@
+package aitta.server.frontend.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.Outcome;
+import aitta.core.strong.ObjectStore;
+import aitta.server.frontend.backend.Protection;
+import aitta.server.support.config.Settings;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Whatever some clients send, or do not read, others are served. */
+class HostileClientsTest {
+  private static final String LARGE = "x".repeat(1 << 20);
+  private static final String NO_MEMORY =
+      "-ERR no memory for so much at once: all clients together may hold 16MiB"
+          + " (aitta.http.max-bytes-in-flight)";
+
+  @RegisterExtension
+  static final RunningRedis REDIS = new RunningRedis(Protection.NONE, null, settings());
+
+  private final List<RespClient> hostile = new ArrayList<>();
+  private RespClient good;
+
+  private static Settings settings() {
+    try {
+      Path file = Files.createTempFile("aitta", ".conf");
+      Files.writeString(file, "aitta.http.max-bytes-in-flight = 16MiB");
+      Settings settings = Settings.load(Optional.of(file), Map.of());
+      Files.delete(file);
+      return settings;
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private RespClient hostile() {
+    hostile.add(REDIS.connect());
+    return hostile.get(hostile.size() - 1);
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  @BeforeEach
+  void connect() {
+    good = REDIS.connect();
+    assertThat(good.ask("SET", "large", LARGE)).isEqualTo("+OK");
+  }
+
+  @AfterEach
+  void disconnect() {
+    assertThat(good.ask("SET", "other", LARGE)).isEqualTo("+OK");
+    assertThat(good.ask("GET", "large")).hasSize(LARGE.length() + 2);
+    good.close();
+    hostile.forEach(RespClient::close);
+  }
+
+  @Test
+  void clientsThatNeverReadTheirReplies() {
+    for (int i = 0; i < 10; i++) {
+      RespClient client = hostile();
+      for (int j = 0; j < 20; j++) {
+        client.send("GET", "large");
+      }
+      assertThat(good.ask("GET", "large")).hasSize(LARGE.length() + 2);
+    }
+  }
+
+  @Test
+  void commandsThatNeverEnd() {
+    byte[] part = ascii("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$9000000\r\n" + "x".repeat(8_000_000));
+    for (int i = 0; i < 10; i++) {
+      hostile().send(part);
+      assertThat(good.ask("GET", "large")).hasSize(LARGE.length() + 2);
+    }
+    for (int i = 0; i < 500; i++) {
+      hostile().send(ascii("*1000000\r\n$1000000\r\nx"));
+    }
+  }
+
+  /** Has reads of the key "late" wait for the outcome that this returns. */
+  private static CompletableFuture<Outcome> answerLate() {
+    CompletableFuture<Outcome> late = new CompletableFuture<>();
+    REDIS.backend.script =
+        request ->
+            request.key().equals(Key.of("redis-0", "late"))
+                ? late
+                : CompletableFuture.completedFuture(REDIS.store.done(request));
+    return late;
+  }
+
+  @Test
+  void largeCommandsBehindOthersThatTakeLong() {
+    CompletableFuture<Outcome> late = answerLate();
+    for (int i = 0; i < 20; i++) { // there is room for fewer
+      hostile().send("GET", "late").send("SET", "a", LARGE).send("PING");
+    }
+    Awaitility.await().until(() -> REDIS.traffic.heldBytes() > 12 << 20);
+    late.complete(new Outcome.QuorumNotMet(2, 1, "late"));
+    assertThat(hostile).extracting(RespClient::read).containsOnly("-CLUSTERDOWN late");
+    List<String> replies = hostile.stream().map(RespClient::read).toList();
+    assertThat(replies).contains("+OK").filteredOn(one -> one.startsWith("-")).isNotEmpty();
+    assertThat(replies).allMatch(one -> one.equals("+OK") || one.startsWith(NO_MEMORY));
+    assertThat(hostile).extracting(RespClient::read).containsOnly("+PONG");
+  }
+
+  @Test
+  void manyShortArguments() {
+    String[] command = new String[40_000]; // 280 kB, and some 6 MB on the heap
+    Arrays.fill(command, "a");
+    command[0] = "MGET";
+    CompletableFuture<Outcome> late = new CompletableFuture<>();
+    REDIS.backend.script = request -> late;
+    RespClient client = hostile();
+    for (int i = 0; i < 32; i++) {
+      client.send(command);
+    }
+    Awaitility.await().until(() -> REDIS.traffic.errors() > 0);
+    assertThat(REDIS.traffic.heldBytes()).isBetween(4L << 20, 16L << 20);
+    REDIS.beforeEach(null);
+    late.complete(REDIS.store.run(command));
+    List<String> replies = new ArrayList<>();
+    for (int i = 0; i < 32; i++) {
+      replies.add(client.read());
+    }
+    assertThat(replies.get(0)).startsWith("[nil, nil");
+    assertThat(replies).filteredOn(one -> one.startsWith("-")).isNotEmpty();
+    assertThat(replies).allMatch(one -> one.startsWith("[nil") || one.startsWith(NO_MEMORY));
+    good.ask("SET", "large", LARGE);
+  }
+
+  @Test
+  void namesOfConnections() {
+    for (int i = 0; i < 3; i++) {
+      assertThat(hostile().ask("CLIENT", "SETNAME", LARGE)).contains("have up to 256 characters");
+      assertThat(hostile().ask("HELLO", "3", "SETNAME", LARGE)).contains("up to 256 characters");
+      assertThat(hostile().ask("CLIENT", "SETINFO", "LIB-NAME", LARGE)).contains("up to 256");
+    }
+    assertThat(REDIS.traffic.heldBytes()).isLessThan(1 << 20);
+  }
+
+  @Test
+  void dumpOfManySmallMembers() {
+    String[] members = new String[50_002];
+    for (int part = 0; part < 2; part++) {
+      members[0] = "SADD";
+      members[1] = "set";
+      for (int i = 2; i < members.length; i++) {
+        members[i] = Integer.toString(part * members.length + i, 36);
+      }
+      REDIS.store.run(members);
+    }
+    String dump = good.ask("DUMP", "set");
+    assertThat(dump).hasSizeLessThan(1 << 20);
+    assertThat(hostile().ask("RESTORE", "a", "0", dump.substring(1, dump.length() - 1)))
+        .startsWith(NO_MEMORY);
+  }
+
+  @Test
+  void commandWhoseReplyWouldFillTheMemory() {
+    String[] command = new String[1000];
+    Arrays.fill(command, "large");
+    command[0] = "MGET";
+    assertThat(hostile().ask(command)).startsWith(NO_MEMORY);
+    good.ask("HSET", "hash", "a", LARGE);
+    assertThat(hostile().ask("HRANDFIELD", "hash", "-10000", "WITHVALUES")).startsWith(NO_MEMORY);
+    good.ask("SADD", "set", "x".repeat(Key.MAX_NAME_BYTES));
+    assertThat(hostile().ask("SRANDMEMBER", "set", "-20000")).startsWith(NO_MEMORY);
+  }
+
+  @Test
+  void namesThatTogetherWouldFillTheMemory() {
+    for (int i = 0; i <= 20_000; i++) {
+      Key key = Key.of("redis-0", "x".repeat(1000) + i);
+      REDIS.store.decide(objects -> set(objects, key));
+    }
+    assertThat(hostile().ask("KEYS", "*")).startsWith(NO_MEMORY);
+    assertThat(hostile().ask("SCAN", "0", "COUNT", "1000")).startsWith("[");
+  }
+
+  private static boolean set(ObjectStore objects, Key key) {
+    objects.setValue(key, new byte[1], ObjectStore.NEVER);
+    return true;
+  }
+
+  @Test
+  void repliesThatComeTogetherAndAreNeverRead() {
+    CompletableFuture<Outcome> late = answerLate();
+    RespClient client = hostile();
+    for (int i = 0; i < 12; i++) {
+      client.send("GET", "late");
+    }
+    Awaitility.await().until(() -> REDIS.backend.requests.size() > 12);
+    late.complete(REDIS.store.run("GET", "large"));
+    String[] five = {"MGET", "large", "large", "large", "large", "large"};
+    Awaitility.await().until(() -> good.ask(five).startsWith("["));
+  }
+
+  @Test
+  void textsThatAreLongerThanAnyName() {
+    String digits = "1".repeat(1 << 20);
+    assertThat(hostile().ask("ZCOUNT", "a", digits, "5"))
+        .isEqualTo("-ERR min or max is not a float");
+    assertThat(hostile().ask("ZRANGEBYLEX", "a", "[" + digits.substring(1), "+")).isEqualTo("[]");
+  }
+
+  @Test
+  void anyBytes() {
+    long seed = new Random().nextLong();
+    Random random = new Random(seed);
+    byte[] commands =
+        ascii(
+            "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n*2\r\n$4\r\nINCR\r\n$1\r\na\r\nPING x\r\n"
+                + "*6\r\n$4\r\nZADD\r\n$1\r\nz\r\n$1\r\n1\r\n$1\r\na\r\n$1\r\n2\r\n$1\r\nb\r\n"
+                + "*4\r\n$6\r\nZRANGE\r\n$1\r\nz\r\n$1\r\n0\r\n$2\r\n-1\r\n");
+    for (int run = 0; run < 300; run++) {
+      byte[] sent = Arrays.copyOf(commands, 1 + random.nextInt(commands.length));
+      for (int i = random.nextInt(5); i > 0; i--) {
+        sent[random.nextInt(sent.length)] = (byte) random.nextInt(256);
+      }
+      try (RespClient client = REDIS.connect()) {
+        client.send(sent).finish();
+        for (String reply = client.read(); !reply.equals("end"); reply = client.read()) {
+          assertThat(reply).as("seed %s, run %s", seed, run).doesNotContain("internal error");
+        }
+      }
+    }
+  }
+
+  @Test
+  void allRepliesOfATransactionCountTogether() {
+    good.ask("MULTI");
+    good.ask("SET", "done", "1");
+    for (int i = 0; i < 100; i++) {
+      good.ask("GET", "large");
+    }
+    assertThat(good.ask("EXEC")).startsWith(NO_MEMORY).endsWith("; nothing was done");
+    assertThat(good.ask("EXISTS", "done")).isEqualTo("0");
+  }
+
+  @Test
+  void eachElementThatASortGetsCounts() {
+    List<String> push = new ArrayList<>(List.of("RPUSH", "numbers"));
+    List<String> sort = new ArrayList<>(List.of("SORT_RO", "numbers"));
+    for (int i = 0; i < 1_000; i++) {
+      push.add("1");
+      sort.addAll(List.of("GET", "#"));
+    }
+    good.ask(push.toArray(String[]::new));
+    assertThat(good.ask(sort.toArray(String[]::new))).startsWith(NO_MEMORY);
+  }
+
+  @Test
+  void watchedKeysCountUntilTheyAreLetGo() {
+    String reply = "+OK";
+    for (int round = 0; round < 30 && reply.equals("+OK"); round++) {
+      String[] watch = new String[1_000];
+      String prefix = round + "x".repeat(1_000);
+      Arrays.setAll(watch, i -> i == 0 ? "WATCH" : prefix + i);
+      reply = good.ask(watch);
+    }
+    assertThat(reply).startsWith(NO_MEMORY);
+    assertThat(good.ask("UNWATCH")).isEqualTo("+OK");
+  }
+
+  @Test
+  void aHashOfLargeValuesIsReadInSteps() {
+    for (int i = 0; i < 20; i++) {
+      good.ask("HSET", "sacks", "f" + (10 + i), LARGE);
+    }
+    assertThat(good.ask("HKEYS", "sacks")).startsWith("[\"f10\"").endsWith("\"f29\"]");
+    assertThat(good.ask("HSCAN", "sacks", "0", "NOVALUES")).endsWith("\"f13\"]]");
+  }
+}

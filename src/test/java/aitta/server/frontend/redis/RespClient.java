@@ -1,0 +1,153 @@
+package aitta.server.frontend.redis;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Plain client that shows replies as text: {@code "a"} for a string, {@code nil} for nothing,
+ * {@code [1, "a"]} for an array, {@code no array} for none, {@code {"a": 1}} for a map, {@code
+ * ("a")} for a set, {@code >["a"]} for a message; simple texts, errors and decimal numbers as they
+ * are sent.
+ */
+public final class RespClient implements AutoCloseable {
+  private final Socket socket;
+  private final InputStream in;
+
+  public RespClient(String host, int port) {
+    this(plain(host, port));
+  }
+
+  public RespClient(Socket socket) {
+    try {
+      this.socket = socket;
+      socket.setSoTimeout(60_000);
+      in = new BufferedInputStream(socket.getInputStream());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Socket plain(String host, int port) {
+    try {
+      Socket socket = new Socket();
+      socket.setTcpNoDelay(true);
+      socket.connect(new InetSocketAddress(host, port), 5_000);
+      return socket;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Bytes of a command; one character is one byte. */
+  static byte[] command(String... words) {
+    StringBuilder text = new StringBuilder("*").append(words.length).append("\r\n");
+    for (String word : words) {
+      text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+    }
+    return text.toString().getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  public RespClient send(String... words) {
+    return send(command(words));
+  }
+
+  RespClient send(byte[] bytes) {
+    try {
+      socket.getOutputStream().write(bytes);
+      socket.getOutputStream().flush();
+      return this;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Sends no more; replies still come. */
+  void finish() {
+    try {
+      socket.shutdownOutput();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public String ask(String... words) {
+    return send(words).read();
+  }
+
+  /** Reads one reply; {@code end} if the server has ended the connection. */
+  public String read() {
+    try {
+      String line = line();
+      String rest = line.substring(1);
+      return switch (line.charAt(0)) {
+        case '+', '-', ',' -> line;
+        case ':' -> rest;
+        case '_' -> "nil";
+        case '$' -> rest.equals("-1") ? "nil" : '"' + bulk(Integer.parseInt(rest)) + '"';
+        case '=' -> "=\"" + bulk(Integer.parseInt(rest)) + '"';
+        case '*' ->
+            rest.equals("-1")
+                ? "no array"
+                : "[" + String.join(", ", several(Integer.parseInt(rest))) + "]";
+        case '>' -> ">[" + String.join(", ", several(Integer.parseInt(rest))) + "]";
+        case '~' -> "(" + String.join(", ", several(Integer.parseInt(rest))) + ")";
+        case '%' -> {
+          List<String> pairs = new ArrayList<>();
+          for (int i = Integer.parseInt(rest); i > 0; i--) {
+            pairs.add(read() + ": " + read());
+          }
+          yield "{" + String.join(", ", pairs) + "}";
+        }
+        default -> throw new AssertionError("no reply begins so: " + line);
+      };
+    } catch (EOFException | SocketException e) {
+      return "end";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private List<String> several(int count) {
+    List<String> replies = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      replies.add(read());
+    }
+    return replies;
+  }
+
+  private String bulk(int length) throws IOException {
+    byte[] bytes = in.readNBytes(length + 2);
+    return new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
+  }
+
+  private String line() throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    for (int b = in.read(); b != '\n'; b = in.read()) {
+      if (b < 0) {
+        throw new EOFException();
+      }
+      line.write(b);
+    }
+    String text = line.toString(StandardCharsets.ISO_8859_1);
+    return text.substring(0, text.length() - 1);
+  }
+
+  @Override
+  public void close() {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package aitta.server.frontend.redis;
+
+import aitta.server.cluster.settings.RuntimeSetting;
+import aitta.server.frontend.backend.Protection;
+import aitta.server.frontend.http.FakeBackend;
+import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.redis.channel.ConnectedChannels;
+import aitta.server.support.config.Settings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** Bound server in front of a {@link CommandStore}, which each test finds empty. */
+public final class RunningRedis implements BeforeEachCallback, AfterAllCallback {
+  final FakeBackend backend = new FakeBackend();
+  final CommandStore store = new CommandStore();
+  final ConnectedChannels channels = new ConnectedChannels(1);
+  final RedisServer server;
+  final RedisTraffic traffic;
+
+  public RunningRedis(Protection protection) {
+    this(protection, null);
+  }
+
+  /**
+   * @param nodes that clients of a Redis cluster see; null for a server for other clients
+   */
+  RunningRedis(Protection protection, Supplier<ClusterNodes> nodes) {
+    this(protection, nodes, Settings.load(Optional.empty(), Map.of()));
+  }
+
+  RunningRedis(Protection protection, Supplier<ClusterNodes> nodes, Settings settings) {
+    backend.channels = channels.of(0);
+    channels.events =
+        bucket -> backend.administration.settings.getOrDefault(RuntimeSetting.KEY_EVENTS.key(), "");
+    traffic = new RedisTraffic(settings.http(), (family, result, nanos) -> {});
+    try {
+      server =
+          RedisServer.bind(
+              RunningEdge.SYSTEM,
+              new InetSocketAddress("127.0.0.1", 0),
+              settings,
+              backend,
+              protection,
+              nodes,
+              traffic);
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    backend.reset();
+    store.clear();
+    store.told = notices -> channels.of(0).tell(notices, () -> {});
+    backend.listScript = request -> CompletableFuture.completedFuture(store.list(request));
+    backend.script = store::submit;
+    backend.releases = store::release;
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    stop(Duration.ZERO);
+    channels.close();
+  }
+
+  void stop(Duration within) {
+    server.stop(within).toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+  }
+
+  public RespClient connect() {
+    return new RespClient("127.0.0.1", server.address().getPort());
+  }
+}

@@ -1,0 +1,73 @@
+package aitta.server.frontend.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Commands with the replies that Redis gives to them, one after the other, from a file in {@code
+ * src/test/resources/aitta/server/redis}. They do without any order of chance.
+ */
+public final class Transcript {
+  public static final List<String> ALL =
+      List.of(
+          "strings",
+          "bits",
+          "numbers",
+          "keys",
+          "copies",
+          "lists",
+          "streams",
+          "hashes",
+          "sets",
+          "combining",
+          "sorted-sets",
+          "ranges");
+
+  private static final String ARROW = " => ";
+
+  private Transcript() {}
+
+  /**
+   * Sends the commands and compares the replies.
+   *
+   * @param fresh begins all keys, so that earlier ones are in nobody's way
+   */
+  public static void check(String name, RespClient client, String fresh) {
+    for (String line : lines(name)) {
+      int arrow = line.indexOf(ARROW);
+      String[] words =
+          Arrays.stream(line.substring(0, arrow).split(" "))
+              .map(word -> word.equals("''") ? "" : word.replaceFirst("^k:", fresh + ":"))
+              .toArray(String[]::new);
+      String reply = line.substring(arrow + ARROW.length()).replace("k:", fresh + ":");
+      check(name + ": " + line, client.ask(words), reply);
+    }
+  }
+
+  /** Lines of a file, without comments. */
+  public static List<String> lines(String name) {
+    Path file = Path.of("src/test/resources/aitta/server/frontend/redis", name + ".txt");
+    try (Stream<String> lines = Files.lines(file)) {
+      return lines.filter(line -> !line.startsWith("#")).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A time that passes is given with a wave. */
+  private static void check(String what, String reply, String expected) {
+    if (expected.startsWith("~")) {
+      long seconds = Long.parseLong(expected.substring(1));
+      assertThat(Long.parseLong(reply)).as(what).isBetween(seconds / 2, seconds);
+    } else {
+      assertThat(reply).as(what).isEqualTo(expected);
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package aitta.server.frontend.redis.channel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.strong.row.Notice;
+import aitta.server.frontend.redis.channel.Topic.Kind;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The way of messages between three nodes. */
+class ChannelsTest {
+  private static final String BUCKET = "redis-0";
+
+  private final ConnectedChannels nodes = new ConnectedChannels(3);
+
+  @AfterEach
+  void close() {
+    nodes.close();
+  }
+
+  private static final class Heard implements Listener {
+    private final Queue<String> all = new ConcurrentLinkedQueue<>();
+
+    @Override
+    public void take(Topic topic, Notice.Published message) {
+      all.add(new String(message.message(), StandardCharsets.US_ASCII));
+    }
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private Heard listen(int node, Kind kind, String name) {
+    Heard heard = new Heard();
+    Topic topic = nodes.of(node).topic(BUCKET, kind, ascii(name));
+    join(nodes.of(node).expect(List.of(topic)));
+    nodes.of(node).listen(topic, heard);
+    return heard;
+  }
+
+  private long publish(int node, String channel, String message) {
+    return join(
+        nodes
+            .of(node)
+            .publish(new Notice.Published(BUCKET, false, ascii(channel), ascii(message))));
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
+  }
+
+  @Test
+  void eachListenerHearsEachPublisherInOrder() {
+    List<Heard> all = new ArrayList<>();
+    for (int node = 0; node < 3; node++) {
+      all.add(listen(node, Kind.CHANNEL, "news"));
+      all.add(listen(node, Kind.PATTERN, "n*"));
+    }
+    List<String> expected = new ArrayList<>();
+    String large = "x".repeat(200_000);
+    for (int i = 0; i < 100; i++) {
+      String message = i + (i % 10 == 0 ? large : "");
+      assertThat(publish(i % 3, "news", message)).isEqualTo(6);
+      expected.add(message);
+    }
+    assertThat(all).allSatisfy(heard -> assertThat(heard.all).containsExactlyElementsOf(expected));
+  }
+
+  @Test
+  void messagesGoOnlyToNodesThatWantThem() {
+    Heard heard = listen(1, Kind.CHANNEL, "news");
+    assertThat(publish(0, "news", "1")).isEqualTo(1);
+    assertThat(publish(0, "weather", "2")).isZero();
+    assertThat(nodes.sent).hasValue(1);
+    assertThat(heard.all).containsExactly("1");
+  }
+
+  @Test
+  void nodeStopsToWantWhatNobodyHears() {
+    Heard heard = listen(1, Kind.CHANNEL, "news");
+    nodes.of(1).leave(nodes.of(1).topic(BUCKET, Kind.CHANNEL, ascii("news")), heard);
+    await()
+        .untilAsserted(
+            () -> {
+              nodes.of(1).look();
+              long before = nodes.sent.get();
+              publish(0, "news", "1");
+              assertThat(nodes.sent).hasValue(before);
+            });
+    assertThat(heard.all).isEmpty();
+  }
+
+  @Test
+  void silentNodeHoldsUpNobodyForLongAndHearsAgain() {
+    Heard cut = listen(1, Kind.CHANNEL, "news");
+    Heard well = listen(2, Kind.CHANNEL, "news");
+    nodes.cut(1);
+    for (int i = 0; i < 100; i++) { // which would take 50 s if each waited
+      publish(0, "news", "" + i);
+    }
+    assertThat(well.all).hasSize(100);
+    assertThat(cut.all).isEmpty();
+    nodes.heal();
+    await()
+        .untilAsserted(
+            () -> {
+              publish(0, "news", "again");
+              assertThat(cut.all).contains("again");
+            });
+  }
+
+  @Test
+  void nodeThatCouldNotSayWhatItWantsSaysItLater() {
+    nodes.cut(1);
+    Heard heard = listen(1, Kind.CHANNEL, "news");
+    publish(0, "news", "lost");
+    nodes.heal();
+    await()
+        .untilAsserted(
+            () -> {
+              nodes.of(1).look();
+              publish(0, "news", "heard");
+              assertThat(heard.all).contains("heard");
+            });
+    assertThat(heard.all).doesNotContain("lost");
+  }
+
+  @Test
+  void listenersOfAllNodesAreCounted() {
+    listen(0, Kind.CHANNEL, "news");
+    listen(1, Kind.CHANNEL, "news");
+    listen(2, Kind.CHANNEL, "weather");
+    listen(2, Kind.PATTERN, "*");
+    assertThat(join(nodes.of(2).find(BUCKET, Kind.CHANNEL, List.of(), ascii("*"), true)))
+        .isEqualTo(Map.of("news", 2L, "weather", 1L));
+    assertThat(join(nodes.of(0).find(BUCKET, Kind.CHANNEL, List.of("news", "x"), ascii("*"), true)))
+        .isEqualTo(Map.of("news", 2L, "x", 0L));
+    assertThat(join(nodes.of(0).find(BUCKET, Kind.PATTERN, List.of(), ascii("*"), false)))
+        .isEmpty();
+  }
+
+  @Test
+  void changesOfKeysAreToldAsTheSettingWantsIt() {
+    Heard heard = listen(1, Kind.PATTERN, "__key*");
+    AtomicInteger answered = new AtomicInteger();
+    List<Notice> change = List.of(new Notice.Changed(Key.of(BUCKET, "a"), '$', "set"));
+    for (String letters : List.of("", "KE", "K$", "EA", "gKE")) {
+      nodes.events = bucket -> letters;
+      nodes.of(0).tell(change, answered::incrementAndGet);
+    }
+    nodes.events = bucket -> "A";
+    nodes
+        .of(0)
+        .tell(
+            List.of(new Notice.Published(BUCKET, false, ascii("__key"), ascii("end"))),
+            answered::incrementAndGet);
+    await().untilAsserted(() -> assertThat(answered).hasValue(6));
+    assertThat(heard.all).containsExactly("set", "a", "end");
+  }
+}

@@ -1,0 +1,96 @@
+package aitta.server.frontend.redis.channel;
+
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.Envelope;
+import aitta.server.cluster.peer.PeerFormat;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.ChannelMessage;
+import aitta.server.support.clock.NodeClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** Channels of several nodes, whose messages go from one to the other in this process. */
+public final class ConnectedChannels implements AutoCloseable {
+  private record Node(Channels channels, Peers peers, ExecutorService thread) {}
+
+  private final List<NodeId> ids = new ArrayList<>();
+  private final Map<NodeId, Node> nodes = new ConcurrentHashMap<>();
+  private final Set<NodeId> deaf = ConcurrentHashMap.newKeySet();
+
+  /** Number of messages to listeners that went to another node. */
+  final AtomicLong sent = new AtomicLong();
+
+  /** Letters of {@code notify-keyspace-events}, by database. */
+  public volatile UnaryOperator<String> events = bucket -> "";
+
+  public ConnectedChannels(int count) {
+    for (int i = 0; i < count; i++) {
+      ids.add(new NodeId("n" + i));
+    }
+    ids.forEach(id -> nodes.put(id, start(id)));
+    ids.forEach(id -> nodes.get(id).channels().look());
+  }
+
+  private Node start(NodeId self) {
+    NodeClock clock = NodeClock.system(Duration.ofDays(1));
+    Channels[] channels = new Channels[1];
+    Peers peers =
+        new Peers(
+            self,
+            clock,
+            (from, question, deadline, reply) ->
+                channels[0].answer(from, (ChannelMessage.OfListeners) question, reply),
+            (to, envelope) -> pass(self, to, envelope));
+    channels[0] =
+        new Channels(
+            peers,
+            1,
+            () ->
+                ids.stream()
+                    .filter(id -> !id.equals(self))
+                    .collect(Collectors.toMap(id -> id, id -> 1L)),
+            bucket -> bucket,
+            bucket -> events.apply(bucket));
+    return new Node(channels[0], peers, Executors.newSingleThreadExecutor());
+  }
+
+  private boolean pass(NodeId from, NodeId to, Envelope envelope) {
+    if (deaf.contains(to) || deaf.contains(from)) {
+      return true;
+    }
+    if (envelope.message() instanceof ChannelMessage.Deliver deliver) {
+      sent.addAndGet(deliver.messages().size());
+    }
+    byte[] bytes = PeerFormat.encode(envelope);
+    Node node = nodes.get(to);
+    node.thread().execute(() -> node.peers().received(PeerFormat.decode(bytes)));
+    return true;
+  }
+
+  /** Lets no message reach a node, or come from it, though it counts as one in reach. */
+  void cut(int node) {
+    deaf.add(ids.get(node));
+  }
+
+  void heal() {
+    deaf.clear();
+  }
+
+  public Channels of(int node) {
+    return nodes.get(ids.get(node)).channels();
+  }
+
+  @Override
+  public void close() {
+    nodes.values().forEach(node -> node.thread().shutdownNow());
+  }
+}

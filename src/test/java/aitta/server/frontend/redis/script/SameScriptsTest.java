@@ -1,0 +1,34 @@
+package aitta.server.frontend.redis.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.server.frontend.backend.Protection;
+import aitta.server.frontend.redis.RespClient;
+import aitta.server.frontend.redis.RunningRedis;
+import aitta.server.frontend.redis.Transcript;
+import java.util.List;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Replies of small scripts, which a real Redis has given. */
+class SameScriptsTest {
+  @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
+
+  @Test
+  void repliesAreThoseOfRedis() {
+    List<String> lines = Transcript.lines("scripts");
+    assertThat(lines).hasSizeGreaterThan(150);
+    SoftAssertions all = new SoftAssertions();
+    try (RespClient client = REDIS.connect()) {
+      for (String line : lines) {
+        int arrow = line.lastIndexOf(" => ");
+        String script = line.substring(0, arrow);
+        all.assertThat(client.ask("EVAL", script, "2", "a", "b", "x", "7"))
+            .as(script)
+            .isEqualTo(line.substring(arrow + 4));
+      }
+    }
+    all.assertAll();
+  }
+}

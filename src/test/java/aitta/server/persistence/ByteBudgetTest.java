@@ -1,0 +1,19 @@
+package aitta.server.persistence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class ByteBudgetTest {
+  @Test
+  void isExhaustedAtItsLimitUntilBytesAreReturned() {
+    ByteBudget budget = new ByteBudget(100);
+    budget.use(99);
+    assertThat(budget.isExhausted()).isFalse();
+    budget.use(500); // the siblings of one key may exceed it
+    assertThat(budget.isExhausted()).isTrue();
+    budget.use(-500);
+    assertThat(budget.isExhausted()).isFalse();
+    assertThat(budget.used()).isEqualTo(99);
+  }
+}

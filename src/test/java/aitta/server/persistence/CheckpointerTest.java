@@ -1,0 +1,66 @@
+package aitta.server.persistence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.server.eventual.replica.LogUnderTest;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.TableId;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CheckpointerTest {
+  private static final TableId TABLE = TableId.inEpoch(3, 1);
+  private static final int EVENTS = 60;
+  private static final long MAX_BYTES = 600_000; // events take twice as much
+
+  @TempDir Path dir;
+  private TestSystem system;
+
+  @AfterEach
+  void stop() {
+    system.close();
+  }
+
+  private LogUnderTest start() {
+    system = TestSystem.real(dir);
+    return new LogUnderTest(system, TABLE).ready();
+  }
+
+  private static void append(LogUnderTest log, int first) {
+    for (int i = first; i < first + EVENTS; i++) {
+      log.append(RowChange.put(new byte[] {1, (byte) i}, new byte[20_000]));
+    }
+  }
+
+  private void awaitShort(Checkpointer checkpointer) {
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(
+            () -> {
+              checkpointer.look();
+              assertThat(system.journal().bytesInUse()).isLessThan(MAX_BYTES);
+            });
+  }
+
+  @Test
+  void aJournalAboveItsLimitIsShortenedWithoutLoss() throws Exception {
+    LogUnderTest log = start();
+    append(log, 0);
+    assertThat(system.journal().bytesInUse()).isGreaterThan(MAX_BYTES);
+    Checkpointer checkpointer = new Checkpointer(system.store(), system.journal(), MAX_BYTES);
+    awaitShort(checkpointer);
+    append(log, EVENTS);
+    awaitShort(checkpointer);
+    system.close();
+    start();
+    assertThat(system.store().mark(TABLE).orElseThrow().seqNr()).isEqualTo(2 * EVENTS);
+    for (int i = 0; i < 2 * EVENTS; i++) {
+      assertThat(system.store().get(TABLE, new byte[] {1, (byte) i})).hasSize(20_000);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package aitta.server.persistence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.DiskSpace;
+import aitta.server.persistence.state.table.StorageException;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class DiskWatchTest {
+  private final StorageException error = new DiskFullException("flushing", null);
+  private long free = 200;
+  private boolean fails = true;
+  private final DiskWatch disk =
+      new DiskWatch(
+          () -> new DiskSpace(free, 1000, 100),
+          () -> fails ? Optional.of(error) : Optional.empty(),
+          () -> {
+            if (fails) {
+              throw error;
+            }
+          });
+
+  private int looksUntilStuck() {
+    for (int looks = 1; looks <= 100; looks++) {
+      disk.look();
+      if (disk.isStuck()) {
+        return looks;
+      }
+    }
+    return 0;
+  }
+
+  @Test
+  void storageThatGoesOnFailingOnceThereIsRoomIsOpenedAgain() {
+    free = 50;
+    assertThat(looksUntilStuck()).as("while the disk is full").isZero();
+    free = 200;
+    assertThat(looksUntilStuck()).isEqualTo(DiskWatch.MOST_FAILURES);
+  }
+
+  @Test
+  void storageThatWorksAgainStaysOpen() {
+    disk.isStuck();
+    fails = false;
+    assertThat(looksUntilStuck()).isZero();
+  }
+}

@@ -1,0 +1,127 @@
+package aitta.server.persistence.journal;
+
+import aitta.server.persistence.journal.segment.Disk;
+import aitta.server.persistence.journal.segment.FileDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Disk that fails, fills up or stalls on request. */
+final class FaultyDisk implements Disk {
+  private final Disk disk = new FileDisk();
+  final AtomicInteger forces = new AtomicInteger();
+  volatile IOException writeFailure;
+  volatile IOException forceFailure;
+  volatile IOException directoryFailure;
+  volatile long usableBytes = Long.MAX_VALUE;
+  // Numbers of the calls that fail, counted from 1; none unless a test sets it.
+  volatile Range failing = new Range(0, 0);
+  final AtomicInteger calls = new AtomicInteger();
+  // Each fsync takes one permit; unlimited unless a test drains them.
+  final Semaphore permits = new Semaphore(Integer.MAX_VALUE);
+
+  record Range(int from, int count) {
+    boolean has(int call) {
+      return call >= from && call < from + count;
+    }
+  }
+
+  private void call() throws IOException {
+    int number = calls.incrementAndGet();
+    if (failing.has(number)) {
+      throw new IOException("call " + number + " fails");
+    }
+  }
+
+  @Override
+  public Handle read(Path file) throws IOException {
+    call();
+    return disk.read(file);
+  }
+
+  @Override
+  public Handle write(Path file) throws IOException {
+    call();
+    return new FaultyHandle(disk.write(file));
+  }
+
+  @Override
+  public void rename(Path from, Path to) throws IOException {
+    call();
+    disk.rename(from, to);
+  }
+
+  @Override
+  public void delete(Path file) throws IOException {
+    call();
+    disk.delete(file);
+  }
+
+  @Override
+  public void forceDirectory(Path dir) throws IOException {
+    call();
+    if (directoryFailure != null) {
+      throw directoryFailure;
+    }
+    disk.forceDirectory(dir);
+  }
+
+  @Override
+  public long usableBytes(Path dir) throws IOException {
+    call();
+    return Math.min(usableBytes, disk.usableBytes(dir));
+  }
+
+  private final class FaultyHandle implements Handle {
+    private final Handle file;
+
+    FaultyHandle(Handle file) {
+      this.file = file;
+    }
+
+    @Override
+    public int read(ByteBuffer to, long at) throws IOException {
+      call();
+      return file.read(to, at);
+    }
+
+    @Override
+    public void write(ByteBuffer from, long at) throws IOException {
+      call();
+      if (writeFailure != null) {
+        throw writeFailure;
+      }
+      file.write(from, at);
+    }
+
+    @Override
+    public void force() throws IOException {
+      permits.acquireUninterruptibly();
+      forces.incrementAndGet();
+      call();
+      if (forceFailure != null) {
+        throw forceFailure;
+      }
+      file.force();
+    }
+
+    @Override
+    public void truncate(long bytes) throws IOException {
+      call();
+      file.truncate(bytes);
+    }
+
+    @Override
+    public long size() throws IOException {
+      call();
+      return file.size();
+    }
+
+    @Override
+    public void close() throws IOException {
+      file.close();
+    }
+  }
+}

@@ -1,0 +1,207 @@
+package aitta.server.persistence.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.server.persistence.journal.index.JournalExpectation;
+import aitta.server.persistence.journal.segment.JournalFiles;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.testkit.javadsl.TestKit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the journal with event-sourced actors, through Pekko Persistence. */
+class JournalPluginTest {
+  @TempDir Path dir;
+  private ActorSystem system;
+
+  /** Actor that remembers the last text and the total length of all texts. */
+  static final class Tape extends EventSourcedBehavior<Tape.Command, String, Tape.State> {
+    sealed interface Command {}
+
+    record Append(String text, ActorRef<State> replyTo) implements Command {}
+
+    record Ask(ActorRef<State> replyTo) implements Command {}
+
+    record State(long length, String last) {}
+
+    private Tape(String id) {
+      super(PersistenceId.ofUniqueId(id));
+    }
+
+    static Behavior<Command> create(String id) {
+      return Behaviors.setup(context -> new Tape(id));
+    }
+
+    @Override
+    public State emptyState() {
+      return new State(0, "");
+    }
+
+    @Override
+    public CommandHandler<Command, String, State> commandHandler() {
+      return newCommandHandlerBuilder()
+          .forAnyState()
+          .onCommand(
+              Append.class,
+              append -> Effect().persist(append.text()).thenReply(append.replyTo(), s -> s))
+          .onCommand(Ask.class, (state, ask) -> Effect().reply(ask.replyTo(), state))
+          .build();
+    }
+
+    @Override
+    public EventHandler<State, String> eventHandler() {
+      return newEventHandlerBuilder()
+          .forAnyState()
+          .onAnyEvent((state, text) -> new State(state.length() + text.length(), text));
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    if (system != null) {
+      TestKit.shutdownActorSystem(system);
+    }
+  }
+
+  @Test
+  void anActorRecoversInANewActorSystemOnTheSameDirectory() {
+    start(ConfigFactory.empty());
+    ActorRef<Tape.Command> tape = spawn("tape");
+    append(tape, "one ");
+    append(tape, "two");
+    stop();
+    start(ConfigFactory.empty());
+    assertThat(ask(spawn("tape"))).isEqualTo(new Tape.State(7, "two"));
+    assertThat(JournalMonitor.get(system).statistics()).isPresent();
+  }
+
+  @Test
+  void manyActorsShareGroups() {
+    start(ConfigFactory.empty());
+    TestProbe<Tape.State> probe = probe();
+    for (int i = 0; i < 50; i++) {
+      ActorRef<Tape.Command> tape = spawn("tape-" + i);
+      for (int k = 0; k < 20; k++) {
+        tape.tell(new Tape.Append("x", probe.getRef()));
+      }
+    }
+    for (int i = 0; i < 1000; i++) {
+      probe.receiveMessage(Duration.ofSeconds(20));
+    }
+    JournalStatistics statistics = JournalMonitor.get(system).statistics().orElseThrow();
+    assertThat(statistics.records()).isEqualTo(1000);
+    assertThat(statistics.groups()).isLessThan(1000);
+    assertThat(statistics.fsyncs().count()).isGreaterThanOrEqualTo(statistics.groups());
+    assertThat(JournalMonitor.get(system).bytesInUse()).isPositive();
+  }
+
+  @Test
+  void aReplayLargerThanItsWindowWaitsForTheActor() {
+    start(ConfigFactory.parseString("aitta.journal.segment-size = 2MiB"));
+    ActorRef<Tape.Command> tape = spawn("tape");
+    String text = "x".repeat(20_000);
+    for (int i = 0; i < 200; i++) {
+      append(tape, text);
+    }
+    stop();
+    start(
+        ConfigFactory.parseString("aitta.journal { segment-size = 2MiB, replay-window = 50KiB }"));
+    assertThat(ask(spawn("tape"))).isEqualTo(new Tape.State(4_000_000, text));
+  }
+
+  @Test
+  void aSecondActorSystemIsToldThatTheDirectoryIsInUse() {
+    start(ConfigFactory.empty());
+    append(spawn("tape"), "one");
+    ActorSystem first = system;
+    try {
+      start(ConfigFactory.empty());
+      ActorRef<Tape.Command> refused = spawn("tape");
+      probe().expectTerminated(refused, Duration.ofSeconds(10));
+      assertThat(JournalMonitor.get(system).failure())
+          .get()
+          .extracting(Throwable::getMessage)
+          .asString()
+          .contains(dir + " is in use");
+      assertThat(JournalMonitor.get(system).statistics()).isEmpty();
+    } finally {
+      TestKit.shutdownActorSystem(first);
+    }
+  }
+
+  @Test
+  void aDamagedIdDoesNotRecoverUntilItIsDiscardedAndOthersDo() throws IOException {
+    start(ConfigFactory.empty());
+    append(spawn("good"), "fine");
+    append(spawn("bad"), "the damaged one");
+    stop();
+    JournalDamageTest.flip(new JournalFiles(dir).segment(1), "the damaged one");
+    start(ConfigFactory.empty());
+    assertThat(ask(spawn("good")).last()).isEqualTo("fine");
+    probe().expectTerminated(spawn("bad"), Duration.ofSeconds(10));
+    assertThat(JournalMonitor.get(system).isEndLost()).isFalse();
+    CompletionStage<?> discarded = JournalMonitor.get(system).discard("bad");
+    await().until(() -> discarded.toCompletableFuture().isDone());
+    ActorRef<Tape.Command> anew = spawn("bad");
+    assertThat(ask(anew)).isEqualTo(new Tape.State(0, ""));
+    append(anew, "anew");
+  }
+
+  /** An answer could be a vote of a log that has forgotten its last one. */
+  @Test
+  void aJournalThatHasLostItsEndAnswersNobodyUntilItIsOpenedWithoutAnExpectation() {
+    start(ConfigFactory.empty());
+    append(spawn("tape"), "kept");
+    stop();
+    system = Journals.system(dir, ConfigFactory.empty(), new JournalExpectation(Map.of("x", 1L)));
+    TestProbe<Tape.State> probe = probe();
+    spawn("tape").tell(new Tape.Append("too early", probe.getRef()));
+    await().until(JournalMonitor.get(system)::isEndLost);
+    probe.expectNoMessage(Duration.ofSeconds(1));
+    stop();
+    start(ConfigFactory.empty());
+    assertThat(ask(spawn("tape")).last()).isEqualTo("kept");
+  }
+
+  private void start(Config more) {
+    system = Journals.system(dir, more);
+  }
+
+  private TestProbe<Tape.State> probe() {
+    return TestProbe.create(Adapter.toTyped(system));
+  }
+
+  private ActorRef<Tape.Command> spawn(String id) {
+    return Adapter.spawnAnonymous(system, Tape.create(id));
+  }
+
+  private Tape.State append(ActorRef<Tape.Command> tape, String text) {
+    TestProbe<Tape.State> probe = probe();
+    tape.tell(new Tape.Append(text, probe.getRef()));
+    return probe.receiveMessage(Duration.ofSeconds(10));
+  }
+
+  private Tape.State ask(ActorRef<Tape.Command> tape) {
+    TestProbe<Tape.State> probe = probe();
+    tape.tell(new Tape.Ask(probe.getRef()));
+    return probe.receiveMessage(Duration.ofSeconds(20));
+  }
+}

@@ -1,0 +1,133 @@
+package aitta.server.persistence.journal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import aitta.core.codec.Hashes;
+import aitta.server.persistence.journal.segment.Disk;
+import aitta.server.persistence.journal.segment.FileDisk;
+import aitta.server.persistence.journal.segment.JournalException;
+import aitta.server.persistence.journal.segment.JournalPluginSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.awaitility.Awaitility;
+
+/** Wraps an open {@link JournalStore} with short methods for tests. */
+final class OpenJournal implements AutoCloseable {
+  static final int SEGMENT_BYTES = 64 << 10;
+
+  final JournalStore store;
+
+  OpenJournal(JournalPluginSettings settings, Disk disk) {
+    store = JournalStore.open(settings, disk, Runnable::run);
+  }
+
+  static OpenJournal in(Path dir) {
+    return new OpenJournal(settings(dir), new FileDisk());
+  }
+
+  static OpenJournal in(Path dir, Disk disk) {
+    return new OpenJournal(settings(dir), disk);
+  }
+
+  static JournalPluginSettings settings(Path dir) {
+    return settings(dir, SEGMENT_BYTES);
+  }
+
+  static JournalPluginSettings settings(Path dir, int segmentBytes) {
+    return new JournalPluginSettings(
+        dir, segmentBytes, 2, null, 1000, 16 << 20, 1 << 20, Duration.ofSeconds(5));
+  }
+
+  static JournalPluginSettings periodic(Path dir, Duration interval) {
+    return new JournalPluginSettings(
+        dir, SEGMENT_BYTES, 2, interval, 1000, 16 << 20, 1 << 20, Duration.ofSeconds(5));
+  }
+
+  /** Waits until the spare file is made, so that no fsync in the background disturbs a test. */
+  void awaitSpare() {
+    Awaitility.await().until(() -> store.statistics().spares() == 1);
+  }
+
+  private record FutureOutcome(CompletableFuture<Void> future) implements Submission.Outcome {
+    @Override
+    public void done() {
+      future.complete(null);
+    }
+
+    @Override
+    public void failed(JournalException why) {
+      future.completeExceptionally(why);
+    }
+  }
+
+  static Submission.Events events(String id, long first, long last, String text) {
+    byte[] body = text.getBytes(UTF_8);
+    int count = (int) (last - first + 1);
+    return new Submission.Events(id, count, first, last, body, Hashes.crc32c(body));
+  }
+
+  CompletableFuture<Void> writeLater(Submission.Events... records) {
+    CompletableFuture<Void> future = new CompletableFuture<>();
+    store.submit(new Submission.Write(List.of(records), new FutureOutcome(future)));
+    return future;
+  }
+
+  /** Writes one event and waits until it is acknowledged. */
+  void write(String id, long seqNr, String text) {
+    await(writeLater(events(id, seqNr, seqNr, text)));
+  }
+
+  void delete(String id, long toSeqNr) {
+    CompletableFuture<Void> future = new CompletableFuture<>();
+    store.submit(new Submission.Delete(id, toSeqNr, new FutureOutcome(future)));
+    await(future);
+  }
+
+  /** Completes once the writer has done everything submitted before. */
+  CompletableFuture<Void> barrier() {
+    CompletableFuture<Void> future = new CompletableFuture<>();
+    store.submit(new Submission.Barrier(new FutureOutcome(future)));
+    return future;
+  }
+
+  /** Waits for the result; throws the exception of a failed write unwrapped. */
+  static void await(CompletableFuture<Void> future) {
+    try {
+      future.orTimeout(30, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof JournalException known) {
+        throw known;
+      }
+      throw e;
+    }
+  }
+
+  /** Undeleted records of an id, each as {@code lastSeqNr=text}. */
+  List<String> replay(String id) {
+    return replay(id, 1);
+  }
+
+  List<String> replay(String id, long from) {
+    List<String> found = new ArrayList<>();
+    try {
+      store.replay(
+          id,
+          from,
+          (header, body) -> found.add(header.lastSeqNr() + "=" + new String(body, UTF_8)));
+    } catch (TimeoutException | InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+    return found;
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

@@ -1,0 +1,51 @@
+package aitta.server.persistence.state;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Child process that runs a test class; its output is read line by line. */
+final class KilledJvm implements AutoCloseable {
+  private final Process process;
+  private final BufferedReader output;
+
+  private KilledJvm(Process process) {
+    this.process = process;
+    output = process.inputReader();
+  }
+
+  /**
+   * Starts the process.
+   *
+   * @param before commands to put before {@code java}, such as unshare
+   */
+  static KilledJvm start(List<String> before, Class<?> main, String... arguments)
+      throws IOException {
+    List<String> command = new ArrayList<>(before);
+    command.add(ProcessHandle.current().info().command().orElse("java"));
+    command.addAll(List.of("-Xmx128m", "-cp", System.getProperty("java.class.path")));
+    command.add(main.getName());
+    command.addAll(List.of(arguments));
+    return new KilledJvm(new ProcessBuilder(command).redirectErrorStream(true).start());
+  }
+
+  /** Reads the next line; null at the end of the output. */
+  String line() throws IOException {
+    return output.readLine();
+  }
+
+  int exitCode() throws InterruptedException {
+    if (!process.waitFor(60, TimeUnit.SECONDS)) {
+      throw new IllegalStateException("the child process does not end");
+    }
+    return process.exitValue();
+  }
+
+  /** Kills the process with SIGKILL and waits until it has ended. */
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}

@@ -1,0 +1,178 @@
+package aitta.server.store.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.api.ClusterReport;
+import aitta.api.ClusterReport.Status;
+import aitta.api.HeldUpBy;
+import aitta.api.RingReport;
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.Peer;
+import aitta.server.cluster.peer.message.NodeReport;
+import aitta.server.cluster.peer.message.RangeTransfer;
+import aitta.server.node.StartScripts;
+import aitta.server.support.config.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.Address;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the reports about nodes that join and leave. */
+class ClusterReportTest {
+  private static final Ring FOUR =
+      Ring.create("r", IntStream.rangeClosed(1, 4).mapToObj(i -> member(i)).toList(), 16, 3);
+
+  private static RingMember member(int number) {
+    return new RingMember(id(number), "z" + number, number);
+  }
+
+  private static NodeId id(int number) {
+    return new NodeId("n" + number);
+  }
+
+  private static ClusterView view(Ring ring, int... up) {
+    Map<NodeId, Peer> peers = new TreeMap<>();
+    for (int number : up) {
+      Address address = new Address("pekko", "aitta", "127.0.0.1", 7600 + number);
+      HostPort http = new HostPort("127.0.0.1", 8080 + number);
+      peers.put(id(number), new Peer(id(number), address, http, Peer.PeerStatus.UP, 1, true));
+    }
+    return new ClusterView(
+        id(1), 1, Optional.of(ring), List.of(), peers, false, FeatureLevel.FIRST);
+  }
+
+  private static Map<String, Status> statuses(Ring ring, int... up) {
+    Map<String, Status> statuses = new TreeMap<>();
+    for (ClusterReport.Node node :
+        Reports.cluster(view(ring, up), new NodeReports(() -> 0), Map.of()).nodes()) {
+      statuses.put(node.id(), node.status());
+    }
+    assertThat(Reports.statuses(view(ring, up)))
+        .containsExactlyInAnyOrderElementsOf(statuses.values());
+    return statuses;
+  }
+
+  private static Ring without(Ring ring, NodeId node) {
+    return ring.withReplicaSets(
+        ring.replicaSets().stream()
+            .filter(list -> list.isOwner(node))
+            .map(
+                list ->
+                    new ReplicaSet(
+                        list.range(),
+                        list.epoch() + 1,
+                        list.owners().stream().filter(owner -> !owner.equals(node)).toList()))
+            .toList());
+  }
+
+  @Test
+  void aNewMemberIsJoiningUntilItOwnsSomething() {
+    Ring ring = FOUR.withMember(member(5));
+    assertThat(statuses(ring, 1, 2, 3, 4, 5))
+        .containsEntry("n4", Status.UP)
+        .containsEntry("n5", Status.JOINING);
+    Ring owning = ring.withReplicaSets(new ReplicaSet(3, 2, List.of(id(1), id(2), id(5))));
+    assertThat(statuses(owning, 1, 2, 3, 4, 5)).containsEntry("n5", Status.UP);
+    assertThat(statuses(ring, 1, 2, 3, 4)).containsEntry("n5", Status.UNREACHABLE);
+  }
+
+  @Test
+  void aLeavingNodeIsReportedAsLeavingUntilItIsGone() {
+    Ring leaving = FOUR.withLeaving(id(4));
+    assertThat(statuses(leaving, 1, 2, 3, 4)).containsEntry("n4", Status.LEAVING);
+    assertThat(statuses(leaving, 1, 2, 3)).containsEntry("n4", Status.UNREACHABLE);
+    Ring handedOver = without(leaving, id(4));
+    assertThat(statuses(handedOver, 1, 2, 3, 4)).containsEntry("n4", Status.LEAVING);
+    assertThat(statuses(handedOver.withoutMember(id(4)), 1, 2, 3, 4)).doesNotContainKey("n4");
+  }
+
+  @Test
+  void aRemovedNodeIsReportedUntilItsRangesHaveNewOwners() {
+    Ring removed = FOUR.withoutMember(id(4));
+    assertThat(statuses(removed, 1, 2, 3)).containsEntry("n4", Status.REMOVED);
+    ClusterReport.Node node =
+        Reports.cluster(view(removed, 1), new NodeReports(() -> 0), Map.of()).nodes().get(3);
+    assertThat(node.rangesOwned()).isEqualTo(removed.rangesOwnedBy(id(4)).size());
+    assertThat(node.zone()).isEqualTo("z4");
+    assertThat(node.address()).isNull();
+    assertThat(statuses(without(removed, id(4)), 1, 2, 3)).doesNotContainKey("n4");
+  }
+
+  @Test
+  void nodesForWhichChangesWaitAreNamedWithTheReason() {
+    NodeReports reports = new NodeReports(() -> 0);
+    reports.put(id(2), new NodeReport(0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0));
+    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).heldUpBy()).isEmpty();
+
+    Ring removed = FOUR.withoutMember(id(4));
+    assertThat(Reports.cluster(view(removed, 1, 2), reports, Map.of()).heldUpBy())
+        .extracting(HeldUpBy::toString)
+        .containsExactly("n2 (catching up)", "n3 (unreachable)");
+
+    Ring twoLeave = FOUR.withLeaving(id(4)).withLeaving(id(1));
+    assertThat(Reports.cluster(view(twoLeave, 1, 2, 3, 4), new NodeReports(() -> 0), Map.of()))
+        .extracting(ClusterReport::heldUpBy)
+        .asInstanceOf(InstanceOfAssertFactories.list(HeldUpBy.class))
+        .singleElement()
+        .extracting(HeldUpBy::reason)
+        .isEqualTo(HeldUpBy.Reason.TOO_FEW_OTHERS);
+  }
+
+  @Test
+  void transfersAreReportedByTheirReceivers() {
+    NodeReports reports = new NodeReports(() -> 0);
+    List<RangeTransfer> toTwo = List.of(new RangeTransfer(3, id(1), 10, 100, 5, 18));
+    List<RangeTransfer> toThree = List.of(new RangeTransfer(4, null, 0, 7, 0, -1));
+    reports.put(id(2), new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 3, toTwo, 0));
+    reports.put(id(3), new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, toThree, 0));
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).transfers())
+        .containsExactly(
+            new ClusterReport.Transfer(3, "n1", "n2", 10, 100, 5, 18L),
+            new ClusterReport.Transfer(4, null, "n3", 0, 7, 0, null));
+    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).transfers()).hasSize(1);
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).nodes())
+        .extracting(ClusterReport.Node::setAside)
+        .containsExactly(0, 3, 0, 0);
+  }
+
+  @Test
+  void unreachableNodesComeWithTheScriptThatStartsThemAgain(@TempDir Path folder)
+      throws IOException {
+    for (String script : List.of("start-n1", "start-n4", "other-n3")) {
+      Files.createFile(folder.resolve(script));
+    }
+    Map<String, String> starts = StartScripts.beside(folder.resolve("n1"));
+    assertThat(Reports.cluster(view(FOUR, 1, 2), new NodeReports(() -> 0), starts).nodes())
+        .extracting(ClusterReport.Node::start)
+        .containsExactly(null, null, null, folder.resolve("start-n4").toString());
+    assertThat(StartScripts.beside(folder.resolve("n3"))).isEmpty();
+  }
+
+  @Test
+  void theRingReportNamesFutureOwners() {
+    Ring ring = FOUR.withMember(member(5));
+    for (RingReport.Range range : Reports.ring(view(ring, 1)).ranges()) {
+      List<String> wanted =
+          ring.target().get(range.range()).stream()
+              .map(NodeId::value)
+              .filter(node -> !range.owners().contains(node))
+              .toList();
+      assertThat(range.pending()).isEqualTo(wanted);
+    }
+    assertThat(Reports.ring(view(ring, 1)).ranges())
+        .anyMatch(range -> range.pending().contains("n5"));
+  }
+}

@@ -1,0 +1,395 @@
+package aitta.server.store.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.ring.Owners;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.ControlMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.settings.BucketNotEmptyException;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.cluster.settings.BucketRegistry;
+import aitta.server.cluster.settings.BucketSnapshot;
+import aitta.server.cluster.settings.BucketUpdate;
+import aitta.server.cluster.settings.SettingsKeeper;
+import aitta.server.frontend.backend.NodeReply;
+import aitta.server.store.admin.ConsistencyChange.Keys;
+import aitta.server.support.clock.NodeClock;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+class ConsistencyChangeTest {
+  private static final ListOutcome ONLY_TOMBSTONES = new ListOutcome.Page(List.of(), "next");
+  private static final ListEntry KEY = new ListEntry("b\0k", List.of(), List.of(), null, 0);
+  private static final BucketUpdate STRONG = new BucketUpdate(Map.of("consistency", "strong"));
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final String ALONE =
+      """
+      pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+      pekko.loglevel = WARNING
+      """;
+
+  /** Its nodes share one replicator, so each soon hears of the others' settings. */
+  private static final ActorTestKit GOSSIPING = kit();
+
+  /** For a node that no gossip reaches. */
+  private static final ActorTestKit CUT_OFF = kit();
+
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+
+  /** Node whose messages arrive at once, if at all. */
+  private final class Member {
+    final ActorTestKit kit;
+    final DataDirectory directory;
+    final BucketRegistry buckets;
+    final Peers peers;
+    final ControlPlane control;
+    final ConsistencyChange change;
+    final CompletableFuture<Void> closing = new CompletableFuture<>();
+    volatile CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+    volatile String hinted; // bucket; null for none
+    volatile boolean isDeaf;
+
+    Member(NodeId id, ActorTestKit kit) throws IOException {
+      this.kit = kit;
+      directory = DataDirectory.open(home.resolve(id.toString()), id, "test");
+      NodeClock clock = new NodeClock(() -> 1, () -> 1, Duration.ofDays(1));
+      peers =
+          new Peers(
+              id,
+              clock,
+              (from, ask, deadline, reply) -> answer((ControlMessage.Ask) ask, reply),
+              (to, envelope) -> {
+                nodes.get(to).peers.received(envelope);
+                return true;
+              });
+      Owners owners = new Owners(id, () -> ring, nodes::containsKey);
+      control = new ControlPlane(new SharedContext(clock, null, peers, owners));
+      BucketSnapshot snapshot = new BucketSnapshot();
+      buckets =
+          new BucketRegistry(
+              kit.system(),
+              kit.spawn(
+                  SettingsKeeper.create(
+                      directory, snapshot::publish, Clock.systemUTC(), Duration.ofMinutes(1))),
+              snapshot);
+      buckets.change("none", BucketUpdate.RESET).toCompletableFuture().join(); // it has loaded
+      change =
+          new ConsistencyChange(
+              id,
+              buckets,
+              control,
+              () -> {
+                closing.complete(null);
+                return settled;
+              },
+              find -> find.mayHave().accept(find.bucket().equals(hinted)),
+              ConsistencyChangeTest.this::list,
+              PATIENCE);
+    }
+
+    private void answer(ControlMessage.Ask ask, Consumer<PeerMessage.Reply> reply) {
+      if (isDeaf) { // as silence, without the wait
+        reply.accept(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.LATE, "deaf"));
+      } else {
+        control.answer(ask, reply);
+      }
+    }
+
+    boolean isClosed() {
+      return buckets.isClosed(bucket);
+    }
+
+    boolean isStrong() {
+      return buckets.propertiesOf(bucket).strong();
+    }
+
+    void look() {
+      change.look().toCompletableFuture().join();
+    }
+
+    void stop() throws IOException {
+      kit.stop(buckets.keeper(), PATIENCE);
+      directory.close();
+    }
+  }
+
+  @TempDir Path home;
+  private final Map<NodeId, Member> nodes = new ConcurrentHashMap<>();
+  private final CompletableFuture<Void> listing = new CompletableFuture<>();
+  private volatile CompletableFuture<Void> listed = CompletableFuture.completedFuture(null);
+  private volatile Ring ring = ringOf(A, B, C);
+  private volatile ListOutcome whileOpen = new ListOutcome.Page(List.of(), null);
+  private volatile boolean lastOwnerHasKey; // since the bucket was closed
+  private String bucket;
+
+  private static ActorTestKit kit() {
+    return ActorTestKit.create(
+        ConfigFactory.parseString(ALONE)
+            .withFallback(ConfigFactory.parseResources("pekko.conf"))
+            .withFallback(ConfigFactory.load()));
+  }
+
+  private static Ring ringOf(NodeId... members) {
+    return Ring.create(
+        "ring", Stream.of(members).map(id -> new RingMember(id, "z", 1)).toList(), 16, 3);
+  }
+
+  @BeforeEach
+  void start(TestInfo test) throws IOException {
+    bucket = test.getTestMethod().orElseThrow().getName(); // gossip outlives a test
+    for (NodeId id : List.of(A, B, C)) {
+      nodes.put(id, new Member(id, GOSSIPING));
+    }
+  }
+
+  @AfterEach
+  void stopNodes() throws IOException {
+    for (Member node : nodes.values()) {
+      node.stop();
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    GOSSIPING.shutdownTestKit();
+    CUT_OFF.shutdownTestKit();
+  }
+
+  /** Starts a node again with what is on its disk now: a killed one saves nothing at its end. */
+  private Member restart(NodeId id, ActorTestKit kit) throws IOException {
+    Member old = nodes.get(id);
+    Optional<byte[]> kept = old.directory.settings();
+    old.stop();
+    if (kept.isPresent()) {
+      try (DataDirectory directory = DataDirectory.open(old.directory.path(), id, "test")) {
+        directory.keepSettings(kept.get());
+      }
+    }
+    nodes.put(id, new Member(id, kit));
+    return nodes.get(id);
+  }
+
+  private CompletionStage<ListOutcome> list(ListRequest request) {
+    if (!nodes.get(A).isClosed()) {
+      return CompletableFuture.completedStage(whileOpen);
+    }
+    listing.complete(null);
+    boolean isFound = lastOwnerHasKey && request.r().of(nodes.size()) == nodes.size();
+    return listed.thenApply(go -> new ListOutcome.Page(isFound ? List.of(KEY) : List.of(), null));
+  }
+
+  private CompletableFuture<NodeReply<BucketProperties>> makeStrong() {
+    return nodes.get(A).change.run(bucket, STRONG).toCompletableFuture();
+  }
+
+  /** Lets a change run until all have closed; it goes on once {@link #listed} completes. */
+  private CompletableFuture<NodeReply<BucketProperties>> makeStrongHalfWay() {
+    listed = new CompletableFuture<>();
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrong();
+    CompletableFuture.anyOf(listing, reply).join();
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    return reply;
+  }
+
+  private void assertOpenAndUnchanged() {
+    assertThat(nodes.values()).allMatch(node -> !node.isClosed() && !node.isStrong());
+  }
+
+  private void assertOpenAndStrong() {
+    assertThat(nodes.values()).allMatch(node -> !node.isClosed() && node.isStrong());
+  }
+
+  @Test
+  void nodeThatIsKilledDuringTheChangeStartsClosed() throws IOException {
+    restart(C, CUT_OFF);
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    assertThat(restart(C, CUT_OFF).isClosed()).isTrue();
+    listed.complete(null);
+    assertThat(reply.join()).isInstanceOf(NodeReply.Given.class);
+    assertOpenAndStrong();
+  }
+
+  @Test
+  void nodeThatMissesTheEndOpensByGossip() {
+    lastOwnerHasKey = true;
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    nodes.get(C).isDeaf = true;
+    listed.complete(null);
+    assertThatThrownBy(reply::join).hasCauseInstanceOf(BucketNotEmptyException.class);
+    await().untilAsserted(this::assertOpenAndUnchanged);
+  }
+
+  @Test
+  void nobodyOpensBeforeAllHaveTheNewProperty() throws IOException {
+    Member last = restart(C, CUT_OFF);
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    last.isDeaf = true;
+    listed.complete(null);
+    assertThat(reply.join()).isInstanceOf(NodeReply.NotReady.class);
+    nodes.get(A).look();
+    assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    last.isDeaf = false;
+    nodes.get(A).look();
+    assertOpenAndStrong();
+  }
+
+  @Test
+  void driverThatDiedHalfWayOpensTheBucketWhenItIsBack() throws IOException {
+    makeStrongHalfWay();
+    restart(A, GOSSIPING).look();
+    assertOpenAndUnchanged();
+  }
+
+  @Test
+  void othersOpenTheBucketOnceItsDriverIsRemoved() throws IOException {
+    makeStrongHalfWay();
+    nodes.remove(A).stop();
+    nodes.get(B).look();
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    ring = ringOf(B, C);
+    nodes.get(B).look();
+    assertOpenAndUnchanged();
+  }
+
+  @Test
+  void changeThatOneNodeAloneHasHeardOfIsNotTakenForGivenUp() throws IOException {
+    Member unaware = restart(C, CUT_OFF);
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    unaware.isDeaf = true;
+    listed.complete(null);
+    reply.join();
+    nodes.remove(A).stop();
+    ring = ringOf(B, C);
+    unaware.isDeaf = false;
+    unaware.look();
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    nodes.get(B).look();
+    assertOpenAndStrong();
+  }
+
+  @Test
+  void changeUnderWayIsLeftAlone() {
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
+    ring = ringOf(B, C); // as if they had not heard yet that A has joined
+    for (Member node : nodes.values()) {
+      node.look();
+      assertThat(node.change.run(bucket, STRONG).toCompletableFuture())
+          .isCompletedWithValueMatching(NodeReply.NotReady.class::isInstance);
+    }
+    assertThat(nodes.values()).allMatch(Member::isClosed);
+    ring = ringOf(A, B, C);
+    listed.complete(null);
+    assertThat(reply.join()).isInstanceOf(NodeReply.Given.class);
+  }
+
+  @Test
+  void nodeThatDoesNotCloseKeepsNobodyClosed() {
+    nodes.get(C).isDeaf = true;
+    assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
+    await().untilAsserted(this::assertOpenAndUnchanged);
+  }
+
+  @Test
+  void bucketThatMayBeInUseIsNeverClosed() {
+    whileOpen = new ListOutcome.Incomplete("an owner is frozen");
+    assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
+    whileOpen = new ListOutcome.Page(List.of(KEY), null);
+    assertThatThrownBy(makeStrong()::join).hasCauseInstanceOf(BucketNotEmptyException.class);
+    assertThat(nodes.values()).noneMatch(node -> node.closing.isDone());
+  }
+
+  @Test
+  void keyAtOneOwnerAloneForbidsTheChange() {
+    lastOwnerHasKey = true;
+    assertThatThrownBy(makeStrong()::join).hasCauseInstanceOf(BucketNotEmptyException.class);
+    assertOpenAndUnchanged();
+  }
+
+  @Test
+  void hintsOfTheBucketPutTheChangeOff() {
+    nodes.get(C).hinted = bucket;
+    assertThat(makeStrong().join())
+        .isInstanceOfSatisfying(
+            NodeReply.NotReady.class,
+            reply -> assertThat(reply.detail()).contains("[c]", "hints", "try again later"));
+    assertOpenAndUnchanged();
+  }
+
+  @Test
+  void hintThatComesAfterItsHolderHasClosedCounts() {
+    CompletableFuture<Void> write = new CompletableFuture<>();
+    nodes.get(C).settled = write;
+    CompletableFuture<NodeReply<BucketProperties>> reply = makeStrong();
+    CompletableFuture.anyOf(nodes.get(B).closing, reply).join();
+    assertThat(nodes.get(B).isClosed()).isTrue();
+    nodes.get(B).hinted = bucket;
+    write.complete(null);
+    assertThat(reply.join()).isInstanceOf(NodeReply.NotReady.class);
+    assertOpenAndUnchanged();
+  }
+
+  @Test
+  void hintsOfOtherBucketsDoNotMatter() {
+    nodes.get(C).hinted = "other";
+    assertThat(makeStrong().join()).isInstanceOf(NodeReply.Given.class);
+    assertOpenAndStrong();
+  }
+
+  private static Keys keysOf(Function<String, ListOutcome> pages) {
+    return ConsistencyChange.keys(
+            from -> CompletableFuture.completedStage(pages.apply(from)), "", 5)
+        .toCompletableFuture()
+        .join();
+  }
+
+  @Test
+  void keyBehindAnEmptyPageIsFound() {
+    ListOutcome key = new ListOutcome.Page(List.of(KEY), null);
+    assertThat(keysOf(from -> from.isEmpty() ? ONLY_TOMBSTONES : key)).isEqualTo(Keys.SOME);
+  }
+
+  @Test
+  void bucketIsEmptyOnceItsLastPageIs() {
+    ListOutcome last = new ListOutcome.Page(List.of(), null);
+    assertThat(keysOf(from -> from.isEmpty() ? ONLY_TOMBSTONES : last)).isEqualTo(Keys.NONE);
+  }
+
+  @Test
+  void listingThatFailsOrDoesNotEndProvesNothing() {
+    assertThat(keysOf(from -> new ListOutcome.Incomplete("down"))).isEqualTo(Keys.UNKNOWN);
+    assertThat(keysOf(from -> ONLY_TOMBSTONES)).isEqualTo(Keys.UNKNOWN);
+  }
+}

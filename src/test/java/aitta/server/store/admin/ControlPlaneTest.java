@@ -1,0 +1,55 @@
+package aitta.server.store.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.api.Json;
+import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.peer.message.ControlMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.node.BackupPlane;
+import aitta.server.store.backup.restore.RestoreIntake;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+class ControlPlaneTest {
+  private static final ActorTestKit KIT = ActorTestKit.create();
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
+  }
+
+  @Test
+  void noQuestionWaitsForSecretsThatAreBeingKept() {
+    TestProbe<RingKeeper.Command> keeper = KIT.createTestProbe();
+    ControlPlane control = new ControlPlane(null);
+    control.on(
+        RestoreIntake.SECRETS,
+        document -> BackupPlane.takeSecrets(KIT.system(), keeper.ref(), document));
+    control.on("echo", CompletableFuture::completedStage);
+    List<PeerMessage.Reply> replies = new CopyOnWriteArrayList<>();
+    String secrets = Json.text(new RestoreIntake.Secrets(List.of(new byte[16])));
+    control.answer(new ControlMessage.Ask(1, RestoreIntake.SECRETS, secrets), replies::add);
+    control.answer(new ControlMessage.Ask(2, "echo", "well"), replies::add);
+    assertThat(replies).containsExactly(new ControlMessage.Told(2, "well"));
+    keeper.expectMessageClass(RingKeeper.AddSecrets.class).replyTo().tell("");
+    await().until(() -> replies.contains(new ControlMessage.Told(1, "{}")));
+  }
+
+  @Test
+  void aQuestionOfALaterVersionIsRefused() {
+    List<PeerMessage.Reply> replies = new CopyOnWriteArrayList<>();
+    new ControlPlane(null).answer(new ControlMessage.Ask(3, "songs", "{}"), replies::add);
+    assertThat(replies)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            PeerMessage.Refused.class,
+            one -> assertThat(one.reason()).isEqualTo(PeerMessage.Reason.NOT_UNDERSTOOD));
+  }
+}

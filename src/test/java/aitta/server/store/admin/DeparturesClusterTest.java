@@ -1,0 +1,78 @@
+package aitta.server.store.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
+import aitta.server.frontend.backend.MemberOutcome;
+import aitta.server.node.InProcessCluster;
+import aitta.server.node.InProcessNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Asks two nodes to leave at the same time, each through a node that does not know of the other
+ * request.
+ */
+class DeparturesClusterTest {
+  @TempDir Path home;
+
+  @Test
+  void twoSimultaneousLeavesThatWouldLeaveTooFewAreNotBothGranted() throws Exception {
+    try (InProcessCluster cluster = new InProcessCluster(home, 4).start()) {
+      cluster.awaitTogether();
+      CompletableFuture<MemberOutcome> first = leave(cluster.node(3), "n1");
+      CompletableFuture<MemberOutcome> second = leave(cluster.node(4), "n2");
+      List<MemberOutcome> told = List.of(of(first), of(second));
+      assertThat(told).hasAtLeastOneElementOfType(MemberOutcome.Conflict.class);
+      long begun = told.stream().filter(MemberOutcome.Begun.INSTANCE::equals).count();
+      for (InProcessNode node : cluster.nodes()) {
+        await(node + " knows who goes")
+            .atMost(InProcessCluster.PATIENCE)
+            .until(
+                () -> {
+                  Ring ring = node.view().ring().orElseThrow();
+                  return begun == ring.members().keySet().stream().filter(ring::isLeaving).count()
+                      && ring.target().stream().allMatch(list -> list.size() == 3);
+                });
+      }
+      // Of two successive requests, the second is refused with a reason.
+      if (begun == 0) {
+        assertThat(of(leave(cluster.node(3), "n1"))).isEqualTo(MemberOutcome.Begun.INSTANCE);
+      }
+      String other = isLeaving(cluster.node(4), "n1") ? "n2" : "n1";
+      assertThat(of(leave(cluster.node(4), other)))
+          .isInstanceOfSatisfying(
+              MemberOutcome.Conflict.class,
+              conflict -> assertThat(conflict.detail()).contains("2 nodes left"));
+    }
+  }
+
+  private static boolean isLeaving(InProcessNode node, String id) {
+    await().atMost(InProcessCluster.PATIENCE).until(() -> isAnyLeaving(ring(node)));
+    return ring(node).isLeaving(new NodeId(id));
+  }
+
+  private static boolean isAnyLeaving(Ring ring) {
+    return ring.members().keySet().stream().anyMatch(ring::isLeaving);
+  }
+
+  private static Ring ring(InProcessNode node) {
+    return node.view().ring().orElseThrow();
+  }
+
+  private static CompletableFuture<MemberOutcome> leave(InProcessNode asked, String id) {
+    return new MemberAdmin(asked.context(), asked.system())
+        .leave(id, false, false)
+        .toCompletableFuture();
+  }
+
+  private static MemberOutcome of(CompletableFuture<MemberOutcome> outcome) throws Exception {
+    return outcome.get(20, TimeUnit.SECONDS);
+  }
+}

@@ -1,0 +1,278 @@
+package aitta.server.store.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.Peer;
+import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.frontend.backend.MemberOutcome;
+import aitta.server.node.Decommission;
+import aitta.server.node.NodeContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Tests leaves and removals from the operator's request to the end of the process. */
+class MemberAdminTest {
+  private static ActorTestKit kit;
+
+  private final TestProbe<RingKeeper.Command> keeper = kit.createTestProbe();
+  private final TestProbe<Membership.Command> membership = kit.createTestProbe();
+  private volatile boolean alone;
+  private volatile boolean together;
+  private volatile boolean strangerAway; // in the cluster, but not in the ring
+  private volatile Ring ring =
+      Ring.create(
+          "r",
+          IntStream.rangeClosed(1, 4)
+              .mapToObj(i -> new RingMember(new NodeId("n" + i), "z", 1))
+              .toList(),
+          16,
+          3);
+  private final MemberAdmin admin = new MemberAdmin(context(), kit.system());
+
+  @BeforeAll
+  static void start() {
+    kit = ActorTestKit.create();
+  }
+
+  @AfterAll
+  static void stop() {
+    kit.shutdownTestKit();
+  }
+
+  /** Context of node n1, which can reach all members but n4, or all, or none. */
+  private ClusterView view() {
+    Map<NodeId, Peer> peers = new TreeMap<>();
+    for (NodeId node : ring.members().keySet()) {
+      boolean up = !alone && (together || !node.value().equals("n4"));
+      peers.put(node, new Peer(node, null, null, Peer.PeerStatus.UP, 1, up));
+    }
+    if (strangerAway) {
+      NodeId stranger = new NodeId("n9");
+      peers.put(stranger, new Peer(stranger, null, null, Peer.PeerStatus.UP, 1, false));
+    }
+    return new ClusterView(
+        new NodeId("n1"), 1, Optional.of(ring), List.of(), peers, false, FeatureLevel.FIRST);
+  }
+
+  private NodeContext context() {
+    return new NodeContext(
+        null,
+        null,
+        this::view,
+        () -> Readiness.READY,
+        null,
+        null,
+        null,
+        membership.ref(),
+        keeper.ref());
+  }
+
+  /** Answers like a {@link RingKeeper}. */
+  private void keep() {
+    keepAndHear(now -> now);
+  }
+
+  /**
+   * @param others change made by other nodes at the same time
+   */
+  private void keepAndHear(UnaryOperator<Ring> others) {
+    RingKeeper.Change change = keeper.expectMessageClass(RingKeeper.Change.class);
+    ring = others.apply(change.change().apply(ring));
+    change.replyTo().tell(new RingKeeper.Kept(ring, ""));
+  }
+
+  private static MemberOutcome of(CompletionStage<MemberOutcome> outcome) throws Exception {
+    return outcome.toCompletableFuture().get(10, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aLeaveIsStoredBeforeItIsConfirmed() throws Exception {
+    CompletionStage<MemberOutcome> outcome = admin.leave("n2", false, false);
+    assertThat(outcome.toCompletableFuture()).isNotDone();
+    keep();
+    assertThat(of(outcome)).isEqualTo(MemberOutcome.Begun.INSTANCE);
+    assertThat(ring.isLeaving(new NodeId("n2"))).isTrue();
+  }
+
+  @Test
+  void aDryRunChangesNothing() throws Exception {
+    assertThat(of(admin.leave("n2", false, true))).isInstanceOf(MemberOutcome.Planned.class);
+    assertThat(of(admin.remove("n4", false, true))).isInstanceOf(MemberOutcome.Planned.class);
+    keeper.expectNoMessage(Duration.ofMillis(50));
+  }
+
+  @Test
+  void aRequestThatIsNotAllowedIsRefusedAtOnce() throws Exception {
+    assertThat(of(admin.leave("nobody", false, false))).isInstanceOf(MemberOutcome.Unknown.class);
+    assertThat(of(admin.leave("no/id", false, false))).isInstanceOf(MemberOutcome.Unknown.class);
+    assertThat(of(admin.remove("no/id", true, false))).isInstanceOf(MemberOutcome.Unknown.class);
+    assertThat(of(admin.remove("n2", false, false)))
+        .isInstanceOfSatisfying(
+            MemberOutcome.Conflict.class, told -> assertThat(told.detail()).contains("is alive"));
+    keeper.expectNoMessage(Duration.ofMillis(50));
+  }
+
+  @Test
+  void anEarlierChangeIsTakenIntoAccount() throws Exception {
+    CompletionStage<MemberOutcome> outcome = admin.leave("n2", false, false);
+    ring = ring.withLeaving(new NodeId("n3"));
+    keep();
+    assertThat(of(outcome))
+        .isInstanceOfSatisfying(
+            MemberOutcome.Conflict.class,
+            told -> assertThat(told.detail()).contains("2 nodes left"));
+    assertThat(ring.isLeaving(new NodeId("n2"))).isFalse();
+  }
+
+  @Test
+  void aLeaveIsTakenBackIfAnotherNodeLeftMeanwhile() throws Exception {
+    NodeId n2 = new NodeId("n2");
+    CompletionStage<MemberOutcome> leave = admin.leave("n2", false, false);
+    keepAndHear(now -> now.withLeaving(new NodeId("n3")));
+    assertThat(leave.toCompletableFuture()).isNotDone();
+    keep();
+    assertTakenBack(leave);
+    assertThat(ring.entryOf(n2).orElseThrow().isPresent()).isTrue();
+
+    ring = ring.withMember(new RingMember(new NodeId("n5"), "z", 1));
+    CompletionStage<MemberOutcome> removal = admin.remove("n4", false, false);
+    keepAndHear(now -> now.withoutMember(new NodeId("n5")));
+    keep();
+    assertTakenBack(removal);
+    assertThat(ring.isRemoved(new NodeId("n4"))).isFalse();
+    assertThat(ring.isRemoved(new NodeId("n5"))).isTrue();
+
+    CompletionStage<MemberOutcome> forced = admin.leave("n2", true, false);
+    keepAndHear(now -> now.withoutMember(new NodeId("n4")));
+    assertThat(of(forced)).isEqualTo(MemberOutcome.Begun.INSTANCE);
+    assertThat(ring.isHeldBack(n2)).isFalse();
+  }
+
+  private static void assertTakenBack(CompletionStage<MemberOutcome> outcome) throws Exception {
+    assertThat(of(outcome))
+        .isInstanceOfSatisfying(
+            MemberOutcome.Conflict.class,
+            told -> assertThat(told.detail()).contains("at the same time"));
+  }
+
+  @Test
+  void aForcedRemovalAcceptsTheLossOfRangesWithoutAMajority() throws Exception {
+    ring = ring.withReplicaSets(new ReplicaSet(5, 2, List.of(new NodeId("n4"))));
+    assertThat(of(admin.remove("n4", false, false)))
+        .isInstanceOfSatisfying(
+            MemberOutcome.Conflict.class,
+            told -> assertThat(told.detail()).contains("1 of 16 ranges"));
+    CompletionStage<MemberOutcome> outcome = admin.remove("n4", true, false);
+    keep();
+    assertThat(of(outcome)).isEqualTo(MemberOutcome.Begun.INSTANCE);
+    assertThat(ring.forced()).containsExactly(5);
+    assertThat(ring.replicaSetOf(5).epoch())
+        .isGreaterThan(3); // an epoch in between may have been decided unseen
+    assertThat(ring.replicaSetOf(5).owners()).isEqualTo(ring.target().get(5));
+  }
+
+  @Test
+  void aLeavingNodeEndsOnceTheRingNeedsNothingFromIt() {
+    AtomicBoolean emptied = new AtomicBoolean();
+    Decommission decommission = new Decommission(context(), kit.system(), emptied::get);
+    NodeId self = new NodeId("n1");
+    emptied.set(true);
+    look(decommission, 10);
+    ring = ring.withLeaving(self);
+    look(decommission, 10); // the node still owns ranges
+    ring =
+        ring.withReplicaSets(
+            ring.target().stream()
+                .map(List::copyOf)
+                .map(owners -> new ReplicaSet(0, 2, owners))
+                .limit(1)
+                .toList());
+    look(decommission, 10); // the node still owns some ranges
+    List<ReplicaSet> moved = new ArrayList<>();
+    for (int range = 0; range < 16; range++) {
+      moved.add(new ReplicaSet(range, 3, ring.target().get(range)));
+    }
+    ring = ring.withReplicaSets(moved);
+    emptied.set(false);
+    look(decommission, 10); // the node still holds hints
+    emptied.set(true);
+    alone = true;
+    look(decommission, 10); // no other node can be reached
+    keeper.expectNoMessage(Duration.ofMillis(50));
+    alone = false;
+
+    look(decommission, 4);
+    hear(decommission, RingKeeper.SpreadResult.NONE, false);
+    together = true;
+    hear(
+        decommission, RingKeeper.SpreadResult.SOME, false); // the silent node may have just crashed
+    hear(
+        decommission,
+        RingKeeper.SpreadResult.SOME,
+        true); // the silent node is known to be unreachable
+    keep();
+    assertThat(ring.isRemoved(self)).isTrue();
+    ExitReason reason = membership.expectMessageClass(Membership.End.class).reason();
+    assertThat(reason).isInstanceOf(ExitReason.Exit.class);
+    assertThat(((ExitReason.Exit) reason).code()).isZero();
+  }
+
+  /** No other node tells it of its removal. */
+  @Test
+  void aNodeThatRemovedItselfByForceJoinsAsANewOne() {
+    ring = ring.withoutMember(new NodeId("n1"));
+    Decommission decommission = new Decommission(context(), kit.system(), () -> false);
+    alone = true;
+    look(decommission, 3); // the others would never know
+    alone = false;
+    membership.expectNoMessage(Duration.ofMillis(1200));
+    look(decommission, 3);
+    ExitReason reason = membership.expectMessageClass(Membership.End.class).reason();
+    assertThat(reason).isInstanceOf(ExitReason.Restart.class);
+    assertThat(((ExitReason.Restart) reason).asNew()).isTrue();
+    membership.expectNoMessage();
+  }
+
+  /** Answers the node's request to spread the ring. */
+  private void hear(Decommission decommission, RingKeeper.SpreadResult heard, boolean isOneAway) {
+    await()
+        .untilAsserted(
+            () -> {
+              decommission.look();
+              RingKeeper.Command asked = keeper.receiveMessage(Duration.ofMillis(50));
+              assertThat(asked).isInstanceOf(RingKeeper.Spread.class);
+              strangerAway = isOneAway; // set last, as an earlier reply may still be in use
+              ((RingKeeper.Spread) asked).replyTo().tell(heard);
+            });
+  }
+
+  private static void look(Decommission decommission, int times) {
+    for (int i = 0; i < times; i++) {
+      decommission.look();
+    }
+  }
+}

@@ -1,0 +1,283 @@
+package aitta.server.store.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.api.BackupReport;
+import aitta.api.BackupReport.State;
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.format.Manifest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs backups of three nodes in one thread, with simulated time. */
+class BackupCoordinatorTest {
+  private static final NodeId N1 = new NodeId("n1");
+  private static final NodeId N2 = new NodeId("n2");
+  private static final NodeId N3 = new NodeId("n3");
+
+  private record Event(Instant at, int number, Runnable what) {}
+
+  @TempDir Path backups;
+  private final Queue<Event> events =
+      new PriorityQueue<>(Comparator.comparing(Event::at).thenComparing(Event::number));
+  private final Map<NodeId, NodeBackup> running = new TreeMap<>();
+  private final Map<NodeId, Consumer<Runnable>> duringCheckpoint = new HashMap<>();
+  private final Set<NodeId> cutOff = new HashSet<>();
+  private final Set<NodeId> older = new HashSet<>();
+  private final Set<String> lostAnswersOfN3 = new HashSet<>();
+  private final BackupCoordinator coordinator =
+      new BackupCoordinator(new Network(), this::onCoordinator);
+  private Instant now = Instant.parse("2026-11-27T10:00:00Z");
+  private int number;
+  private boolean coordinatorStopped;
+
+  private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
+
+  private final class Network implements BackupNodes {
+    @Override
+    public Set<NodeId> members() {
+      return Set.of(N1, N2, N3);
+    }
+
+    @Override
+    public boolean isReachable(NodeId node) {
+      return running.containsKey(node) && !cutOff.contains(node);
+    }
+
+    @Override
+    public CompletionStage<String> ask(NodeId node, String topic, String document, int millis) {
+      CompletableFuture<String> answer = new CompletableFuture<>();
+      onCoordinator(Duration.ofMillis(millis), () -> answer.complete(null));
+      after(
+          Duration.ofMillis(1),
+          () -> {
+            NodeBackup asked = running.get(node);
+            if (asked == null || older.contains(node) && topic.equals(BackupSteps.STILL_RUNNING)) {
+              return;
+            }
+            String said = BackupSteps.answer(asked, asked::report, topic, document);
+            boolean isLost = node.equals(N3) && lostAnswersOfN3.contains(topic);
+            if (running.get(node) == asked && !isLost) { // the node has not failed meanwhile
+              onCoordinator(Duration.ofMillis(1), () -> answer.complete(said));
+            }
+          });
+      return answer;
+    }
+  }
+
+  /** Source with empty checkpoints. */
+  private record Source(Consumer<Runnable> duringCheckpoint) implements NodeBackup.Source {
+    @Override
+    public void checkpoint(Path target, Runnable meanwhile) {
+      try {
+        Files.createDirectory(target);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      duringCheckpoint.accept(meanwhile);
+    }
+
+    @Override
+    public Set<TableId> tables() {
+      return Set.of();
+    }
+
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.FIRST;
+    }
+
+    @Override
+    public boolean holdsHints() {
+      return false;
+    }
+
+    @Override
+    public ClusterSecrets secrets() {
+      return new ClusterSecrets(List.of(SavedNode.SECRET), new byte[0]);
+    }
+
+    @Override
+    public boolean isDiskFull() {
+      return false;
+    }
+  }
+
+  @BeforeEach
+  void startAll() {
+    List.of(N1, N2, N3).forEach(this::start);
+  }
+
+  private void start(NodeId node) {
+    Source source =
+        new Source(meanwhile -> duringCheckpoint.getOrDefault(node, none -> {}).accept(meanwhile));
+    NodeBackup.Identity identity =
+        new NodeBackup.Identity("barn", "ring-1", node.value(), SavedNode.RANGES, 3);
+    running.put(node, new NodeBackup(backups, identity, source, clock));
+  }
+
+  private void after(Duration wait, Runnable what) {
+    events.add(new Event(now.plus(wait), number++, what));
+  }
+
+  private void onCoordinator(Duration wait, Runnable what) {
+    after(
+        wait,
+        () -> {
+          if (!coordinatorStopped) {
+            what.run();
+          }
+        });
+  }
+
+  /** Runs all events due within {@code time}. An event may call this itself, to take that long. */
+  private void pass(Duration time) {
+    Instant end = now.plus(time);
+    while (!events.isEmpty() && !events.peek().at().isAfter(end)) {
+      Event next = events.remove();
+      now = next.at().isAfter(now) ? next.at() : now;
+      next.what().run();
+    }
+    now = end.isAfter(now) ? end : now;
+  }
+
+  private void passMinutes(int minutes) {
+    pass(Duration.ofMinutes(minutes));
+  }
+
+  /** Checkpoint that takes long, piece by piece. */
+  private Consumer<Runnable> copy(int minutes) {
+    return meanwhile -> {
+      for (int i = 0; i < minutes; i++) {
+        passMinutes(1);
+        meanwhile.run();
+      }
+    };
+  }
+
+  private BackupReport report() {
+    CompletableFuture<BackupReport> report = coordinator.report("monday").toCompletableFuture();
+    pass(Duration.ofSeconds(5));
+    return report.getNow(null);
+  }
+
+  private static List<State> states(BackupReport report) {
+    return report.nodes().stream().map(BackupReport.Node::state).toList();
+  }
+
+  @Test
+  void finishedNodesWaitForASlowOne() {
+    duringCheckpoint.put(N2, copy(25));
+    coordinator.begin("monday");
+    passMinutes(20);
+    assertThat(report().state()).isEqualTo(State.RUNNING);
+    passMinutes(40);
+    assertThat(report().state()).isEqualTo(State.DONE);
+  }
+
+  @Test
+  void aCopyMayTakeHours() {
+    duringCheckpoint.put(N2, copy(200));
+    coordinator.begin("monday");
+    passMinutes(500);
+    assertThat(report().state()).isEqualTo(State.DONE);
+  }
+
+  @Test
+  void aCopyThatHangsIsNotWaitedFor() {
+    duringCheckpoint.put(
+        N2,
+        meanwhile -> {
+          passMinutes(12);
+          assertThat(states(report())).containsExactly(State.DONE, State.FAILED, State.DONE);
+          assertThat(running.values()).noneMatch(NodeBackup::isRunning);
+          meanwhile.run();
+        });
+    coordinator.begin("monday");
+    passMinutes(20);
+    assertThat(states(report())).containsExactly(State.DONE, State.FAILED, State.DONE);
+    assertThat(backups.resolve("monday/n2.unfinished")).doesNotExist();
+  }
+
+  @Test
+  void aNodeWhoseAnswerIsLostIsNotWaitedForLong() {
+    lostAnswersOfN3.add(BackupSteps.FIRST_CHECKPOINT);
+    coordinator.begin("monday");
+    passMinutes(12);
+    assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.FAILED);
+  }
+
+  @Test
+  void aFailedNodeIsNotWaitedFor() throws IOException {
+    duringCheckpoint.put(N3, meanwhile -> running.remove(N3));
+    coordinator.begin("monday");
+    passMinutes(2);
+    assertThat(report().state()).isEqualTo(State.PARTIAL);
+    assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.UNREACHABLE);
+    assertThat(Manifest.read(backups.resolve("monday/n1")).missing()).containsExactly("n3");
+  }
+
+  @Test
+  void aRestartedNodeIsNotWaitedFor() {
+    duringCheckpoint.put(N3, meanwhile -> start(N3));
+    coordinator.begin("monday");
+    passMinutes(2);
+    assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.FAILED);
+  }
+
+  @Test
+  void aShortNetworkFailureDoesNotFailTheBackup() {
+    duringCheckpoint.put(N2, copy(5));
+    coordinator.begin("monday");
+    after(Duration.ofSeconds(50), () -> cutOff.add(N2));
+    after(Duration.ofSeconds(70), () -> cutOff.remove(N2));
+    passMinutes(15);
+    assertThat(report().state()).isEqualTo(State.DONE);
+  }
+
+  @Test
+  void aNodeWithoutTheStillRunningStepTakesPart() {
+    older.add(N3);
+    duringCheckpoint.put(N2, copy(5));
+    coordinator.begin("monday");
+    passMinutes(15);
+    assertThat(report().state()).isEqualTo(State.DONE);
+  }
+
+  @Test
+  void aFailedCoordinatorEndsTheBackup() throws IOException {
+    duringCheckpoint.put(N2, copy(30));
+    coordinator.begin("monday");
+    after(Duration.ofMinutes(15), () -> coordinatorStopped = true);
+    after(Duration.ofMinutes(24), () -> assertThat(running.get(N1).isRunning()).isTrue());
+    after(Duration.ofMinutes(26), () -> assertThat(running.get(N1).isRunning()).isFalse());
+    passMinutes(45);
+    assertThat(running.get(N1).report("monday").detail()).contains("coordinating node");
+    assertThat(running.get(N2).isRunning()).isFalse();
+  }
+}

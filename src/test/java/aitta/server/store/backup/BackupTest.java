@@ -1,0 +1,479 @@
+package aitta.server.store.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.api.BackupReport.State;
+import aitta.api.Json;
+import aitta.core.codec.Output;
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import aitta.core.strong.Kind;
+import aitta.core.version.Context;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.backup.format.BackupDamagedException;
+import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.strong.table.WrittenLog;
+import aitta.server.support.io.Folders;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes and reads the shares of two nodes, with real stores. */
+class BackupTest {
+  private static final Key KEY = Key.of("barn", "rye");
+  private static final Dot ONE = new Dot(-5, 1);
+  private static final Dot TWO = new Dot(-6, 1);
+  private static final Dot THREE = new Dot(-7, 1);
+
+  @TempDir Path home;
+  private Path backups;
+  private Instant now = Instant.parse("2026-11-27T10:00:00Z");
+  private SavedNode n1;
+  private SavedNode n2;
+
+  private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
+
+  @BeforeEach
+  void open() {
+    backups = home.resolve("backups");
+    n1 = new SavedNode(home, backups, "n1", clock);
+    n2 = new SavedNode(home, backups, "n2", clock);
+  }
+
+  @AfterEach
+  void close() {
+    n1.close();
+    n2.close();
+  }
+
+  private static Siblings siblings(Dot dot, byte[] value) {
+    Version version = new Version(dot, 1L << 40, false, false, 0, "text/plain", "", value);
+    return Siblings.EMPTY.write(Context.EMPTY, version);
+  }
+
+  private static Siblings siblings(Dot dot) {
+    return siblings(dot, "sack".getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void save(String name) throws IOException {
+    n1.save(name, "n1", "n2");
+    n2.save(name, "n1", "n2");
+  }
+
+  private Map<Key, Siblings> read(SavedCluster cluster, List<String> warnings) throws IOException {
+    Map<Key, Siblings> found = new TreeMap<>();
+    for (int range = 0; range < cluster.ranges(); range++) {
+      cluster.visit(
+          range,
+          warnings::add,
+          entry -> assertThat(found.put(entry.key(), entry.siblings())).isNull());
+    }
+    return found;
+  }
+
+  private Map<Key, Siblings> read(String name) throws IOException {
+    try (SavedCluster cluster = SavedCluster.open(List.of(backups.resolve(name)), null)) {
+      List<String> warnings = new ArrayList<>();
+      Map<Key, Siblings> found = read(cluster, warnings);
+      assertThat(warnings).isEmpty();
+      assertThat(cluster.missing()).isEmpty();
+      assertThat(cluster.secrets()).containsExactly(SavedNode.SECRET);
+      return found;
+    }
+  }
+
+  @Test
+  void readingABackupDoesNotWriteToIt() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    save("monday");
+    List<String> before = listing();
+    assertThat(read("monday")).containsOnlyKeys(KEY);
+    assertThat(listing()).isEqualTo(before);
+  }
+
+  private List<String> listing() throws IOException {
+    try (Stream<Path> paths = Files.walk(backups)) {
+      return paths.map(path -> path + " " + path.toFile().length()).sorted().toList();
+    }
+  }
+
+  /** A restore that wrote the replica's value as a new version would undo the delete. */
+  @Test
+  void aDeleteInAHintIsJoinedWithTheReplicas() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    Siblings deleted =
+        siblings(ONE).write(siblings(ONE).context(), Version.tombstone(TWO, 1L << 41, false));
+    byte[] row = new Output(16).putString("n3").putRaw(RowNames.of(KEY)).toBytes();
+    byte[] hint =
+        new Output(64).putByte(1).putVarint(5).putRaw(SiblingsFormat.encode(deleted)).toBytes();
+    n2.store().apply(TableId.hints(0), 1, List.of(RowChange.put(row, hint)), new byte[0]);
+    save("monday");
+    assertThat(read("monday")).isEqualTo(Map.of(KEY, deleted));
+  }
+
+  @Test
+  void eachKeyIsReadOnceWithTheSiblingsOfAllReplicas() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    n2.put(KEY, siblings(TWO));
+    Key large = Key.of("barn", "large");
+    n2.put(large, siblings(ONE, new byte[100_000]));
+    Key odd = new Key("barn", new byte[] {0, -1});
+    n1.put(odd, siblings(ONE));
+    save("monday");
+    n1.put(Key.of("barn", "later"), siblings(ONE)); // written after the backup, so not in it
+    assertThat(read("monday"))
+        .isEqualTo(
+            Map.of(
+                KEY,
+                siblings(ONE).join(siblings(TWO)),
+                large,
+                siblings(ONE, new byte[100_000]),
+                odd,
+                siblings(ONE)));
+    assertThat(backups.resolve("monday/n1/first")).doesNotExist();
+    assertThat(n1.backup.report("monday").state()).isEqualTo(State.DONE);
+    assertThat(n1.backup.report("monday").bytes()).isPositive();
+  }
+
+  @Test
+  void strongObjectsAreThoseOfTheNewestLogWithAllItsEntries() throws IOException {
+    byte[] old = {1};
+    byte[] acknowledged = {2};
+    Key fields = Key.of("strong", "map");
+    WrittenLog one = new WrittenLog(n1.store(), 5);
+    WrittenLog two = new WrittenLog(n2.store(), 5);
+    for (WrittenLog log : List.of(one, two)) {
+      log.append(objects -> objects.setValue(KEY, old, 0));
+      log.append(objects -> objects.fields(fields, Kind.MAP).put(old, old));
+    }
+    two.append(objects -> objects.setValue(KEY, acknowledged, 0)); // on disk, not yet applied
+    one.append(objects -> objects.setValue(KEY, acknowledged, 0));
+    two.append(objects -> objects.delete(Key.of("strong", "none")));
+    two.append(objects -> objects.setValue(Key.of("strong", "over"), old, 1_001));
+    save("monday");
+    Map<Key, Siblings> found = read("monday");
+    assertThat(found).containsOnlyKeys(KEY, fields.part(PartKind.MAP, old));
+    assertThat(found.get(KEY).versions().get(0).value()).isEqualTo(acknowledged);
+  }
+
+  @Test
+  void partsOfStrongObjectsThatWereOnTheirWayAreNotTakenForAll() throws IOException {
+    byte[] value = {1};
+    new WrittenLog(n1.store(), 5).append(objects -> objects.setValue(KEY, value, 0));
+    WrittenLog copying = new WrittenLog(n2.store(), 5);
+    copying.appendWhileCopying(objects -> {});
+    copying.appendWhileCopying(objects -> {});
+    save("monday");
+    assertThat(read("monday")).containsOnlyKeys(KEY);
+    try (SavedCluster cluster = SavedCluster.open(List.of(backups.resolve("monday/n2")), null)) {
+      List<String> warnings = new ArrayList<>();
+      assertThat(read(cluster, warnings)).isEmpty();
+      assertThat(warnings).hasSize(1).first().asString().contains("range 5", "missing");
+    }
+  }
+
+  @Test
+  void aRangeThatLeavesBetweenTheCheckpointsIsSaved() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    n1.backup.prepare("monday");
+    n1.backup.firstCheckpoint("monday");
+    n1.store().drop(SavedNode.table(KEY));
+    n1.backup.secondCheckpoint("monday", List.of("n1"), List.of());
+    assertThat(read("monday")).isEqualTo(Map.of(KEY, siblings(ONE)));
+  }
+
+  @Test
+  void namesAreUniqueAndOneBackupRunsAtATime() throws IOException {
+    save("monday");
+    assertThat(n1.backup.prepare("monday")).contains("already");
+    assertThat(n1.backup.prepare("tuesday")).isNull();
+    assertThat(n1.backup.isRunning()).isTrue();
+    assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.RUNNING);
+    assertThat(n1.backup.prepare("wednesday")).contains("tuesday", "running");
+    n1.backup.abort("tuesday", "no more");
+    assertThat(n1.backup.isRunning()).isFalse();
+    assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.FAILED);
+    assertThat(backups.resolve("tuesday")).isEmptyDirectory();
+    n1.save("tuesday", "n1");
+    assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.DONE);
+    assertThat(n1.backup.report("never")).isNull();
+  }
+
+  @Test
+  void aBackupWhoseCopyHangsCanBeGivenUp() throws IOException {
+    n1.duringCheckpoint =
+        meanwhile -> {
+          meanwhile.run();
+          n1.backup.abort("monday", "no more");
+          assertThat(n1.backup.isRunning()).isFalse();
+          prepareUnchecked("monday", "earlier attempt");
+          prepareUnchecked("tuesday", null);
+          assertThatThrownBy(meanwhile::run).hasMessageContaining("not running");
+        };
+    n1.backup.prepare("monday");
+    assertThatThrownBy(() -> n1.backup.firstCheckpoint("monday"))
+        .hasMessageContaining("not running");
+    assertThat(backups.resolve("monday")).isEmptyDirectory();
+    assertThat(n1.backup.report("monday").detail()).isEqualTo("no more");
+    n1.duringCheckpoint = meanwhile -> {};
+    n1.backup.firstCheckpoint("tuesday");
+    n1.backup.secondCheckpoint("tuesday", List.of("n1"), List.of());
+    n1.save("monday", "n1");
+    assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.DONE);
+    assertThat(n1.backup.report("monday").state()).isEqualTo(State.DONE);
+  }
+
+  private void prepareUnchecked(String name, String conflict) {
+    try {
+      String said = n1.backup.prepare(name);
+      assertThat(String.valueOf(said)).contains(String.valueOf(conflict));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void aFolderThatHangsHoldsUpNoOtherStep() throws Exception {
+    n1.save("monday", "n1");
+    Path manifest = backups.resolve("monday/n1").resolve(Manifest.FILE);
+    byte[] content = Files.readAllBytes(manifest);
+    Files.delete(manifest);
+    assertThat(new ProcessBuilder("mkfifo", manifest.toString()).start().waitFor()).isZero();
+    CompletableFuture<String> hanging = ask(BackupSteps.REPORT, "monday");
+    try (OutputStream pipe = Files.newOutputStream(manifest)) { // opens once the other reads
+      assertThat(ask(BackupSteps.PREPARE, "tuesday").join()).isEqualTo("{}");
+      assertThat(ask(BackupSteps.REPORT, "tuesday").join()).contains("\"running\"");
+      assertThat(hanging).isNotDone();
+      pipe.write(content);
+    }
+    assertThat(hanging.join()).contains("\"done\"");
+  }
+
+  private CompletableFuture<String> ask(String topic, String name) {
+    String step = Json.text(new BackupSteps.Step(name, null, null));
+    return new BackupThreads()
+        .answer(() -> BackupSteps.answer(n1.backup, n1.backup::report, topic, step))
+        .toCompletableFuture()
+        .orTimeout(30, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void anAbandonedBackupEnds() throws IOException {
+    n1.backup.prepare("monday");
+    now = now.plus(Duration.ofMinutes(11));
+    assertThat(n1.backup.isRunning()).isFalse();
+    assertThat(n1.backup.report("monday").detail()).contains("coordinating node");
+    assertThatThrownBy(() -> n1.backup.firstCheckpoint("monday"))
+        .hasMessageContaining("not running");
+    n1.save("monday", "n1");
+  }
+
+  @Test
+  void remainsOfACrashAreReportedAndDeleted() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    n1.backup.prepare("monday");
+    n1.backup.firstCheckpoint("monday");
+    SavedNode again = new SavedNode(home.resolve("x"), backups, "n1", clock);
+    try {
+      assertThat(again.backup.report("monday").state()).isEqualTo(State.FAILED);
+      assertThat(again.backup.report("monday").detail()).contains("stopped");
+      Path left = backups.resolve("monday/n1.unfinished");
+      assertThatThrownBy(() -> SavedCluster.open(List.of(left), null))
+          .isInstanceOf(BackupDamagedException.class)
+          .hasMessageContaining("never completed");
+      again.save("monday", "n1");
+      assertThat(left).doesNotExist();
+    } finally {
+      again.close();
+    }
+  }
+
+  @Test
+  void aFullDiskAndAnUnusableFolderAreReported() throws IOException {
+    n1.diskFull = true;
+    assertThatThrownBy(() -> n1.backup.prepare("monday")).hasMessageContaining("full");
+    assertThat(n1.backup.report("monday").state()).isEqualTo(State.FAILED);
+    assertThat(n1.backup.report("monday").detail()).contains("full", "n1.unfinished");
+    Files.writeString(backups, "a file, no folder");
+    n1.diskFull = false;
+    assertThatThrownBy(() -> n1.backup.prepare("monday")).isInstanceOf(IOException.class);
+    assertThat(n1.backup.isRunning()).isFalse();
+  }
+
+  @Test
+  void everyTruncatedOrMissingFileIsNamed() throws IOException {
+    n1.put(KEY, siblings(ONE, new byte[100_000]));
+    n1.save("monday", "n1");
+    Path share = backups.resolve("monday/n1");
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(share)) {
+      files = all.filter(Files::isRegularFile).filter(file -> !isLog(file)).toList();
+    }
+    assertThat(files).hasSizeGreaterThan(4);
+    for (Path file : files) {
+      byte[] bytes = Files.readAllBytes(file);
+      Files.delete(file);
+      refused(share, file);
+      if (bytes.length > 0) {
+        Files.write(file, Arrays.copyOf(bytes, bytes.length - 1));
+        refused(share, file);
+      }
+      Files.write(file, bytes);
+    }
+    assertThat(read("monday")).hasSize(1);
+  }
+
+  /** Whether the file is a log of RocksDB, which has no data. */
+  private static boolean isLog(Path file) {
+    String name = file.getFileName().toString();
+    return name.startsWith("LOG") || name.endsWith(".log");
+  }
+
+  private static void refused(Path share, Path file) {
+    assertThatThrownBy(() -> SavedCluster.open(List.of(share), null))
+        .isInstanceOf(BackupDamagedException.class)
+        .hasMessageContaining(file.getFileName().toString());
+  }
+
+  @Test
+  void aFlippedBitInAnyDataFileIsFoundAndTheFileNamed() throws IOException {
+    n1.put(KEY, siblings(ONE, new byte[100_000]));
+    for (int i = 0; i < 200; i++) {
+      n1.put(Key.of("barn", "k" + i), siblings(ONE));
+    }
+    n1.save("monday", "n1");
+    Path share = backups.resolve("monday/n1");
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(share)) {
+      files =
+          all.filter(
+                  file -> {
+                    String name = file.getFileName().toString();
+                    return name.endsWith(".sst")
+                        || name.endsWith(".blob")
+                        || name.equals(Manifest.FILE)
+                        || name.equals(ClusterSecrets.FILE);
+                  })
+              .toList();
+    }
+    assertThat(files).hasSizeGreaterThanOrEqualTo(4);
+    for (Path file : files) {
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[bytes.length / 3] ^= 1;
+      Path copy = home.resolve("copy");
+      Folders.delete(copy);
+      copy(share, copy);
+      Files.write(
+          copy.resolve(share.relativize(file)), bytes, StandardOpenOption.TRUNCATE_EXISTING);
+      assertThatThrownBy(
+              () -> {
+                try (SavedCluster cluster = SavedCluster.open(List.of(copy), null)) {
+                  cluster.verify(0);
+                }
+              })
+          .as(file.toString())
+          .isInstanceOf(BackupDamagedException.class)
+          .hasMessageContaining(file.getFileName().toString());
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> all = Files.walk(from)) {
+      for (Path path : all.toList()) {
+        Files.copy(path, to.resolve(from.relativize(path)));
+      }
+    }
+  }
+
+  @Test
+  void sharesOfDifferentBackupsAreRefusedAndMissingOnesNamed() throws IOException {
+    save("monday");
+    save("tuesday");
+    assertThatThrownBy(
+            () ->
+                SavedCluster.open(
+                    List.of(backups.resolve("monday"), backups.resolve("tuesday")), null))
+        .hasMessageContaining("tuesday");
+    Path share = backups.resolve("monday/n1");
+    assertThatThrownBy(() -> SavedCluster.open(List.of(share, share), null))
+        .hasMessageContaining("twice");
+    try (SavedCluster cluster = SavedCluster.open(List.of(share), null)) {
+      assertThat(cluster.missing()).containsExactly("n2");
+    }
+    assertThatThrownBy(() -> SavedCluster.open(List.of(home.resolve("n1")), null))
+        .hasMessageContaining(Manifest.FILE);
+  }
+
+  @Test
+  void aReplicaThatMissesTwoCollectionsIsSkipped() throws IOException {
+    TableId table = SavedNode.table(KEY);
+    Siblings dead = dead();
+    n1.put(KEY, dead);
+    n1.collected(table, 4, List.of(new DeadKey(KEY, dead.digest())));
+    n2.put(KEY, siblings(ONE)); // without the delete
+    n2.collected(table, 2, List.of());
+    n2.put(TableId.inEpoch((KEY.range(16) + 1) % 16, 1), KEY, siblings(ONE));
+    save("monday");
+    try (SavedCluster cluster = SavedCluster.open(List.of(backups.resolve("monday")), null)) {
+      List<String> warnings = new ArrayList<>();
+      cluster.visit(
+          table.range(), warnings::add, entry -> assertThat(entry.key()).isNotEqualTo(KEY));
+      assertThat(warnings).hasSize(1).first().asString().contains("n2", table.toString());
+    }
+  }
+
+  @Test
+  void whatTheLastCollectionDeletedIsNotBroughtBackByAReplicaThatMissesIt() throws IOException {
+    TableId table = SavedNode.table(KEY);
+    Siblings dead = dead();
+    for (Siblings held : List.of(dead, siblings(ONE))) {
+      n1.put(KEY, dead);
+      n1.collected(table, 1, List.of(new DeadKey(KEY, dead.digest())));
+      n2.put(KEY, held);
+      String name = "with-" + held.versions().size() + held.versions().get(0).deleted();
+      save(name);
+      assertThat(read(name)).isEmpty();
+    }
+    n2.put(KEY, dead.join(siblings(THREE))); // written later
+    save("later");
+    assertThat(read("later").get(KEY).versions())
+        .hasSize(1)
+        .first()
+        .isEqualTo(siblings(THREE).versions().get(0));
+  }
+
+  private static Siblings dead() {
+    return siblings(ONE).write(siblings(ONE).context(), Version.tombstone(TWO, 1L << 41, false));
+  }
+}

@@ -1,0 +1,24 @@
+package aitta.server.store.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class BackupThreadsTest {
+  @Test
+  void aStepWithoutAThreadIsAnsweredAtOnce() {
+    BackupThreads threads = new BackupThreads();
+    CompletableFuture<String> hang = new CompletableFuture<>();
+    List<CompletableFuture<String>> hanging =
+        Stream.generate(() -> threads.answer(hang::join).toCompletableFuture())
+            .limit(BackupThreads.MOST)
+            .toList();
+    assertThat(threads.answer(() -> "{}").toCompletableFuture().getNow(""))
+        .contains("failure", "does the folder of backups hang?");
+    hang.complete("{}");
+    assertThat(hanging).allSatisfy(step -> assertThat(step.join()).isEqualTo("{}"));
+  }
+}

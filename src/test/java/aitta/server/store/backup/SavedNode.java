@@ -1,0 +1,170 @@
+package aitta.server.store.backup;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.codec.Output;
+import aitta.core.feed.KnownPlaces;
+import aitta.core.feed.Place;
+import aitta.core.model.Key;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.ColdFormat;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.eventual.replica.table.SavedReplicas;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.store.backup.continuous.ContinuousBackup;
+import aitta.server.store.backup.format.ClusterSecrets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+
+/** Node with a real store, to be backed up. */
+public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
+  public static final int RANGES = 16;
+  private static final byte[] PLACES = {0, 'p'};
+  public static final byte[] SECRET = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
+
+  final NodeBackup backup;
+  private final StateStore store;
+  private final String name;
+  public volatile boolean diskFull;
+
+  /** Called with what ends the copy by throwing. */
+  volatile Consumer<Runnable> duringCheckpoint = meanwhile -> {};
+
+  /** Starts of the replicas' logs. */
+  public KnownPlaces places = KnownPlaces.NONE.started(7, 0);
+
+  private long events;
+
+  public SavedNode(Path home, Path backups, String name, Clock clock) {
+    this.name = name;
+    store = StateStore.open(home.resolve(name), StateSettings.defaults());
+    NodeBackup.Identity identity = new NodeBackup.Identity("barn", "ring-1", name, RANGES, 3);
+    backup = new NodeBackup(backups, identity, this, clock);
+  }
+
+  public StateStore store() {
+    return store;
+  }
+
+  public void put(Key key, Siblings siblings) {
+    put(table(key), key, siblings);
+  }
+
+  public static TableId table(Key key) {
+    return TableId.inEpoch(key.range(RANGES), 1);
+  }
+
+  void put(TableId table, Key key, Siblings siblings) {
+    byte[] row = RowNames.of(key);
+    Output change = new Output(64).putByte(0).putByte('n');
+    change.putRaw(key.bucket().getBytes(StandardCharsets.US_ASCII)).putByte(0);
+    change.putLong(Place.numberOf(events + 1, 0));
+    apply(
+        table,
+        0,
+        RowChange.put(row, SiblingsFormat.encode(siblings)),
+        RowChange.put(change.toBytes(), row));
+  }
+
+  /** Row of a collection; the replica has a record with the same components. */
+  private record Collection(long number, long proposal, List<DeadKey> keys) {}
+
+  /**
+   * Writes the state after {@code number} tombstone garbage collections, the last of which removed
+   * {@code forgotten}.
+   */
+  public void collected(TableId table, long number, List<DeadKey> forgotten) {
+    byte[] row = ColdFormat.RECORDS.encode(new Collection(number, 7, forgotten), Collection.class);
+    List<RowChange> changes = new ArrayList<>();
+    forgotten.forEach(dead -> changes.add(new RowChange(RowNames.of(dead.key()), null)));
+    changes.add(new RowChange(SavedReplicas.collectionRow(), row));
+    apply(table, number, changes.toArray(RowChange[]::new));
+  }
+
+  private void apply(TableId table, long collections, RowChange... some) {
+    List<RowChange> changes = new ArrayList<>(List.of(some));
+    changes.add(RowChange.put(PLACES, places.encode()));
+    Output note = new Output(64).putByte(1).putVarint(1).putVarint(1).putLong(-1);
+    store.apply(
+        table, ++events, changes, note.putVarint(0).putVarint(collections).putVarint(0).toBytes());
+  }
+
+  /** Runs all steps of a backup on this node. */
+  public void save(String what, String... members) throws IOException {
+    backup.prepare(what);
+    backup.firstCheckpoint(what);
+    backup.secondCheckpoint(what, List.of(members), List.of());
+  }
+
+  @Override
+  public void checkpoint(Path target, Runnable meanwhile) {
+    store.checkpoint(target, meanwhile);
+    duringCheckpoint.accept(meanwhile);
+  }
+
+  @Override
+  public Set<TableId> tables() {
+    return store.tables();
+  }
+
+  @Override
+  public SortedMap<TableId, TableMark> marks() {
+    return store.marks();
+  }
+
+  @Override
+  public RowStore rows() {
+    return store;
+  }
+
+  @Override
+  public List<String> members() {
+    return List.of("n1", "n2");
+  }
+
+  @Override
+  public FeatureLevel level() {
+    return FeatureLevel.FIRST;
+  }
+
+  @Override
+  public boolean holdsHints() {
+    return store.tables().contains(TableId.hints(0));
+  }
+
+  @Override
+  public ClusterSecrets secrets() {
+    return new ClusterSecrets(List.of(SECRET), new byte[0]);
+  }
+
+  @Override
+  public boolean isDiskFull() {
+    if (Thread.holdsLock(backup)) {
+      throw new IllegalStateException("others would wait for the disk");
+    }
+    return diskFull;
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

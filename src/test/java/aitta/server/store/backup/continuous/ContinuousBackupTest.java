@@ -1,0 +1,255 @@
+package aitta.server.store.backup.continuous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.api.BackupReport;
+import aitta.api.BackupReport.State;
+import aitta.api.BackupSchedule;
+import aitta.core.feed.Place;
+import aitta.core.model.Key;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.backup.NodeBackup;
+import aitta.server.store.backup.SavedNode;
+import aitta.server.store.backup.format.TimeSpan;
+import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.support.io.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A node with a real store takes part in a continuous backup. */
+class ContinuousBackupTest {
+  private static final Key KEY = Key.of("barn", "rye");
+
+  @TempDir Path home;
+  private Instant now = Instant.parse("2026-12-21T10:00:00Z");
+  private BackupSchedule schedule;
+  private SavedNode node;
+  private ContinuousBackup backup;
+
+  private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
+
+  @BeforeEach
+  void open() {
+    node = new SavedNode(home, home.resolve("b"), "n1", clock);
+    backup = backupOf(node);
+  }
+
+  @AfterEach
+  void close() {
+    backup.close();
+    node.close();
+  }
+
+  private void passes(Duration time) {
+    now = now.plus(time);
+    backup.saveIfDue();
+  }
+
+  private static Siblings siblings(int number) {
+    Dot dot = new Dot(-5, number);
+    return Siblings.of(new Version(dot, number, false, false, 0, "text/plain", "", new byte[1]));
+  }
+
+  private ContinuousBackup backupOf(SavedNode one) {
+    NodeBackup.Identity identity =
+        new NodeBackup.Identity("barn", "ring-1", "n1", SavedNode.RANGES, 3);
+    return new ContinuousBackup(home.resolve("b"), identity, () -> schedule, one, clock);
+  }
+
+  private List<Siblings> saved(Instant at) throws IOException {
+    List<Siblings> found = new ArrayList<>();
+    try (SavedCluster cluster = SavedCluster.open(List.of(home.resolve("b/shop/n1")), at)) {
+      cluster.visit(KEY.range(SavedNode.RANGES), text -> {}, entry -> found.add(entry.siblings()));
+    }
+    return found;
+  }
+
+  @Test
+  void savesWhenItIsTimeTo() throws IOException {
+    passes(Duration.ZERO);
+    assertThat(backup.age()).isNull();
+    assertThat(backup.report("shop")).isNull();
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    node.put(KEY, siblings(1));
+    Instant first = now;
+    passes(Duration.ZERO);
+    node.put(KEY, siblings(2));
+    passes(Duration.ofSeconds(59));
+    assertThat(backup.age()).isEqualTo(Duration.ofSeconds(59));
+    passes(Duration.ofSeconds(1));
+    assertThat(backup.age()).isZero();
+    assertThat(saved(first)).containsExactly(siblings(1));
+    assertThat(saved(null)).containsExactly(siblings(2));
+    BackupReport.Node report = backup.report("shop");
+    assertThat(report.state()).isEqualTo(State.RUNNING);
+    assertThat(report.saved()).isEqualTo("2026-12-21T10:01:00Z");
+    schedule = null;
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.age()).isNull();
+    assertThat(backup.report("shop").state()).isEqualTo(State.DONE);
+  }
+
+  @Test
+  void aNodeThatCannotSaveSaysSoAndCatchesUp() throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    Path folder = home.resolve("b/shop");
+    Files.createDirectories(home.resolve("b"));
+    Files.createFile(folder);
+    node.put(KEY, siblings(1));
+    passes(Duration.ZERO);
+    assertThat(backup.report("shop").state()).isEqualTo(State.FAILED);
+    assertThat(backup.report("shop").detail()).contains("shop");
+    Files.delete(folder);
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.report("shop").state()).isEqualTo(State.RUNNING);
+    node.diskFull = true;
+    node.put(KEY, siblings(2));
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.report("shop").detail()).contains("full");
+    assertThat(backup.age()).isEqualTo(Duration.ofMinutes(1));
+    node.diskFull = false;
+    passes(Duration.ofMinutes(1));
+    assertThat(saved(null)).containsExactly(siblings(2));
+  }
+
+  /** Its machine forgot the last events, and the next ones have their numbers. */
+  @Test
+  void whatIsWrittenUnderNumbersThatWereSavedBeforeACrashIsSaved() throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    node.put(KEY, siblings(1));
+    node.put(KEY, siblings(2));
+    passes(Duration.ZERO);
+    try (SavedNode after = new SavedNode(home.resolve("after"), home, "n1", clock)) {
+      after.put(KEY, siblings(1));
+      after.places = after.places.started(8, Place.behind(1));
+      after.put(KEY, siblings(3));
+      now = now.plus(Duration.ofMinutes(1));
+      backupOf(after).saveIfDue();
+      assertThat(saved(null)).containsExactly(siblings(3));
+    }
+  }
+
+  @Test
+  void damageAmongOldFilesIsFollowedByANewBase() throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    for (int i = 1; i <= 70; i++) {
+      node.put(KEY, siblings(i));
+      passes(Duration.ofMinutes(1));
+      if (i == 50) {
+        Path file =
+            new IncrementFolder(home.resolve("b/shop/n1"))
+                .list().stream()
+                    .filter(one -> one.from() == 40)
+                    .map(one -> home.resolve("b/shop/n1").resolve(one.fileName()))
+                    .findFirst()
+                    .orElseThrow();
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
+      }
+    }
+    assertThatThrownBy(() -> saved(null)).hasMessageContaining("0000000040-");
+    backup.fold();
+    node.put(KEY, siblings(71));
+    passes(Duration.ofMinutes(1));
+    assertThat(saved(null)).containsExactly(siblings(71));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "delete,0,false",
+    "delete,1,false",
+    "delete,2,false",
+    "truncate,0,false",
+    "delete all,0,false",
+    "delete,0,true",
+    "delete,2,true"
+  })
+  void aLostFileIsReportedAndFollowedByANewBase(String loss, int from, boolean restart)
+      throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    for (int i = 1; i <= 3; i++) {
+      node.put(KEY, siblings(i));
+      passes(Duration.ofMinutes(1));
+    }
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.report("shop").detail()).isNull();
+    IncrementFolder folder = new IncrementFolder(home.resolve("b/shop/n1"));
+    Path file = folder.file(folder.path(folder.list(), Instant.MAX).get(from));
+    switch (loss) {
+      case "delete" -> Files.delete(file);
+      case "truncate" -> Files.write(file, new byte[40]);
+      default -> Folders.delete(home.resolve("b"));
+    }
+    if (restart) {
+      backup.close();
+      backup = backupOf(node);
+    }
+    passes(Duration.ofMinutes(1));
+    Instant base = now;
+    passes(Duration.ofMinutes(1));
+    assertThat(saved(null)).containsExactly(siblings(3));
+    assertThat(backup.report("shop").state()).isEqualTo(State.RUNNING);
+    assertThat(backup.report("shop").detail())
+        .contains("new base at " + base, "000000000" + from + "-… was missing");
+    assertThat(folder.span().until()).isEqualTo(now);
+    assertThat(folder.span().from()).isEqualTo(base);
+  }
+
+  @Test
+  void filesThatCompactionHasReplacedAreNotALoss() throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 5m");
+    for (int i = 1; i <= 40; i++) {
+      node.put(KEY, siblings(i));
+      passes(Duration.ofMinutes(1));
+    }
+    backup.fold();
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.report("shop").detail()).isNull();
+    assertThat(new IncrementFolder(home.resolve("b/shop/n1")).span())
+        .isEqualTo(new TimeSpan(now.minus(Duration.ofMinutes(6)), now));
+  }
+
+  @Test
+  void aFolderWithAnotherBackupIsLeftAlone() throws IOException {
+    node.save("shop", "n1");
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    passes(Duration.ZERO);
+    assertThat(backup.report("shop").detail()).contains("another backup", "another name");
+  }
+
+  @Test
+  void tombstonesWaitUntilTheCollectionBeforeIsSavedButForADayAtMost() {
+    TableId table = SavedNode.table(KEY);
+    assertThat(backup.mayCollect(table.range(), 2)).isTrue();
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    assertThat(backup.mayCollect(table.range(), 1)).isFalse();
+    node.collected(table, 1, List.of());
+    passes(Duration.ZERO);
+    assertThat(backup.mayCollect(table.range(), 2)).isTrue();
+    assertThat(backup.mayCollect(table.range(), 3)).isFalse();
+    node.diskFull = true;
+    passes(Duration.ofHours(24));
+    assertThat(backup.mayCollect(table.range(), 3)).isFalse();
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.mayCollect(table.range(), 3)).isTrue();
+  }
+}

@@ -1,0 +1,156 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.Key;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.store.backup.SavedNode;
+import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
+import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.format.Manifest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Owner of one range in memory, which is saved again and again. */
+public final class SavedOwner implements IncrementSaver.Source {
+  Runnable whileOpening = () -> {};
+
+  private record Row(Siblings siblings, long change) {}
+
+  static final int RANGE = 3;
+  private static final int PART = IncrementHeader.part(RANGE, false);
+  private final String node;
+  private final Map<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
+  private final Map<Key, Siblings> graves = new TreeMap<>();
+  private List<DeadKey> forgotten = List.of();
+  private int taken;
+  private long start = 1;
+  private long next;
+  private long collections;
+
+  public SavedOwner(String node) {
+    this.node = node;
+  }
+
+  Siblings get(Key key) {
+    Row row = rows.get(RowNames.of(key));
+    return row == null ? Siblings.EMPTY : row.siblings();
+  }
+
+  /** Siblings with the context of all that was ever forgotten. */
+  Siblings everKnown(Key key) {
+    return graves.getOrDefault(key, Siblings.EMPTY).join(get(key));
+  }
+
+  void join(Key key, Siblings siblings) {
+    Siblings joined = get(key).join(siblings);
+    if (!joined.equals(get(key))) {
+      rows.put(RowNames.of(key), new Row(joined, next++));
+    }
+  }
+
+  void collect(List<DeadKey> dead) {
+    for (DeadKey one : dead) {
+      Siblings held = get(one.key());
+      graves.merge(
+          one.key(), new Siblings(held.context(), List.of(), held.newest()), Siblings::join);
+      rows.remove(RowNames.of(one.key()));
+    }
+    forgotten = dead;
+    collections++;
+    next++;
+  }
+
+  /** Goes on with another table, as after damage, filled from another owner. */
+  void replaceTable(SavedOwner by) {
+    taken++;
+    start++;
+    next = 0;
+    rows.clear();
+    by.rows.forEach((row, held) -> rows.put(row, new Row(held.siblings(), next++)));
+    collections = by.collections;
+    forgotten = List.of();
+  }
+
+  long collections() {
+    return collections;
+  }
+
+  public IncrementSaver saver(Path backups, Clock clock) throws IOException {
+    return new IncrementSaver(new IncrementFolder(backups.resolve(node)), this, clock);
+  }
+
+  @Override
+  public List<LiveReplica> changed(Map<Integer, SavedPlace> saved) {
+    whileOpening.run();
+    return List.of(new Live());
+  }
+
+  private final class Live implements LiveReplica {
+    @Override
+    public SavedPlace place() {
+      return new SavedPlace(PART, taken, start, next, collections);
+    }
+
+    @Override
+    public List<DeadKey> forgotten() {
+      return forgotten;
+    }
+
+    @Override
+    public List<byte[]> changedSince(SavedPlace place) {
+      long from = place.start() == start ? place.next() : 0;
+      List<byte[]> names =
+          rows.entrySet().stream()
+              .filter(row -> row.getValue().change() >= from)
+              .map(Map.Entry::getKey)
+              .toList();
+      return names.size() > 20 ? null : names;
+    }
+
+    @Override
+    public void visit(List<byte[]> names, Visitor visitor) throws IOException {
+      for (byte[] name : names == null ? rows.keySet() : names) {
+        visitor.visit(name, rows.get(name).siblings());
+      }
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Override
+  public Set<Integer> parts() {
+    return Set.of(PART);
+  }
+
+  @Override
+  public ClusterSecrets secrets() {
+    return new ClusterSecrets(List.of(SavedNode.SECRET), new byte[0]);
+  }
+
+  @Override
+  public Manifest manifest(String fileName, Instant since) {
+    return new Manifest(
+        Manifest.FORMAT,
+        "always",
+        "barn",
+        "ring",
+        node,
+        SavedNode.RANGES,
+        3,
+        since.toString(),
+        List.of("n0", "n1", "n2"),
+        List.of(),
+        List.of(new Manifest.SavedFile(fileName, 0)),
+        FeatureLevel.FIRST);
+  }
+}

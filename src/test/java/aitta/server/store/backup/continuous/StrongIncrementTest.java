@@ -1,0 +1,177 @@
+package aitta.server.store.backup.continuous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectStore;
+import aitta.server.store.backup.NodeBackup;
+import aitta.server.store.backup.SavedNode;
+import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.strong.table.WrittenLog;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Two owners of a range save its strong buckets, one of them seldom: any moment has each object as
+ * one decided entry left it.
+ */
+class StrongIncrementTest {
+  private static final int RANGE = 5;
+
+  @TempDir Path home;
+
+  /** What there is, as a restore has it. */
+  private final Map<Key, String> objects = new TreeMap<>();
+
+  private final NavigableMap<Instant, Map<Key, String>> moments = new TreeMap<>();
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void anyMomentIsThatOfADecidedEntry(long seed) throws IOException {
+    RandomGenerator random = new SplittableRandom(seed);
+    Instant now = Instant.parse("2026-12-21T10:00:00Z");
+    try (SavedNode n1 = new SavedNode(home, home, "n1", Clock.systemUTC());
+        SavedNode n2 = new SavedNode(home, home, "n2", Clock.systemUTC())) {
+      List<WrittenLog> logs =
+          List.of(new WrittenLog(n1.store(), RANGE), new WrittenLog(n2.store(), RANGE));
+      for (int minute = 0; minute < 40; minute++) {
+        now = now.plusSeconds(60);
+        for (int i = random.nextInt(4); i > 0; i--) {
+          Consumer<ObjectStore> change = change(random);
+          logs.forEach(log -> log.append(change));
+        }
+        logs.forEach(log -> log.append(store -> {})); // which applies the one before
+        save(n1, now);
+        moments.put(now, new TreeMap<>(objects));
+        if (random.nextInt(8) == 0) {
+          save(n2, now);
+        }
+      }
+    }
+    for (int i = 0; i < 8; i++) {
+      Instant at = now.minusSeconds(random.nextInt(25 * 60));
+      assertThat(restored(at)).as("at %s", at).isEqualTo(moments.floorEntry(at).getValue());
+    }
+  }
+
+  /** Neither gives its parts new versions. */
+  @Test
+  void elementsThatHaveMovedAndAnExpiryThatWasTakenAwayAreAsTheyAreNow() throws IOException {
+    Key list = Key.of("strong", "jobs");
+    Key map = Key.of("strong", "cart");
+    List<Consumer<ObjectStore>> changes =
+        List.of(
+            store -> {
+              List.of("a", "b", "c").forEach(job -> store.list(list).addLast(bytes(job)));
+              store.fields(map, Kind.MAP).put(bytes("rye"), bytes("1"));
+              store.expireAt(map, 5_000);
+            },
+            store -> {
+              store.list(list).addFirst(bytes("x"));
+              store.expireAt(map, ObjectStore.NEVER);
+              store.setValue(Key.of("strong", "a"), bytes("2"), ObjectStore.NEVER);
+            });
+    Instant now = Instant.parse("2026-12-21T10:00:00Z");
+    try (SavedNode node = new SavedNode(home, home, "n1", Clock.systemUTC())) {
+      WrittenLog log = new WrittenLog(node.store(), RANGE);
+      for (Consumer<ObjectStore> change : changes) {
+        now = now.plusSeconds(60);
+        log.append(change);
+        log.append(store -> {});
+        save(node, now);
+      }
+    }
+    List<String> found = new ArrayList<>();
+    try (SavedCluster cluster = SavedCluster.open(List.of(home.resolve("b")), now)) {
+      cluster.visit(
+          RANGE,
+          found::add,
+          entry -> {
+            if (entry.siblings().hasLive(10_000)) {
+              found.add(
+                  new String(entry.siblings().versions().get(0).value(), StandardCharsets.UTF_8));
+            }
+          });
+    }
+    assertThat(found).containsExactly("2", "1", "x", "a", "b", "c");
+  }
+
+  private Consumer<ObjectStore> change(RandomGenerator random) {
+    Key key = Key.of("strong", "key-" + random.nextInt(5));
+    String text = "" + random.nextInt(1000);
+    int kind = random.nextInt(4);
+    if (kind == 0) {
+      objects.keySet().removeIf(one -> one.object().equals(key));
+      return store -> store.delete(key);
+    }
+    if (kind == 1) {
+      objects.keySet().removeIf(one -> one.object().equals(key));
+      objects.put(key, text);
+      return store -> {
+        store.delete(key);
+        store.setValue(key, bytes(text), ObjectStore.NEVER);
+      };
+    }
+    if (objects.containsKey(key)) {
+      return store -> {};
+    }
+    Key field = key.part(PartKind.MAP, bytes("f" + random.nextInt(4)));
+    if (kind == 2) {
+      objects.put(field, text);
+      return store -> store.fields(key, Kind.MAP).put(field.part(), bytes(text));
+    }
+    objects.remove(field);
+    return store -> store.fields(key, Kind.MAP).remove(field.part());
+  }
+
+  private void save(SavedNode node, Instant now) throws IOException {
+    IncrementFolder folder = new IncrementFolder(home.resolve("b").resolve(node.toString()));
+    NodeBackup.Identity identity =
+        new NodeBackup.Identity("barn", "ring", node.toString(), SavedNode.RANGES, 2);
+    Clock clock = Clock.fixed(now, ZoneOffset.UTC);
+    IncrementSaver saver =
+        new IncrementSaver(folder, new StoredReplicas(node, identity, "b"), clock);
+    saver.save();
+    new IncrementFolding(folder, SavedNode.RANGES, Duration.ofMinutes(25), 3)
+        .run(saver.number(), now);
+  }
+
+  private Map<Key, String> restored(Instant at) throws IOException {
+    Map<Key, String> found = new TreeMap<>();
+    List<String> warnings = new ArrayList<>();
+    try (SavedCluster cluster = SavedCluster.open(List.of(home.resolve("b")), at)) {
+      cluster.visit(
+          RANGE,
+          warnings::add,
+          entry -> {
+            byte[] value = entry.siblings().versions().get(0).value();
+            found.put(entry.key(), new String(value, StandardCharsets.UTF_8));
+          });
+    }
+    assertThat(warnings).isEmpty();
+    return found;
+  }
+}

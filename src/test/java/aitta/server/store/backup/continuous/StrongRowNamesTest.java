@@ -1,0 +1,42 @@
+package aitta.server.store.backup.continuous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StrongRowNamesTest {
+  @Test
+  void rowsSortLikeTheirKeysAndDecodeToThem() {
+    byte[][] names = {{0}, {0, 0}, {0, 1}, {1}, {'a'}, {'a', 0}, {'a', 0, 0, 'm'}, {'a', 1}, {-1}};
+    List<Key> keys = new ArrayList<>();
+    for (String bucket : List.of("b", "b-1")) {
+      for (byte[] name : names) {
+        Key object = new Key(bucket, name);
+        keys.add(object);
+        for (PartKind kind : PartKind.values()) {
+          keys.add(object.part(kind, new byte[0]));
+          Arrays.stream(names).forEach(part -> keys.add(object.part(kind, part)));
+        }
+      }
+    }
+    List<Key> decoded =
+        keys.stream()
+            .map(StrongRowNames::of)
+            .sorted(Arrays::compareUnsigned)
+            .map(StrongRowNames::keyOf)
+            .toList();
+    assertThat(decoded).isEqualTo(keys.stream().sorted().toList());
+  }
+
+  @Test
+  void theEncodingIsStable() {
+    Key field = new Key("b", new byte[] {'k', 0}).inMap("f");
+    assertThat(HexFormat.of().formatHex(StrongRowNames.of(field))).isEqualTo("62006b000100006d66");
+  }
+}

@@ -1,0 +1,146 @@
+package aitta.server.store.backup.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.api.BackupName;
+import aitta.core.codec.FeatureLevel;
+import aitta.core.codec.MalformedException;
+import aitta.core.model.Key;
+import aitta.core.version.Context;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.store.backup.restore.RestoreBatch;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests that the formats of backups are read as written, and that damage to any byte is noticed.
+ */
+class FormatsTest {
+  private static final byte[] SECRET = "sixteen bytes !!".getBytes(StandardCharsets.US_ASCII);
+  private static final Siblings SIBLINGS =
+      Siblings.EMPTY.write(
+          Context.EMPTY,
+          new Version(new Dot(-5, 1), 1L << 40, false, false, 0, "a/b", "", new byte[] {1}));
+
+  @TempDir Path folder;
+
+  private static void assertEveryDamageIsNoticed(byte[] bytes, Function<byte[], Object> decode) {
+    for (int i = 0; i < bytes.length; i++) {
+      byte[] cut = Arrays.copyOf(bytes, i);
+      assertThatThrownBy(() -> decode.apply(cut)).isInstanceOf(MalformedException.class);
+      byte[] flipped = bytes.clone();
+      flipped[i] ^= 4;
+      assertThatThrownBy(() -> decode.apply(flipped)).isInstanceOf(MalformedException.class);
+    }
+  }
+
+  @Test
+  void batchesAreReadAsWritten() {
+    RestoreBatch batch =
+        new RestoreBatch(
+            List.of(SECRET), List.of(new RestoreBatch.Entry(Key.of("barn", "rye"), SIBLINGS)));
+    byte[] bytes = batch.encode();
+    assertThat(RestoreBatch.decode(bytes)).usingRecursiveComparison().isEqualTo(batch);
+    assertEveryDamageIsNoticed(bytes, RestoreBatch::decode);
+    assertThatThrownBy(() -> RestoreBatch.decode(new RestoreBatch(List.of(), List.of()).encode()))
+        .hasMessageContaining("secrets");
+  }
+
+  @Test
+  void secretsAreReadAsWritten() {
+    ClusterSecrets secrets = new ClusterSecrets(List.of(SECRET), new byte[] {1, 2});
+    byte[] bytes = secrets.encode();
+    assertThat(ClusterSecrets.decode(bytes)).usingRecursiveComparison().isEqualTo(secrets);
+    assertEveryDamageIsNoticed(bytes, ClusterSecrets::decode);
+  }
+
+  @Test
+  void aBatchBeginsWithItsFormatAndSecrets() {
+    RestoreBatch.Entry rye = new RestoreBatch.Entry(Key.of("barn", "rye"), SIBLINGS);
+    String batch =
+        HexFormat.of().formatHex(new RestoreBatch(List.of(SECRET), List.of(rye)).encode());
+    assertThat(batch).startsWith("0201107369787465656e206279746573202121" + "01" + "046261726e");
+  }
+
+  @Test
+  void manifestsAreReadAsWritten() throws IOException {
+    Manifest manifest =
+        new Manifest(
+            Manifest.FORMAT,
+            "monday",
+            "barn",
+            "ring",
+            "n1",
+            16,
+            3,
+            "2026-11-27T10:00:00Z",
+            List.of("n1", "n2"),
+            List.of("n2"),
+            List.of(new Manifest.SavedFile("state/CURRENT", 16)),
+            FeatureLevel.FIRST);
+    byte[] bytes = manifest.encode();
+    Path file = folder.resolve(Manifest.FILE);
+    Files.write(file, bytes);
+    assertThat(Manifest.read(folder)).isEqualTo(manifest);
+    for (int i = 0; i < bytes.length; i++) {
+      byte[] flipped = bytes.clone();
+      flipped[i] ^= 4;
+      for (byte[] damaged : List.of(flipped, Arrays.copyOf(bytes, i))) {
+        Files.write(file, damaged);
+        assertThatThrownBy(() -> Manifest.read(folder))
+            .isInstanceOf(BackupDamagedException.class)
+            .hasMessageContaining(file.toString());
+      }
+    }
+  }
+
+  @Test
+  void aBackupOfAHigherFeatureLevelIsRefusedByName() throws IOException {
+    FeatureLevel later = new FeatureLevel(99, "9.1.0", "objects with songs");
+    Manifest manifest =
+        new Manifest(
+            Manifest.FORMAT,
+            "a",
+            "b",
+            "r",
+            "n1",
+            16,
+            3,
+            "",
+            List.of(),
+            List.of(),
+            List.of(),
+            later);
+    Files.write(folder.resolve(Manifest.FILE), manifest.encode());
+    assertThatThrownBy(() -> Manifest.read(folder))
+        .isInstanceOf(BackupFormatException.class)
+        .hasMessageContainingAll("objects with songs", "9.1.0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ".", "..", ".x", "a/b", "a b", "a\u0000", "ä", "a\\b"})
+  void namesThatCannotBeFoldersAreRefused(String name) {
+    assertThat(BackupName.isLegal(name)).isFalse();
+  }
+
+  @Test
+  void namesHaveUpTo128Characters() {
+    assertThat(BackupName.isLegal("2026-11-27_a.b")).isTrue();
+    assertThat(BackupName.isLegal("x".repeat(128))).isTrue();
+    assertThat(BackupName.isLegal("x".repeat(129))).isFalse();
+    assertThat(BackupName.isLegal(null)).isFalse();
+  }
+}

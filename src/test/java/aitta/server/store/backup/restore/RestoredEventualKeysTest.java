@@ -1,0 +1,160 @@
+package aitta.server.store.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.quorum.Request.Supersedes;
+import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.VersionAssignment;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One key of an eventual bucket is restored into a replica in memory. */
+class RestoredEventualKeysTest {
+  private static final Key KEY = Key.of("carts", "k");
+  private static final Supersedes ALL = Supersedes.AllKnown.INSTANCE;
+
+  private Siblings replica = Siblings.EMPTY;
+  private long writer = Dot.FIRST_RANDOM;
+  private long nowMillis = 1_000;
+  private boolean latest;
+  private boolean isOwnBackup = true;
+  private int writesUntilFailure = -1;
+
+  @ParameterizedTest
+  @CsvSource({"true,false", "true,true", "false,false", "false,true"})
+  void aDeletedValueComesBackAsANewVersion(boolean isOwn, boolean isLatest) {
+    isOwnBackup = isOwn;
+    latest = isLatest;
+    Siblings saved = put("v", ALL);
+    Siblings deleted = put(null, ALL);
+    assertThat(restore(saved, false)).isEqualTo(new RestoreIntake.Outcome.Done(0));
+    assertThat(shown(replica.join(deleted))).containsExactly("v");
+  }
+
+  @Test
+  void aCollectedTombstoneDoesNotCoverTheRestoredValue() {
+    Siblings saved = put("v", ALL);
+    Siblings deleted = put(null, ALL);
+    replica = Siblings.EMPTY;
+    restore(saved, false);
+    Siblings collected = new Siblings(deleted.context(), List.of(), deleted.newest());
+    assertThat(shown(replica.join(collected))).containsExactly("v");
+  }
+
+  @Test
+  void aNewClusterGetsTheSavedVersions() {
+    put("one", ALL);
+    Siblings saved = put("two", Supersedes.Nothing.INSTANCE);
+    replica = Siblings.EMPTY;
+    isOwnBackup = false;
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(restore(saved, false)).isEqualTo(new RestoreIntake.Outcome.Done(0));
+      assertThat(replica).isEqualTo(saved);
+    }
+  }
+
+  @Test
+  void repeatingAFailedRestoreWritesEachSiblingOnce() {
+    put("one", ALL);
+    Siblings saved = put("two", Supersedes.Nothing.INSTANCE);
+    put(null, ALL);
+    writesUntilFailure = 1;
+    assertThat(restore(saved, false)).isInstanceOf(RestoreIntake.Outcome.QuorumNotMet.class);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(restore(saved, false)).isEqualTo(new RestoreIntake.Outcome.Done(0));
+      assertThat(shown(replica)).containsExactly("one", "two");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNewerValueStaysAndIsCounted(boolean merge) {
+    Siblings saved = put("old", ALL);
+    put("new", ALL);
+    assertThat(restore(saved, merge)).isEqualTo(new RestoreIntake.Outcome.Done(1));
+    assertThat(shown(replica)).containsExactly("new");
+  }
+
+  @Test
+  void aMergeDoesNotUndoADelete() {
+    Siblings saved = put("v", ALL);
+    assertThat(restore(saved, true)).isEqualTo(new RestoreIntake.Outcome.Done(0));
+    Siblings deleted = put(null, ALL);
+    assertThat(restore(saved, true)).isEqualTo(new RestoreIntake.Outcome.Done(1));
+    assertThat(replica).isEqualTo(deleted);
+  }
+
+  @Test
+  void aValueThatWasDeletedBeforeTheBackupStaysDeleted() {
+    put("v", ALL);
+    restore(put(null, ALL), false);
+    assertThat(shown(replica)).containsExactly("deleted");
+  }
+
+  private static List<String> shown(Siblings siblings) {
+    return siblings.versions().stream().map(RestoredEventualKeysTest::text).sorted().toList();
+  }
+
+  private static String text(Version version) {
+    return version.deleted() ? "deleted" : Key.encoded(version.value());
+  }
+
+  private RestoreIntake.Outcome restore(Siblings saved, boolean merge) {
+    return new KeyRestorer(
+            bucket -> BucketProperties.of(Map.of("conflicts", latest ? "latest" : "siblings")),
+            request -> CompletableFuture.completedStage(run(request)),
+            (key, siblings) -> {
+              replica = replica.join(siblings);
+              return CompletableFuture.completedStage(new RestoreIntake.Outcome.Done(0));
+            },
+            isOwnBackup,
+            merge,
+            nowMillis)
+        .restore(List.of(new RestoreBatch.Entry(KEY, saved)))
+        .toCompletableFuture()
+        .join();
+  }
+
+  /** Writes a value, or a tombstone for null, and returns the state of the replica. */
+  private Siblings put(String value, Supersedes supersedes) {
+    Request.Content content =
+        value == null ? null : new Request.Content(Key.utf8(value), "text/plain", "", 0);
+    Duration timeout = Duration.ofSeconds(1);
+    run(
+        new Request.Write(
+            KEY, content, supersedes, null, ConsistencyLevel.ONE, true, latest, timeout));
+    return replica;
+  }
+
+  private Outcome run(Request request) {
+    if (!(request instanceof Request.Write write)) {
+      return new Outcome.ReadDone(replica, 1, 1, false);
+    }
+    if (writesUntilFailure-- == 0) {
+      return new Outcome.QuorumNotMet(1, 0, "the owner is down");
+    }
+    ReplicaState.Limits limits = new ReplicaState.Limits(10, 1_000);
+    AssignedVersion assigned =
+        (AssignedVersion)
+            VersionAssignment.onFallback(
+                writer++, replica, write, ClientContext.NOTHING, 0, nowMillis++, limits);
+    replica = assigned.siblings();
+    return new Outcome.WriteDone(replica, assigned.dot(), replica.seen(), 1, 1);
+  }
+}

@@ -1,0 +1,219 @@
+package aitta.server.store.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.feed.FeedPart;
+import aitta.core.feed.Place;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.changes.ChangeSignals;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.FeedMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage.FetchChanges;
+import aitta.server.support.clock.NodeClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Feeds of a node that is the only owner of one range. */
+class FeedsTest {
+  private static final NodeId SELF = new NodeId("a");
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final NodeClock clock =
+      new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
+  private final ChangeSignals signals = new ChangeSignals();
+  private final Watchers watchers = new Watchers(signals, System::nanoTime);
+  private final FakeOwners owner = new FakeOwners(0, List.of(SELF));
+  private final AtomicInteger asked = new AtomicInteger();
+  private final FeedStatistics statistics = new FeedStatistics();
+  private final Peers peers =
+      new Peers(
+          SELF,
+          clock,
+          (from, question, deadline, reply) -> answer(question, reply),
+          (to, envelope) -> false);
+  private volatile PeerMessage.Reason refusal;
+  private volatile boolean isStrong;
+
+  private final ActorRef<Feeds.Command> feeds =
+      kit.spawn(
+          Feeds.create(
+              new FeedSetup(
+                  new SharedContext(clock, new Random(), peers, null),
+                  peers::request,
+                  range -> isStrong ? List.of() : List.of(SELF),
+                  range -> List.of(SELF),
+                  range -> 1,
+                  () -> Set.of(SELF),
+                  bucket -> isStrong,
+                  bucket -> false,
+                  2,
+                  1 << 20,
+                  Duration.ofSeconds(1),
+                  statistics)));
+
+  @AfterEach
+  void end() {
+    kit.shutdownTestKit();
+  }
+
+  private synchronized void answer(
+      PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+    if (question instanceof FeedMessage.Watch watch) {
+      watchers.answer(SELF, watch, reply);
+    } else if (refusal != null) {
+      reply.accept(new PeerMessage.Refused(question.id(), refusal, "for a test"));
+    } else {
+      asked.incrementAndGet();
+      reply.accept(owner.answer((FetchChanges) question));
+    }
+  }
+
+  private void write(String key) {
+    synchronized (this) {
+      owner.write(key, List.of(SELF), List.of());
+    }
+    signals.changed(0, Key.of("b", key));
+  }
+
+  private FeedOutcome open(Place since, Duration wait) throws Exception {
+    CompletableFuture<FeedOutcome> outcome = new CompletableFuture<>();
+    feeds.tell(
+        new Feeds.Open(
+            new FeedRequest(
+                "b",
+                isStrong,
+                new byte[0],
+                FeedPart.WHOLE,
+                List.of(0),
+                List.of(since),
+                false,
+                wait,
+                Duration.ofMillis(500)),
+            outcome));
+    return outcome.get(30, TimeUnit.SECONDS);
+  }
+
+  private static Feed feed(FeedOutcome outcome) {
+    return ((FeedOutcome.Opened) outcome).feed();
+  }
+
+  private static Feed.News next(Feed feed) throws Exception {
+    return feed.next().toCompletableFuture().get(30, TimeUnit.SECONDS);
+  }
+
+  /** What is told until the feed ends by itself. */
+  private Feed.News all(Place since) throws Exception {
+    Feed feed = feed(open(since, Duration.ZERO));
+    List<Feed.Line> lines = new ArrayList<>();
+    for (Feed.News news = next(feed); ; news = next(feed)) {
+      lines.addAll(news.lines());
+      if (news.isLast()) {
+        return new Feed.News(lines, true);
+      }
+    }
+  }
+
+  private static Place cursor(Feed.News news) {
+    Feed.Line last = news.lines().get(news.lines().size() - 1);
+    return ((Feed.Mark) last).cursor().places().get(0);
+  }
+
+  private static List<String> keys(Feed.News news) {
+    return news.lines().stream()
+        .filter(Feed.Change.class::isInstance)
+        .map(line -> ((Feed.Change) line).changed().key().encodedName())
+        .toList();
+  }
+
+  @Test
+  void changeIsToldAsSoonAsItIsSignalled() throws Exception {
+    Feed feed = feed(open(Place.NOW, Duration.ofHours(1)));
+    assertThat(cursor(next(feed))).as("where it begins").isNotNull();
+    for (int i = 0; i < 20; i++) {
+      CompletableFuture<Feed.News> news = feed.next().toCompletableFuture();
+      write("k" + i);
+      List<String> told = new ArrayList<>(keys(news.get(30, TimeUnit.SECONDS)));
+      while (told.isEmpty()) { // a cursor alone
+        told.addAll(keys(next(feed)));
+      }
+      assertThat(told).containsExactly("k" + i);
+    }
+    assertThat(statistics.toldCount()).isEqualTo(20);
+    feed.close();
+    await().until(() -> statistics.openCount() == 0);
+  }
+
+  @Test
+  void feedWithoutWaitEndsWithACursorFromWhichTheNextGoesOn() throws Exception {
+    write("k1");
+    Feed.News all = all(Place.BEGINNING);
+    assertThat(keys(all)).containsExactly("k1");
+    write("k2");
+    assertThat(keys(all(cursor(all)))).containsExactly("k2");
+  }
+
+  /** Hints and pending exchanges rule a node out for eventual buckets only. */
+  @Test
+  void strongBucketIsReadFromAnOwnerThatLacksEventualVersions() throws Exception {
+    isStrong = true;
+    write("k");
+    assertThat(keys(all(Place.BEGINNING))).containsExactly("k");
+  }
+
+  @Test
+  void feedEndsAfterItsTimeWithoutAChange() throws Exception {
+    Feed feed = feed(open(Place.NOW, Duration.ofMillis(100)));
+    assertThat(next(feed).isLast()).isFalse();
+    assertThat(next(feed).isLast()).isTrue();
+    await().until(() -> statistics.openCount() == 0);
+  }
+
+  @Test
+  void feedThatCannotBeginIsRefused() throws Exception {
+    refusal = PeerMessage.Reason.FORGOTTEN;
+    assertThat(open(Place.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
+    refusal = PeerMessage.Reason.ROLLED_BACK;
+    assertThat(open(Place.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
+    refusal = PeerMessage.Reason.NOT_CAUGHT_UP;
+    assertThat(((FeedOutcome.Incomplete) open(Place.NOW, Duration.ofHours(1))).detail())
+        .contains("range 0");
+    refusal = null;
+    open(Place.NOW, Duration.ofHours(1));
+    open(Place.NOW, Duration.ofHours(1));
+    assertThat(open(Place.NOW, Duration.ofHours(1))).isInstanceOf(FeedOutcome.Overloaded.class);
+  }
+
+  @Test
+  void feedWhoseRangeHasNoOwnerAnyMoreIsCut() throws Exception {
+    Feed feed = feed(open(Place.NOW, Duration.ofHours(1)));
+    next(feed);
+    refusal = PeerMessage.Reason.NOT_OWNER;
+    write("k");
+    assertThatThrownBy(() -> next(feed)).hasCauseInstanceOf(Feed.CutException.class);
+    assertThat(statistics.cutCount()).isEqualTo(1);
+  }
+
+  @Test
+  void feedOfABucketThatBecomesStrongIsCut() throws Exception {
+    Feed feed = feed(open(Place.NOW, Duration.ofHours(1)));
+    next(feed);
+    isStrong = true;
+    assertThatThrownBy(() -> next(feed)).hasCauseInstanceOf(Feed.CutException.class);
+  }
+}

@@ -1,0 +1,632 @@
+package aitta.server.store.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.feed.FeedPart;
+import aitta.core.feed.Place;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.RangeMessage.Changed;
+import aitta.server.store.feed.FollowedBucket.Failure;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Readers of one bucket, and owners that answer late, in any order, or not at all. */
+class FollowedBucketTest {
+  private static final List<NodeId> NODES =
+      List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
+  private static final int RANGES = 3;
+  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+  private final List<FakeOwners> ranges = new ArrayList<>();
+  private final HeldBytes memory = new HeldBytes(300_000);
+  private List<NodeId> owners = NODES;
+  private FollowedBucket bucket = new FollowedBucket(range -> owners, false, false);
+  private NodeId leader; // null for an eventual bucket
+  private final List<Ask> asked = new ArrayList<>();
+  private long now = SECOND;
+
+  FollowedBucketTest() {
+    for (int range = 0; range < RANGES; range++) {
+      ranges.add(new FakeOwners(range, NODES));
+    }
+  }
+
+  /** Client that remembers what it is told. */
+  private final class Client {
+    private final Map<String, Long> known = new HashMap<>();
+    private final String prefix;
+    private Reader reader;
+    private List<Place> places;
+    private boolean isOver;
+    private int told;
+
+    Client(String prefix, Place since) {
+      this.prefix = prefix;
+      this.places = Collections.nCopies(RANGES, since);
+    }
+
+    void open(Duration wait) {
+      reader = new Reader(request(prefix, List.of(0, 1, 2), places, wait), memory);
+      isOver = false;
+      bucket.open(reader, now);
+    }
+
+    void take() {
+      take(Integer.MAX_VALUE);
+    }
+
+    /** Takes so many lines; then the connection is cut. */
+    void take(int most) {
+      if (isOver || !reader.isOpen()) {
+        return;
+      }
+      int left = most;
+      for (Feed.News news = news(); news != null && !isOver; news = news()) {
+        for (Feed.Line line : news.lines()) {
+          if (left-- == 0) {
+            reopen(Duration.ofSeconds(5));
+            return;
+          }
+          if (line instanceof Feed.Mark mark) {
+            places = mark.cursor().places();
+          } else {
+            take(((Feed.Change) line).changed());
+          }
+        }
+        isOver = news.isLast();
+      }
+    }
+
+    private void take(Changed change) {
+      String key = new String(change.key().name(), StandardCharsets.US_ASCII);
+      assertThat(key).startsWith(prefix);
+      known.put(key, change.entry().expiresAtMillis());
+      told++;
+    }
+
+    private Feed.News news() {
+      assertThat(reader.failure()).isNull();
+      Feed.News news = bucket.take(reader, now);
+      assertThat(reader.quietNanos(now)).as("a time for a timer").isBetween(1L, 60 * SECOND);
+      return news;
+    }
+
+    /** Comes back with its last cursor. */
+    void reopen(Duration wait) {
+      bucket.close(reader);
+      open(wait);
+    }
+  }
+
+  private static FeedRequest request(
+      String prefix, List<Integer> ranges, List<Place> places, Duration wait) {
+    byte[] bytes = prefix.getBytes(StandardCharsets.US_ASCII);
+    return new FeedRequest(
+        "b", false, bytes, FeedPart.WHOLE, ranges, places, false, wait, Duration.ofSeconds(2));
+  }
+
+  private void collect() {
+    asked.addAll(bucket.asks());
+    bucket.woken();
+  }
+
+  private void answer(Ask ask) {
+    if (leader == null || leader.equals(ask.owner())) {
+      bucket.answered(ask, ranges.get(ask.range()).answer(ask), now);
+    } else {
+      bucket.refused(ask, Failure.UNAVAILABLE, now);
+    }
+  }
+
+  /** Answers until nothing more is asked. */
+  private void settle() {
+    for (collect(); !asked.isEmpty(); collect()) {
+      answer(asked.remove(0));
+    }
+  }
+
+  private static Failure forgottenIn(int range, Ask ask) {
+    return ask.range() == range ? Failure.FORGOTTEN : Failure.UNAVAILABLE;
+  }
+
+  private void write(int range, String key) {
+    ranges.get(range).write(key, NODES, List.of()).run();
+  }
+
+  private void changed(int range) {
+    BitSet changed = new BitSet();
+    changed.set(range);
+    NODES.forEach(node -> bucket.changed(node, changed, now));
+  }
+
+  @Test
+  void everyKeyIsToldOnceToWhoBeginsAtTheBeginning() {
+    for (int i = 0; i < 100; i++) {
+      write(i % RANGES, "k" + i % 30);
+    }
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ZERO);
+    while (!client.isOver) {
+      settle();
+      client.take();
+    }
+    assertThat(client.told).isEqualTo(30);
+    client.reopen(Duration.ZERO);
+    settle();
+    client.take();
+    assertThat(client.isOver).isTrue();
+    assertThat(client.told).as("nothing twice").isEqualTo(30);
+  }
+
+  /** The clock is paused, and the client fails after 150 lines of each connection. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, RANGES})
+  void clientThatKeepsFailingWorksThroughABacklog(int rangesWithKeys) {
+    for (int i = 0; i < 600; i++) {
+      write(i % rangesWithKeys, "k" + i);
+    }
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ZERO);
+    for (int connection = 0; connection < 40; connection++) {
+      settle();
+      client.take(150);
+    }
+    assertThat(client.known).hasSize(600);
+  }
+
+  /** A client that has read a part of a range at the first owner. */
+  private Client behind() {
+    for (int i = 0; i < 3000; i++) {
+      write(0, "k" + i);
+    }
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ZERO);
+    settle();
+    now += 2 * SECOND;
+    client.take();
+    assertThat(client.told).isBetween(1, 2999);
+    return client;
+  }
+
+  private void readOn(Client client) {
+    client.reopen(Duration.ZERO);
+    while (!client.isOver) {
+      settle();
+      client.take();
+    }
+  }
+
+  @Test
+  void readerThatIsBehindFindsItsOwnerFromAnotherNode() {
+    Client client = behind();
+    owners = List.of(NODES.get(1), NODES.get(2), NODES.get(0));
+    readOn(client);
+    assertThat(client.told).isEqualTo(3000);
+  }
+
+  @Test
+  void readerThatIsBehindGoesBackIfItsOwnerIsGone() {
+    Client client = behind();
+    int before = client.told;
+    owners = NODES.subList(1, 3);
+    readOn(client);
+    assertThat(client.told).isEqualTo(before + 3000);
+  }
+
+  /** The others' place says that they were at the end there, which this one never was. */
+  @Test
+  void readerThatIsBehindDoesNotTakeThePlaceOfThoseItHasPassed() {
+    Client waiting = new Client("", Place.NOW);
+    write(0, "k");
+    waiting.open(Duration.ofHours(1));
+    settle();
+    for (int i = 0; i < 3000; i++) {
+      write(0, "k" + i);
+    }
+    write(0, "k");
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ofHours(1));
+    settle();
+    now += 2 * SECOND;
+    client.take();
+    assertThat(client.known).doesNotContainKey("k");
+    assertThat(client.places.get(0).complete()).isZero();
+  }
+
+  @Test
+  void feedOpensAfterOneTimeoutIfTheOwnerOfItsCursorIsSilent() {
+    NodeId silent = NODES.get(0);
+    List<Integer> many = IntStream.range(0, 100).boxed().toList();
+    List<Place> places = Collections.nCopies(many.size(), new Place(Place.startOf(silent, 0), 0));
+    Reader reader = new Reader(request("", many, places, Duration.ZERO), memory);
+    bucket.open(reader, now);
+    List<Ask> first = bucket.asks();
+    assertThat(first).hasSizeLessThan(many.size()).extracting(Ask::owner).containsOnly(silent);
+    first.forEach(ask -> bucket.refused(ask, Failure.TIMEOUT, now));
+    for (collect(); !reader.isOpen(); collect()) {
+      Ask ask = asked.remove(0);
+      assertThat(ask.owner()).isNotEqualTo(silent);
+      bucket.answered(ask, ranges.get(0).answer(ask), now);
+    }
+  }
+
+  /** Each turn of the loop stands for another node, which prefers another owner. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void cursorContinuesAtItsOwnerThroughAnyNode(int waitSeconds) {
+    ranges.forEach(FakeOwners::withoutMatches);
+    for (int i = 0; i < 30; i++) {
+      write(i % RANGES, "k" + i);
+    }
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ZERO);
+    settle();
+    client.take();
+    for (int node = 1; node <= NODES.size(); node++) {
+      owners = new ArrayList<>(NODES);
+      Collections.rotate(owners, -node);
+      bucket = new FollowedBucket(range -> owners, false, false);
+      Client local = new Client("", Place.NOW);
+      local.open(Duration.ofHours(1));
+      settle();
+      client.open(Duration.ofSeconds(waitSeconds));
+      settle();
+      write(0, "new" + node);
+      changed(0);
+      settle();
+      now += 5 * SECOND;
+      client.take();
+      assertThat(client.isOver).isTrue();
+    }
+    readOn(client);
+    assertThat(client.known).containsOnlyKeys("new1", "new2", "new3");
+    assertThat(client.told).isEqualTo(3);
+  }
+
+  @Test
+  void sharedCourseEndsWithItsLastReader() {
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ofHours(1));
+    settle();
+    bucket.close(client.reader);
+    changed(0);
+    assertThat(bucket.asks()).isEmpty();
+  }
+
+  private Client waitingInStrongBucket() {
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ofHours(1));
+    settle();
+    client.take();
+    return client;
+  }
+
+  private void makeStrong() {
+    bucket = new FollowedBucket(range -> owners, true, false);
+    leader = NODES.get(0);
+  }
+
+  /** The former leader sends no signals while it recovers from a lost disk. */
+  @Test
+  void signalOfANewLeaderFetchesAChangeWithOneRequestToIt() {
+    makeStrong();
+    Client client = waitingInStrongBucket();
+    leader = NODES.get(1);
+    write(0, "k");
+    bucket.changed(leader, BitSet.valueOf(new long[] {1}), now);
+    bucket.asks().forEach(this::answer); // the former leader refuses
+    bucket.asks().forEach(this::answer);
+    client.take();
+    assertThat(client.known).containsOnlyKeys("k");
+  }
+
+  @Test
+  void readerOfAStrongBucketCatchesUpWhileTheFormerLeaderRefuses() {
+    makeStrong();
+    waitingInStrongBucket();
+    leader = NODES.get(1);
+    for (int i = 0; i < 300; i++) {
+      write(i % RANGES, "k" + i);
+    }
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ofHours(1));
+    for (int round = 0; round < 20; round++) {
+      bucket.asks().forEach(this::answer);
+      client.take();
+    }
+    assertThat(client.known).hasSize(300);
+  }
+
+  @Test
+  void aThousandReadersOfAKeyCostTheReadsOfOne() {
+    List<Client> clients = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      Client client = new Client("k" + (1000 + i), Place.NOW);
+      client.open(Duration.ofHours(1));
+      settle();
+      client.take();
+      clients.add(client);
+    }
+    bucket.changed(NODES.get(0), new BitSet(), now);
+    collect();
+    assertThat(asked).as("nothing has changed").isEmpty();
+    write(1, "k1007");
+    write(1, "other");
+    changed(1);
+    collect();
+    assertThat(asked).hasSize(1);
+    answer(asked.remove(0));
+    assertThat(bucket.woken()).containsExactly(clients.get(7).reader);
+    clients.get(7).take();
+    assertThat(clients.get(7).known).containsOnlyKeys("k1007");
+  }
+
+  @Test
+  void readerThatIsTooSlowGoesOnByItselfAndMissesNothing() {
+    Client slow = new Client("", Place.NOW);
+    Client quick = new Client("", Place.NOW);
+    slow.open(Duration.ofHours(1));
+    quick.open(Duration.ofHours(1));
+    settle();
+    for (int i = 0; i < 5000; i++) {
+      write(i % RANGES, "key-" + i);
+      changed(i % RANGES);
+      settle();
+      quick.take();
+    }
+    assertThat(slow.reader.own()).as("what it has yet to read").hasSize(RANGES);
+    while (slow.told < 5000) {
+      int before = slow.told;
+      slow.take();
+      settle();
+      assertThat(slow.told + slow.reader.own().size()).isGreaterThan(before);
+    }
+    assertThat(slow.known).isEqualTo(quick.known).hasSize(5000);
+    assertThat(slow.reader.own()).as("it shares what the others read").isEmpty();
+  }
+
+  @Test
+  void feedEndsWithACursorAfterTheTimeWithoutAChange() {
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ofSeconds(30));
+    settle();
+    client.take();
+    now += 20 * SECOND;
+    write(0, "k");
+    changed(0);
+    settle();
+    client.take();
+    now += 29 * SECOND;
+    client.take();
+    assertThat(client.isOver).isFalse();
+    now += SECOND;
+    client.take();
+    assertThat(client.isOver).isTrue();
+    assertThat(client.places).noneMatch(place -> place.start() == 0);
+  }
+
+  @Test
+  void anotherOwnerIsAskedWhereOneRefuses() {
+    write(0, "k");
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ZERO);
+    collect();
+    List.copyOf(asked).forEach(ask -> bucket.refused(ask, forgottenIn(0, ask), now));
+    asked.clear();
+    collect();
+    assertThat(asked).extracting(Ask::owner).containsOnly(NODES.get(1));
+    settle();
+    client.take();
+    assertThat(client.known).containsOnlyKeys("k");
+  }
+
+  @Test
+  void otherOwnerIsAskedWhereTheLastIsNoneAnyMore() {
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ofHours(1));
+    settle();
+    client.take();
+    owners = NODES.subList(1, 3);
+    write(0, "k");
+    bucket.look(range -> owners, now);
+    collect();
+    assertThat(asked).extracting(Ask::owner).hasSize(RANGES).containsOnly(NODES.get(1));
+    settle();
+    client.take();
+    assertThat(client.known).containsOnlyKeys("k");
+  }
+
+  @Test
+  void readersThatAskForMoreThanFitsWaitAndMissNothing() {
+    for (int i = 0; i < 3000; i++) {
+      write(i % RANGES, "key-" + i);
+    }
+    List<Client> clients = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      Client client = new Client("", Place.BEGINNING);
+      client.open(Duration.ZERO);
+      clients.add(client);
+    }
+    int waits = 0;
+    while (!clients.stream().allMatch(client -> client.isOver)) {
+      settle();
+      clients.forEach(Client::take);
+      if (memory.hasRoomAgain()) {
+        waits++;
+        bucket.goOn(now);
+      }
+    }
+    assertThat(waits).isPositive();
+    assertThat(clients).allSatisfy(client -> assertThat(client.known).hasSize(3000));
+  }
+
+  @Test
+  void readerThatMissedForgottenDeletesFailsOnceNoOwnerKnowsThem() {
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ofHours(1));
+    for (int i = 0; i < NODES.size(); i++) {
+      assertThat(client.reader.failure()).isNull();
+      collect();
+      List<Ask> now3 = List.copyOf(asked);
+      asked.clear();
+      now3.forEach(ask -> bucket.refused(ask, forgottenIn(1, ask), now));
+    }
+    assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.EXPIRED);
+    assertThat(client.reader.failure().range()).isEqualTo(1);
+  }
+
+  @Test
+  void noOtherOwnerContinuesAHistoryThatWasRolledBack() {
+    Client client = new Client("", Place.BEGINNING);
+    client.open(Duration.ZERO);
+    bucket.refused(bucket.asks().get(0), Failure.ROLLED_BACK, now);
+    assertThat(bucket.asks()).isEmpty();
+    assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.EXPIRED);
+  }
+
+  @Test
+  void rangeWithoutAnOwnerIsAskedAgainUntilItsReadersHaveToEnd() {
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ofHours(1));
+    settle();
+    client.take();
+    int seconds = 0;
+    for (; client.reader.failure() == null; seconds++) {
+      bucket.gone(NODES.get(0), now);
+      bucket.retry(now);
+      for (collect(); !asked.isEmpty(); collect()) {
+        bucket.refused(asked.remove(0), Failure.UNAVAILABLE, now);
+      }
+      now += SECOND;
+      bucket.endAfter(30 * SECOND, now);
+    }
+    assertThat(seconds).isEqualTo(30);
+    assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.SILENCE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1000, 2000, 3000, 4000, 5000})
+  void readersKnowAtRestWhatTheOwnersKnowWhateverHappens(long firstSeed) {
+    for (long seed = firstSeed; seed < firstSeed + 50; seed++) {
+      new FollowedBucketTest().run(new Random(seed), "seed " + seed);
+    }
+  }
+
+  private void run(Random random, String story) {
+    List<Client> clients = new ArrayList<>();
+    for (String prefix : List.of("", "", "1", "12", "")) {
+      clients.add(new Client(prefix, Place.BEGINNING));
+    }
+    clients.forEach(client -> client.open(wait(random)));
+    List<Runnable> late = new ArrayList<>();
+    for (int step = 0; step < 600; step++) {
+      step(random, clients, late);
+    }
+    late.forEach(Runnable::run);
+    for (Client client : clients) {
+      // Until it has been at the end of each range.
+      for (client.reopen(Duration.ZERO); !client.isOver; client.take()) {
+        settle();
+        bucket.retry(now);
+      }
+      Map<String, Long> expected = new HashMap<>();
+      ranges.forEach(range -> expected.putAll(range.newest()));
+      expected.keySet().removeIf(key -> !key.startsWith(client.prefix));
+      assertThat(client.known).as(story).isEqualTo(expected);
+    }
+  }
+
+  private static Duration wait(Random random) {
+    return random.nextInt(4) == 0 ? Duration.ZERO : Duration.ofSeconds(5);
+  }
+
+  private void step(Random random, List<Client> clients, List<Runnable> late) {
+    now += random.nextInt(200) * SECOND / 1000;
+    collect();
+    Client client = clients.get(random.nextInt(clients.size()));
+    switch (random.nextInt(12)) {
+      case 0, 1, 2 -> {
+        int range = random.nextInt(RANGES);
+        List<NodeId> order = new ArrayList<>(NODES);
+        Collections.shuffle(order, random);
+        String key = random.nextInt(20) + "-" + range;
+        late.add(ranges.get(range).write(key, order.subList(0, 2), order.subList(2, 3)));
+        changed(range);
+      }
+      case 3 -> {
+        if (!late.isEmpty()) {
+          late.remove(random.nextInt(late.size())).run();
+          for (int range = 0; range < RANGES; range++) {
+            changed(range);
+          }
+        }
+      }
+      case 4 -> client.take(random.nextInt(4) == 0 ? random.nextInt(9) : Integer.MAX_VALUE);
+      case 5 -> {
+        if (client.isOver || random.nextInt(5) == 0) {
+          client.reopen(wait(random));
+        }
+      }
+      case 6 -> {
+        if (random.nextInt(5) == 0) {
+          bucket.gone(NODES.get(random.nextInt(NODES.size())), now);
+        }
+      }
+      case 7 -> bucket.retry(now);
+      default -> {
+        if (!asked.isEmpty()) {
+          Ask ask = asked.remove(random.nextInt(asked.size()));
+          if (random.nextInt(10) == 0) {
+            bucket.refused(ask, Failure.UNAVAILABLE, now);
+          } else {
+            answer(ask);
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void whileARangeHasNotAnsweredTheOthersAreNotReadToTheirEnd() {
+    for (int i = 0; i < 5_000; i++) {
+      write(0, "k" + i);
+    }
+    new Client("", Place.BEGINNING).open(Duration.ZERO);
+    collect();
+    answer(asked.remove(0));
+    collect();
+    assertThat(asked).extracting(Ask::range).containsExactly(1, 2);
+  }
+
+  @Test
+  void noCursorSaysNow() {
+    Client client = new Client("", Place.NOW);
+    client.open(Duration.ofHours(1));
+    collect();
+    List<Ask> slow = List.copyOf(asked.subList(1, RANGES));
+    asked.removeAll(slow);
+    settle();
+    write(0, "k");
+    changed(0);
+    settle();
+    asked.addAll(slow);
+    settle();
+    assertThat(client.news().lines())
+        .hasAtLeastOneElementOfType(Feed.Change.class)
+        .hasAtLeastOneElementOfType(Feed.Mark.class)
+        .noneMatch(
+            line -> line instanceof Feed.Mark mark && mark.cursor().places().contains(Place.NOW));
+  }
+}

@@ -1,0 +1,156 @@
+package aitta.server.store.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.changes.ChangeSignals;
+import aitta.server.cluster.peer.message.FeedMessage;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** One node that watches another: what one asks, and what the other tells. */
+class WatchersTest {
+  private static final NodeId NODE = new NodeId("n1");
+
+  private final ChangeSignals signals = new ChangeSignals();
+  private long now = TimeUnit.MINUTES.toNanos(1);
+  private final Watchers watchers = new Watchers(signals, () -> now);
+  private final WatchedNode watched = new WatchedNode();
+  private final BitSet slots = new BitSet();
+  private FeedMessage.Noticed answer; // null while the question is open
+
+  private void follow(String bucket) {
+    slots.set(Watchers.slotOf(bucket));
+    ask();
+  }
+
+  private void ask() {
+    answer = null;
+    watched.ask(slots);
+    watchers.answer(NODE, watched.message(1), reply -> answer = (FeedMessage.Noticed) reply);
+  }
+
+  private Map<Integer, BitSet> news() {
+    assertThat(answer).isNotNull();
+    Map<Integer, BitSet> news = watched.answered(answer);
+    ask();
+    return news;
+  }
+
+  private static BitSet ranges(int... ranges) {
+    BitSet set = new BitSet();
+    for (int range : ranges) {
+      set.set(range);
+    }
+    return set;
+  }
+
+  @Test
+  void changesAreToldAtOnceAndThoseInBetweenTogether() {
+    follow("b");
+    assertThat(news()).as("at first any range may have changed").containsValue(null).hasSize(1);
+    assertThat(answer).as("open until something changes").isNull();
+    signals.changed(7, Key.of("other", "k"));
+    assertThat(answer).isNull();
+    signals.changed(7, Key.of("b", "k"));
+    signals.changed(8, Key.of("b", "k"));
+    signals.changed(9, Key.of("b", "k"));
+    signals.changed(8, Key.of("b", "k"));
+    assertThat(news()).containsOnly(Map.entry(Watchers.slotOf("b"), ranges(7)));
+    assertThat(news()).containsOnly(Map.entry(Watchers.slotOf("b"), ranges(8, 9)));
+    assertThat(answer).isNull();
+  }
+
+  @Test
+  void whoFollowsAnotherBucketReadsOnlyThatOneAgain() {
+    follow("b");
+    news();
+    follow("c");
+    assertThat(news()).containsOnlyKeys(Watchers.slotOf("c"));
+  }
+
+  @Test
+  void questionIsAnsweredInSilenceAndWhoAsksNoMoreIsForgotten() {
+    follow("b");
+    news();
+    watchers.look();
+    assertThat(answer).isNull();
+    now += TimeUnit.SECONDS.toNanos(1);
+    watchers.look();
+    assertThat(watched.answered(answer)).isEmpty();
+    now += TimeUnit.SECONDS.toNanos(11);
+    watchers.look();
+    signals.changed(1, Key.of("b", "k"));
+    ask();
+    assertThat(news()).as("it may have missed something").containsValue(null);
+  }
+
+  @Test
+  void moreChangesThanFitAreToldAsAll() {
+    follow("b");
+    news();
+    signals.changed(0, Key.of("b", "k"));
+    for (int range = 0; range <= Watchers.MAX_WAITING; range++) {
+      signals.changed(range, Key.of("b", "k"));
+    }
+    news();
+    assertThat(answer.changes()).isEmpty();
+    assertThat(news()).containsValue(null);
+  }
+
+  /** Whatever is lost or overtaken: what has changed is told, or counts as changed. */
+  @Test
+  void nothingIsMissedWhereMessagesAreLost() {
+    for (int seed = 0; seed < 500; seed++) {
+      new WatchersTest().run(new Random(seed), "seed " + seed);
+    }
+  }
+
+  private void run(Random random, String story) {
+    Set<Integer> owed = new HashSet<>();
+    List<String> buckets = List.of("b", "c", "d");
+    slots.set(Watchers.slotOf("b"));
+    ask();
+    for (int step = 0; step < 200; step++) {
+      String bucket = buckets.get(random.nextInt(3));
+      int slot = Watchers.slotOf(bucket);
+      switch (random.nextInt(6)) {
+        case 0 -> { // the answer is lost, or the question, or another one is more urgent
+          slots.set(slot);
+          ask();
+        }
+        case 1, 2 -> {
+          int range = random.nextInt(4);
+          signals.changed(range, Key.of(bucket, "k"));
+          if (slots.get(slot)) {
+            owed.add(slot * 4 + range);
+          }
+        }
+        default -> {
+          if (answer != null) {
+            paid(owed, news());
+          }
+        }
+      }
+    }
+    for (int i = 0; i < 3 && answer != null; i++) {
+      paid(owed, news());
+    }
+    assertThat(owed).as(story).isEmpty();
+  }
+
+  private static void paid(Set<Integer> owed, Map<Integer, BitSet> news) {
+    new HashMap<>(news)
+        .forEach(
+            (slot, ranges) ->
+                owed.removeIf(one -> one / 4 == slot && (ranges == null || ranges.get(one % 4))));
+  }
+}

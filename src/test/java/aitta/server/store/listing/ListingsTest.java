@@ -1,0 +1,121 @@
+package aitta.server.store.listing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.ring.Route;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.strong.routing.Leaders;
+import aitta.server.support.clock.NodeClock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Listings while ranges move from one owner to another. */
+class ListingsTest {
+  private static final NodeId SELF = new NodeId("a");
+  private static final NodeId OTHER = new NodeId("b");
+  private static final Duration LONG = Duration.ofMinutes(1);
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final NodeClock clock =
+      new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
+  private final AtomicInteger asked = new AtomicInteger();
+  private final List<NodeId> askedNodes = new CopyOnWriteArrayList<>();
+  private Map<NodeId, Long> lacking = Map.of();
+  private Peers peers;
+
+  @AfterEach
+  void nothingIsLeftOpen() {
+    kit.shutdownTestKit();
+    assertThat(peers.openCount()).isZero();
+  }
+
+  /**
+   * Requests a listing.
+   *
+   * @param refusals number of questions that are answered without the range
+   */
+  private ListOutcome list(NodeId owner, int refusals, Duration timeout) throws Exception {
+    return list(new Route(0, List.of(owner), 1, Set.of(SELF), List.of()), refusals, timeout);
+  }
+
+  private ListOutcome list(Route route, int refusals, Duration timeout) throws Exception {
+    peers =
+        new Peers(
+            SELF,
+            clock,
+            (from, question, deadline, reply) -> {
+              boolean refuses = asked.getAndIncrement() < refusals;
+              reply.accept(
+                  new ListingMessage.Rows(
+                      question.id(),
+                      refuses ? List.of() : List.of(new ListEntry("b\0k", List.of(), List.of())),
+                      "",
+                      refuses ? List.of(0) : List.of(),
+                      List.of()));
+            },
+            (to, envelope) -> {
+              askedNodes.add(to);
+              return true;
+            });
+    var listings =
+        kit.spawn(
+            Listings.create(
+                new SharedContext(clock, new Random(), peers, null),
+                () -> List.of(route),
+                () -> lacking,
+                bucket -> Spread.APART,
+                new Leaders(1),
+                request -> null));
+    CompletableFuture<ListOutcome> outcome = new CompletableFuture<>();
+    var request = new ListRequest(ListRequest.Show.KEYS, "", "", 10, 1 << 20, false, timeout);
+    listings.tell(new Listings.Submit(request, outcome::complete));
+    return outcome.get(30, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aRangeWhoseOwnersAreChangingIsAskedAgain() throws Exception {
+    assertThat(list(SELF, 3, LONG)).isInstanceOf(ListOutcome.Page.class);
+    assertThat(asked).hasValue(4);
+  }
+
+  @Test
+  void aRangeWithoutAnAnswerFailsThePageAtTheDeadline() throws Exception {
+    ListOutcome outcome = list(SELF, Integer.MAX_VALUE, Duration.ofMillis(300));
+    // Which of the two is said depends on what is noticed first: the silence or the deadline.
+    assertThat(((ListOutcome.Incomplete) outcome).detail()).containsAnyOf("range 0", "owners [a]");
+  }
+
+  /** The owner was down, and would omit the writes since then. */
+  @Test
+  void anOwnerThatLacksVersionsIsAskedLast() throws Exception {
+    Route both = new Route(0, List.of(OTHER, SELF), 1, Set.of(SELF, OTHER), List.of());
+    assertThat(list(both, 0, LONG)).isInstanceOf(ListOutcome.Page.class);
+    assertThat(askedNodes).isEmpty();
+    lacking = Map.of(SELF, 2L, OTHER, 1L);
+    assertThat(list(both, 0, Duration.ofSeconds(4))).isInstanceOf(ListOutcome.Page.class);
+    assertThat(askedNodes).containsExactly(OTHER); // and this node after that one was silent
+  }
+
+  @Test
+  void aRangeWhoseOwnersAreAllDownFailsThePageAtOnce() throws Exception {
+    assertThat(list(OTHER, 0, LONG)).isInstanceOf(ListOutcome.Incomplete.class);
+    assertThat(asked).hasValue(0);
+  }
+}

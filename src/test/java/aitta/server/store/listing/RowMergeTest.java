@@ -1,0 +1,264 @@
+package aitta.server.store.listing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListRequest;
+import aitta.core.version.Context;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.table.LogTables;
+import aitta.server.strong.table.WrittenLog;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RowMergeTest {
+  private static final long NOW = 1_000_000;
+
+  @TempDir Path directory;
+  private StateStore store;
+  private long seqNr;
+  private long counter;
+
+  @BeforeEach
+  void open() {
+    store = StateStore.open(directory, StateSettings.defaults());
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private void put(int range, String bucket, String key, String... values) {
+    Siblings siblings = Siblings.EMPTY;
+    for (String value : values) {
+      siblings = siblings.write(Context.EMPTY, version(value));
+    }
+    apply(range, RowNames.of(Key.of(bucket, key)), SiblingsFormat.encode(siblings));
+  }
+
+  private Version version(String value) {
+    Dot dot = new Dot(Dot.FIRST_RANDOM, ++counter);
+    if (value.equals("deleted")) {
+      return Version.tombstone(dot, counter, false);
+    }
+    long expires = value.equals("expired") ? NOW : 0;
+    byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+    return new Version(dot, counter, false, false, expires, "a/b", "", bytes);
+  }
+
+  private void apply(int range, byte[] row, byte[] value) {
+    TableId table = TableId.range(range, 1);
+    store.apply(table, ++seqNr, List.of(RowChange.put(row, value)), new byte[0]);
+  }
+
+  private LogTables logs() {
+    return new LogTables(store, TableId::log);
+  }
+
+  private ListingMessage.Rows list(
+      ListRequest.Show show, String from, String to, int limit, int max) {
+    return RowMerge.answer(
+        store,
+        range -> range == 3 ? null : TableId.range(range, 1),
+        logs(),
+        question(show, from, to, limit, List.of(0, 1, 2, 3)),
+        NOW,
+        max);
+  }
+
+  private static ListingMessage.ListRows question(
+      ListRequest.Show show, String from, String to, int limit, List<Integer> ranges) {
+    return new ListingMessage.ListRows(9, ranges, from, to, limit, 1 << 20, show, false, false);
+  }
+
+  private static List<String> names(ListingMessage.Rows rows) {
+    return rows.entries().stream().map(ListEntry::name).toList();
+  }
+
+  @Test
+  void liveKeysOfAllTablesAreListedInOrder() {
+    put(0, "b", "k2", "v");
+    put(1, "b", "k1", "v");
+    put(2, "b", "k3", "v");
+    put(2, "a", "k", "v");
+    put(1, "b", "deleted", "deleted");
+    put(1, "b", "expired", "expired");
+    put(0, "b", "half", "deleted", "v");
+    apply(0, new byte[] {0, 'x'}, new byte[] {1}); // bookkeeping of the replica
+    ListingMessage.Rows rows = list(ListRequest.Show.KEYS, "", "", 100, 100);
+    assertThat(names(rows)).containsExactly("a\0k", "b\0half", "b\0k1", "b\0k2", "b\0k3");
+    assertThat(rows.reached()).isEmpty();
+    assertThat(rows.missing()).containsExactly(3);
+    assertThat(rows.id()).isEqualTo(9);
+    assertThat(names(list(ListRequest.Show.KEYS, "b\0k1", "b\0k3", 100, 100)))
+        .containsExactly("b\0k1", "b\0k2");
+  }
+
+  @Test
+  void aFullAnswerSaysWhereItStopped() {
+    for (int i = 0; i < 9; i++) {
+      put(i % 3, "b", "k" + i, i % 2 == 0 ? "v" : "deleted");
+    }
+    List<String> all = new ArrayList<>();
+    String from = "";
+    do {
+      ListingMessage.Rows rows = list(ListRequest.Show.KEYS, from, "", 2, 3);
+      all.addAll(names(rows));
+      from = rows.reached();
+    } while (!from.isEmpty());
+    assertThat(all).containsExactly("b\0k0", "b\0k2", "b\0k4", "b\0k6", "b\0k8");
+  }
+
+  @Test
+  void aTableDroppedBeforeItIsOpenedIsMissing_notEmpty() {
+    put(0, "b", "k0", "v");
+    put(1, "b", "k1", "v");
+    Set<Integer> asked = new HashSet<>();
+    ListingMessage.Rows rows =
+        RowMerge.answer(
+            store,
+            range -> {
+              TableId table = TableId.range(range, 1);
+              if (range == 1 && asked.add(range)) {
+                store.drop(table);
+                return table;
+              }
+              return range == 1 ? null : table;
+            },
+            logs(),
+            question(ListRequest.Show.KEYS, "", "", 9, List.of(0, 1)),
+            NOW,
+            9);
+    assertThat(names(rows)).containsExactly("b\0k0");
+    assertThat(rows.missing()).containsExactly(1);
+  }
+
+  @Test
+  void valuesAreOmittedUnlessRequested() {
+    put(0, "b", "k", "one", "three");
+    ListEntry meta = list(ListRequest.Show.META, "", "", 9, 9).entries().get(0);
+    assertThat(meta.sizes()).containsExactly(3L, 5L);
+    assertThat(meta.versions()).allSatisfy(v -> assertThat(v.value()).isEmpty());
+    ListEntry whole = list(ListRequest.Show.VALUES, "", "", 9, 9).entries().get(0);
+    assertThat(whole.versions().get(1).value()).isEqualTo("three".getBytes());
+  }
+
+  @Test
+  void bucketsAreListedOnceHoweverManyKeysTheyHave() {
+    for (int i = 0; i < 50; i++) {
+      put(i % 3, "many", "k" + i, "v");
+      put(i % 3, "gone", "k" + i, "deleted");
+    }
+    put(1, "a", "k", "v");
+    put(2, "many.more", "k", "v");
+    ListingMessage.Rows rows = list(ListRequest.Show.BUCKETS, "", "", 100, 1000);
+    assertThat(names(rows)).containsExactly("a", "many", "many.more");
+    ListingMessage.Rows first = list(ListRequest.Show.BUCKETS, "", "", 2, 1000);
+    assertThat(names(first)).containsExactly("a", "many");
+    assertThat(names(list(ListRequest.Show.BUCKETS, first.reached(), "", 2, 1000)))
+        .containsExactly("many.more");
+  }
+
+  @Test
+  void keysWithSiblingsAreFoundByTheirIndex() {
+    put(0, "b", "k2", "one", "two");
+    put(0, "b", "not in the index", "one", "two");
+    put(1, "b", "k1", "one", "two", "three");
+    put(1, "a", "dead", "deleted", "expired");
+    put(2, "c", "resolved since", "one");
+    index(0, "s", "b\0k2", "");
+    index(1, "s", "a\0dead", "");
+    index(1, "s", "b\0k1", "");
+    index(2, "s", "c\0resolved since", "");
+    index(2, "s", "c\0collected since", "");
+    ListingMessage.Rows rows = list(ListRequest.Show.CONFLICTS, "", "", 100, 100);
+    assertThat(names(rows)).containsExactly("b\0k1", "b\0k2");
+    assertThat(rows.entries()).extracting(entry -> entry.versions().size()).containsExactly(3, 2);
+    assertThat(rows.missing()).containsExactly(3);
+    assertThat(names(list(ListRequest.Show.CONFLICTS, "b\0k1\0", "c", 100, 100)))
+        .containsExactly("b\0k2");
+  }
+
+  @Test
+  void sizesOfABucketAreAddedUpAndNeverCut() {
+    for (int range = 0; range < 3; range++) {
+      index(range, "b", "many\0", "\2\7");
+    }
+    index(1, "b", "a\0", "\1\1");
+    index(2, "b", "more\0", "\1\1");
+    List<ListEntry> sizes = new ArrayList<>();
+    String from = "";
+    do {
+      ListingMessage.Rows rows = list(ListRequest.Show.SIZES, from, "", 1, 1);
+      sizes.addAll(rows.entries());
+      from = rows.reached();
+    } while (!from.isEmpty());
+    assertThat(sizes).extracting(ListEntry::name).containsExactly("a\0", "many\0", "more\0");
+    assertThat(sizes.get(1).sizes()).containsExactly(6L, 21L, 0L, 0L);
+  }
+
+  private void index(int range, String kind, String row, String value) {
+    apply(range, ("\0" + kind + row).getBytes(), value.getBytes());
+    apply(range, new byte[] {0, 'i'}, new byte[0]);
+  }
+
+  @Test
+  void aTableThatCannotBeReadIsMissing() {
+    put(0, "b", "k1", "v");
+    apply(1, RowNames.of(Key.of("b", "k2")), new byte[] {99, 1, 2});
+    put(2, "b", "k3", "v");
+    ListingMessage.Rows rows = list(ListRequest.Show.KEYS, "", "", 100, 100);
+    assertThat(names(rows)).containsExactly("b\0k1", "b\0k3");
+    assertThat(rows.missing()).containsExactly(3, 1);
+  }
+
+  @Test
+  void aLeaderListsAStrongBucketWhileItsReplicaCatchesUp() {
+    WrittenLog log = new WrittenLog(store, 3);
+    log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], 0));
+    log.append(objects -> {});
+    var question =
+        new ListingMessage.ListRows(
+            9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
+    ListingMessage.Rows rows = RowMerge.answer(store, range -> null, logs(), question, NOW, 9);
+    assertThat(names(rows)).containsExactly("b\0k");
+    assertThat(rows.missing()).isEmpty();
+  }
+
+  @Test
+  void strongObjectsEndByTheTimeOfTheirLog() {
+    WrittenLog log = new WrittenLog(store, 3);
+    log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], NOW));
+    log.append(objects -> {});
+    assertThat(strongKeys(logs().at(Map.of(3, NOW)), NOW - 45_000)).isEmpty();
+    assertThat(strongKeys(logs().at(Map.of(3, NOW - 1)), NOW + 45_000)).containsExactly("b\0k");
+    assertThat(strongKeys(logs(), NOW + 45_000)).as("as of the last entry").containsExactly("b\0k");
+  }
+
+  private List<String> strongKeys(LogTables logs, long nowMillis) {
+    var question =
+        new ListingMessage.ListRows(
+            9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
+    return names(RowMerge.answer(store, range -> null, logs, question, nowMillis, 9));
+  }
+}

@@ -1,0 +1,120 @@
+package aitta.server.store.listing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.ListRequest.Show;
+import aitta.core.ring.Route;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.ListingMessage.ListRows;
+import aitta.server.cluster.peer.message.ListingMessage.Rows;
+import aitta.server.strong.routing.Leaders;
+import aitta.server.support.clock.NodeClock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Which ranges are asked for a strong bucket, and how. Only this node answers. */
+class StrongListingsTest {
+  private static final NodeId SELF = new NodeId("a");
+  private static final NodeId SILENT = new NodeId("b");
+  private static final int RANGES = 128;
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final List<ListRows> asked = new CopyOnWriteArrayList<>();
+  private List<NodeId> owners = List.of(SELF);
+  private Duration timeout = Duration.ofMinutes(1);
+  private Function<ListRows, List<Integer>> missing = question -> List.of();
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  private ListOutcome list(Spread spread, Show show) {
+    NodeClock clock =
+        new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
+    Peers peers =
+        new Peers(
+            SELF,
+            clock,
+            (from, question, deadline, reply) -> {
+              ListRows rows = (ListRows) question;
+              asked.add(rows);
+              reply.accept(new Rows(rows.id(), List.of(), "", missing.apply(rows), List.of()));
+            },
+            (to, envelope) -> true);
+    List<Route> routes =
+        IntStream.range(0, RANGES)
+            .mapToObj(range -> new Route(range, owners, 1, Set.copyOf(owners), List.of()))
+            .toList();
+    CompletableFuture<ListOutcome> outcome = new CompletableFuture<>();
+    ListRequest request = new ListRequest(show, "seats\0", "", 10, 1 << 20, false, timeout);
+    kit.spawn(
+            Listings.create(
+                new SharedContext(clock, new Random(1), peers, null),
+                () -> routes,
+                Map::of,
+                bucket -> spread,
+                new Leaders(RANGES),
+                any -> null))
+        .tell(new Listings.Submit(request, outcome::complete));
+    return outcome.orTimeout(30, TimeUnit.SECONDS).join();
+  }
+
+  @Test
+  void leadersListThoughNoQuorumWasAskedFor() {
+    assertThat(list(Spread.BY_TAG, Show.KEYS)).isEqualTo(new ListOutcome.Page(List.of(), null));
+    assertThat(asked).singleElement().matches(ListRows::ledOnly);
+    assertThat(asked.get(0).ranges()).hasSize(RANGES);
+  }
+
+  @Test
+  void aBucketThatLiesTogetherIsAskedForInItsRangeAlone() {
+    assertThat(list(Spread.TOGETHER, Show.META)).isInstanceOf(ListOutcome.Page.class);
+    assertThat(asked)
+        .extracting(ListRows::ranges)
+        .containsExactly(Spread.TOGETHER.rangesOf("seats", RANGES));
+  }
+
+  @Test
+  void sizesOfAllBucketsMayGoOnAtAStrongOne() {
+    list(Spread.TOGETHER, Show.SIZES);
+    assertThat(asked).singleElement().matches(rows -> !rows.ledOnly());
+    assertThat(asked.get(0).ranges()).hasSize(RANGES);
+  }
+
+  /** Else one that needs a third of the time would never be waited for. */
+  @Test
+  void aSlowLeaderIsGivenUpOnceAtMost() {
+    owners = List.of(SILENT, SELF);
+    missing = ListRows::ranges;
+    timeout = Duration.ofSeconds(1);
+    assertThat(list(Spread.TOGETHER, Show.KEYS)).isInstanceOf(ListOutcome.Incomplete.class);
+    assertThat(asked).hasSizeLessThan(2);
+  }
+
+  /** Else a change of the bucket's consistency would keep it closed. */
+  @Test
+  void listingThatADefectEndsIsAnswered() {
+    missing =
+        question -> {
+          throw new IllegalStateException("a defect");
+        };
+    assertThat(list(Spread.TOGETHER, Show.KEYS)).isInstanceOf(ListOutcome.Incomplete.class);
+  }
+}

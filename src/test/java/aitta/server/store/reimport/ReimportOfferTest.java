@@ -1,0 +1,85 @@
+package aitta.server.store.reimport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.version.Context;
+import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import org.junit.jupiter.api.Test;
+
+/** Tests that orphaned siblings are re-imported unless their delete may be forgotten. */
+class ReimportOfferTest {
+  private static final long CUT_OFF = 1; // the writer that was removed
+  private static final long OTHER = 2;
+  private static final long THIRD = 3;
+  private static final long KEPT_SINCE = 1_000_000;
+  private static final long OLD = KEPT_SINCE - 10;
+  private static final long YOUNG = KEPT_SINCE + 10;
+
+  private static Version value(Dot dot, long millis) {
+    return new Version(
+        dot, HybridTime.ofMillis(millis), false, false, 0, Version.DEFAULT_TYPE, "", new byte[3]);
+  }
+
+  private static Siblings written(Siblings before, Dot dot, long millis) {
+    return before.write(before.context(), value(dot, millis));
+  }
+
+  private static Siblings deleted(Siblings before, Dot dot, long millis) {
+    return before.write(
+        before.context(), Version.tombstone(dot, HybridTime.ofMillis(millis), false));
+  }
+
+  private static ReimportOffer offer(
+      Siblings held, Siblings known, long oldCollections, long collections) {
+    return ReimportOffer.of(held, known, oldCollections, collections, KEPT_SINCE);
+  }
+
+  @Test
+  void siblingsThatOwnersKnowAreSkipped() {
+    Siblings old = written(Siblings.EMPTY, new Dot(CUT_OFF, 1), OLD);
+    assertThat(offer(old, old, 3, 9)).isEqualTo(ReimportOffer.KNOWN);
+    assertThat(offer(old, written(old, new Dot(OTHER, 1), YOUNG), 3, 9))
+        .isEqualTo(ReimportOffer.KNOWN);
+    assertThat(offer(old, deleted(old, new Dot(OTHER, 1), YOUNG), 3, 9))
+        .isEqualTo(ReimportOffer.KNOWN);
+    assertThat(offer(Siblings.EMPTY, Siblings.EMPTY, 3, 9)).isEqualTo(ReimportOffer.KNOWN);
+  }
+
+  @Test
+  void everythingIsWantedWhereNoTombstoneWasCollected() {
+    Siblings old = written(Siblings.EMPTY, new Dot(CUT_OFF, 1), OLD);
+    assertThat(offer(old, Siblings.EMPTY, 3, 3)).isEqualTo(ReimportOffer.WANTED);
+    assertThat(offer(old, Siblings.EMPTY, 0, 0)).isEqualTo(ReimportOffer.WANTED);
+  }
+
+  /** The owners may have had the version, deleted it, and forgotten the delete. */
+  @Test
+  void oldVersionWhoseDeleteMayBeForgottenIsUnproven() {
+    Siblings old = written(Siblings.EMPTY, new Dot(OTHER, 1), OLD);
+    assertThat(offer(old, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportOffer.UNPROVEN);
+    Siblings againHere = written(Siblings.EMPTY, new Dot(THIRD, 1), YOUNG);
+    assertThat(offer(old, againHere, 3, 4)).isEqualTo(ReimportOffer.UNPROVEN);
+  }
+
+  @Test
+  void versionYoungerThanAnyForgottenDeleteIsWanted() {
+    Siblings old = written(Siblings.EMPTY, new Dot(OTHER, 1), OLD);
+    Siblings overwritten = written(old, new Dot(CUT_OFF, 1), YOUNG);
+    assertThat(offer(overwritten, old, 3, 4)).isEqualTo(ReimportOffer.WANTED);
+    assertThat(offer(overwritten, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportOffer.WANTED);
+    Siblings beside = old.write(Context.EMPTY, value(new Dot(CUT_OFF, 1), YOUNG));
+    assertThat(offer(beside, old, 3, 4)).isEqualTo(ReimportOffer.WANTED);
+    assertThat(offer(beside, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportOffer.UNPROVEN);
+  }
+
+  @Test
+  void tombstonesAreAlwaysWanted() {
+    Siblings old = written(Siblings.EMPTY, new Dot(OTHER, 1), OLD);
+    Siblings gone = deleted(old, new Dot(CUT_OFF, 1), OLD);
+    assertThat(offer(gone, old, 3, 4)).isEqualTo(ReimportOffer.WANTED);
+    assertThat(offer(gone, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportOffer.WANTED);
+  }
+}

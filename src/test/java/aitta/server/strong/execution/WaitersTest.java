@@ -1,0 +1,224 @@
+package aitta.server.strong.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.replica.LogReplica;
+import aitta.server.strong.replica.LogRequest;
+import aitta.server.strong.table.LogUnderTest;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients that wait at a leader, as the nodes see them that ask for them. */
+class WaitersTest {
+  private static final NodeId SELF = new NodeId("self");
+  private static final NodeId OTHER = new NodeId("other");
+
+  private TestSystem system;
+  private LogUnderTest log;
+  private final BlockingQueue<PeerMessage.Reply> replies = new LinkedBlockingQueue<>();
+
+  @BeforeEach
+  void start(@TempDir Path dir) {
+    system = TestSystem.real(dir);
+    log = new LogUnderTest(system, TableId.log(LogUnderTest.RANGE));
+  }
+
+  @AfterEach
+  void stop() {
+    system.close();
+  }
+
+  private static Request.RunCommands command(Request.Waiter waiter, String... words) {
+    List<byte[]> command =
+        Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList();
+    byte[] commands =
+        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false)
+            .encode();
+    Key key = Key.of("redis-0", "jobs");
+    return new Request.RunCommands(key, commands, false, Duration.ofSeconds(9), waiter);
+  }
+
+  private void ask(long id, NodeId from, Request request) {
+    log.actor.tell(new LogRequest(id, from, request, Long.MAX_VALUE / 2, replies::add));
+  }
+
+  /** Next reply: its id, and what it says. */
+  private String next() throws InterruptedException {
+    PeerMessage.Reply reply = replies.poll(30, TimeUnit.SECONDS);
+    if (!(reply instanceof PeerMessage.Forwarded forwarded)) {
+      return reply.id() + " ask again";
+    }
+    return forwarded.outcome() instanceof Outcome.CommandsDone done
+        ? reply.id()
+            + " "
+            + new String(done.reply(), StandardCharsets.US_ASCII).replace("\r\n", " ")
+        : reply.id() + " nothing yet";
+  }
+
+  private static Request.Waiter waiter(long client, long back) {
+    return new Request.Waiter(client, 1, Request.Waiter.FOR_EVER, 0, back);
+  }
+
+  @Test
+  void aLateQuestionTakesNoLockThatItsRepetitionWasRefused() {
+    Request.Place place = new Request.Place(7, 20, 3);
+    Request.RunCommands lock = command(null, "SETNX", "jobs", "late");
+    log.run(command(null, "SET", "jobs", "other"));
+    assertThat(text(log.run(lock.at(place.repeated())))).isEqualTo(":0\r\n");
+    log.run(command(null, "DEL", "jobs"));
+    log.run(lock.at(place));
+    assertThat(text(log.run(command(null, "EXISTS", "jobs")))).isEqualTo(":0\r\n");
+  }
+
+  private static String text(Outcome outcome) {
+    return new String(((Outcome.CommandsDone) outcome).reply(), StandardCharsets.US_ASCII);
+  }
+
+  @Test
+  void aClientThatMayWaitAddsNothingToAFullDiskButMayTakeSomething() {
+    log.run(command(null, "RPUSH", "jobs", "a", "b"));
+    log.isDiskFull.set(true);
+    assertThat(log.run(command(waiter(5, 11), "BLMOVE", "jobs", "begun", "LEFT", "LEFT", "0")))
+        .isInstanceOf(Outcome.QuorumNotMet.class);
+    Outcome taken = log.run(command(waiter(6, 12), "BLPOP", "jobs", "0"));
+    assertThat(text(taken)).endsWith("\r\na\r\n");
+  }
+
+  @Test
+  void whatWasTakenForAClientIsTakenOnceWhoeverAsksAgain() throws InterruptedException {
+    log.run(command(null, "DEL", "jobs")); // once it leads
+    ask(1, SELF, command(waiter(5, 11), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("1 nothing yet");
+    ask(2, SELF, command(waiter(6, 12), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("2 nothing yet");
+    ask(3, SELF, command(null, "RPUSH", "jobs", "a"));
+    assertThat(next()).isEqualTo("3 :1 ");
+    assertThat(next()).isEqualTo("11 *2 $4 jobs $1 a ");
+    ask(4, SELF, command(waiter(5, 0), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("4 *2 $4 jobs $1 a ");
+    ask(5, SELF, command(waiter(6, 0), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("5 *-1 ");
+    ask(6, SELF, command(null, "RPUSH", "jobs", "b"));
+    assertThat(next()).isEqualTo("6 :1 "); // nobody waits any more
+    ask(7, SELF, command(null, "LLEN", "jobs"));
+    assertThat(next()).isEqualTo("7 :1 ");
+  }
+
+  /** Its node cannot know whether a leader that died has done it. */
+  @Test
+  void aChangeThatComesAgainIsDoneOnce() throws InterruptedException {
+    log.run(command(null, "DEL", "n"));
+    Request.Place place = new Request.Place(7, 20, 3);
+    Request.RunCommands add = command(null, "INCR", "n");
+    Request.RunCommands set = command(null, "SET", "n", "5");
+    ask(1, SELF, add.at(place));
+    assertThat(next()).isEqualTo("1 :1 ");
+    ask(2, SELF, add.at(place));
+    assertThat(next()).isEqualTo("2 :1 ");
+    ask(3, SELF, set.at(new Request.Place(7, 17, 9)));
+    assertThat(next()).isEqualTo("3 +OK ");
+    ask(4, SELF, add.at(place.next()));
+    assertThat(next()).isEqualTo("4 :6 ");
+    ask(5, SELF, set.at(new Request.Place(7, 17, 9)));
+    assertThat(next()).isEqualTo("5 +OK ");
+    ask(6, SELF, add.at(place)); // late: nobody waits for it any more
+    assertThat(next()).isEqualTo("6 nothing yet");
+    ask(7, SELF, command(null, "GET", "n"));
+    assertThat(next()).isEqualTo("7 $1 6 ");
+  }
+
+  @Test
+  void aQuestionThatComesLateWaitsForNobody() throws InterruptedException {
+    log.run(command(null, "DEL", "jobs"));
+    Request late = command(waiter(5, 11), "BLPOP", "jobs", "0");
+    Request.Waiter next = new Request.Waiter(5, 2, Request.Waiter.FOR_EVER, 0, 12);
+    ask(1, SELF, command(next, "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("1 nothing yet");
+    ask(2, SELF, late);
+    assertThat(next()).isEqualTo("2 nothing yet");
+    ask(3, SELF, command(null, "RPUSH", "jobs", "a"));
+    assertThat(next()).isEqualTo("3 :1 ");
+    assertThat(next()).isEqualTo("12 *2 $4 jobs $1 a ");
+    ask(4, SELF, late);
+    assertThat(next()).isEqualTo("4 nothing yet");
+    ask(5, SELF, command(null, "RPUSH", "jobs", "b"));
+    assertThat(next()).isEqualTo("5 :1 ");
+    ask(6, SELF, command(null, "LLEN", "jobs"));
+    assertThat(next()).isEqualTo("6 :1 ");
+  }
+
+  @Test
+  void aQuestionThatTheLastOneHasOvertakenTakesNothing() throws InterruptedException {
+    log.run(command(null, "DEL", "jobs"));
+    ask(1, SELF, command(waiter(5, 0), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("1 *-1 ");
+    ask(2, SELF, command(null, "RPUSH", "jobs", "a"));
+    assertThat(next()).isEqualTo("2 :1 ");
+    ask(3, SELF, command(waiter(5, 11), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("3 *-1 ");
+    ask(4, SELF, command(null, "LLEN", "jobs"));
+    assertThat(next()).isEqualTo("4 :1 ");
+  }
+
+  @Test
+  void nothingIsTakenForANodeThatDoesNotShowThatItIsAlive() throws InterruptedException {
+    log.run(command(null, "DEL", "jobs"));
+    ask(1, OTHER, command(waiter(5, 11), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("1 nothing yet");
+    await().pollDelay(Duration.ofMillis(100)).until(() -> true); // the node is silent meanwhile
+    ask(2, SELF, command(null, "RPUSH", "jobs", "a"));
+    assertThat(List.of(next(), next())).contains("11 ask again", "2 :1 ");
+    ask(3, SELF, command(waiter(6, 12), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("11 ask again"); // it is given up, and may come back
+    assertThat(next()).isEqualTo("3 *2 $4 jobs $1 a ");
+  }
+
+  @Test
+  void nobodyWaitsForANodeThatCannotBeReachedAnyMore() throws InterruptedException {
+    log.actor.tell(new LogReplica.Reach(Set.of(SELF, OTHER)));
+    log.run(command(null, "DEL", "jobs"));
+    ask(1, OTHER, command(waiter(5, 11), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("1 nothing yet");
+    ask(2, SELF, command(waiter(6, 12), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("2 nothing yet");
+    log.actor.tell(new LogReplica.Reach(Set.of(SELF)));
+    ask(3, SELF, command(null, "RPUSH", "jobs", "a"));
+    assertThat(next()).isEqualTo("11 ask again");
+    assertThat(next()).isEqualTo("3 :1 ");
+    assertThat(next()).isEqualTo("12 *2 $4 jobs $1 a ");
+  }
+
+  /** It was answered by another leader meanwhile, as this one got the question late. */
+  @Test
+  void nothingIsTakenForAClientThatHasWaitedForAsLongAsItWantedTo() throws InterruptedException {
+    log.run(command(null, "DEL", "jobs"));
+    ask(1, SELF, command(new Request.Waiter(5, 1, 50, 0, 11), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("1 nothing yet");
+    await().pollDelay(Duration.ofMillis(100)).until(() -> true);
+    ask(2, SELF, command(null, "RPUSH", "jobs", "a"));
+    assertThat(next()).isEqualTo("11 ask again");
+    assertThat(next()).isEqualTo("2 :1 ");
+    ask(3, SELF, command(null, "LLEN", "jobs"));
+    assertThat(next()).isEqualTo("3 :1 ");
+  }
+}

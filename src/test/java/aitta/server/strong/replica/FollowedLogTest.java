@@ -1,0 +1,130 @@
+package aitta.server.strong.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.feed.Place;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.table.LogUnderTest;
+import aitta.server.strong.table.LostLogs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One owner's Raft log as the feeds of strong buckets see it. */
+class FollowedLogTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final TableId TABLE = TableId.log(LogUnderTest.RANGE);
+  private static final NodeId OTHER = new NodeId("other");
+
+  @TempDir Path dir;
+  @TempDir Path snapshot;
+  private TestSystem system;
+  private LogUnderTest log;
+
+  @BeforeEach
+  void open() {
+    system = TestSystem.real(dir);
+  }
+
+  @AfterEach
+  void close() {
+    system.close();
+  }
+
+  private void start(NodeId... others) {
+    LostLogs none = new LostLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+    log = new LogUnderTest(system, TABLE, none, others);
+  }
+
+  private CompletableFuture<PeerMessage.Reply> fetch(Place after, int max) {
+    RangeMessage.FetchChanges fetch =
+        new RangeMessage.FetchChanges(
+            1, LogUnderTest.RANGE, 1, true, "barn", new byte[0], after, max, false, false);
+    CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
+    log.actor.tell(
+        new LogReplica.Follow(
+            fetch, System.nanoTime() + TIMEOUT.toNanos(), reply::complete, false));
+    return reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private static Reason reason(PeerMessage.Reply reply) {
+    return ((PeerMessage.Refused) reply).reason();
+  }
+
+  /** The first requests may arrive while the log is still replaying its events. */
+  @Test
+  void ownerWithoutALeaderRefusesInsteadOfWaiting() {
+    start(OTHER);
+    assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
+    await().atMost(TIMEOUT).until(() -> log.states.hasReplayed(LogUnderTest.RANGE));
+    assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
+  }
+
+  @Test
+  void cursorSurvivesARestartButNotARollback() throws IOException {
+    start();
+    write("rye");
+    write("oats");
+    Place before = changes(Place.BEGINNING, 9).at();
+    system.close();
+    copy(dir, snapshot);
+    open();
+    start();
+    write("oats");
+    write("barley");
+    assertThat(changes(before, 9).changes()).hasSize(2);
+    Place after = changes(before, 9).at();
+
+    system.close();
+    system = TestSystem.real(snapshot);
+    start();
+    for (int i = 0; i < 5; i++) {
+      write("wheat");
+      assertThat(reason(fetch(after, 9).join())).isEqualTo(Reason.ROLLED_BACK);
+    }
+    assertThat(changes(before, 9).changes()).hasSize(1);
+  }
+
+  @Test
+  void positionInABacklogRecordsTheEndOfTheHistoryThatItDependsOn() {
+    start();
+    List.of("rye", "oats", "barley").forEach(this::write);
+    RangeMessage.Changes first = changes(Place.BEGINNING, 1);
+    assertThat(first.at().number()).isEqualTo(changes(Place.NOW, 1).at().number());
+    assertThat(changes(first.at(), 9).changes())
+        .extracting(change -> change.key().encodedName())
+        .containsExactly("oats", "barley");
+  }
+
+  private void write(String key) {
+    log.write(Key.of("barn", key), "1", 0);
+  }
+
+  private RangeMessage.Changes changes(Place after, int max) {
+    return (RangeMessage.Changes) fetch(after, max).join();
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package aitta.server.strong.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.ring.Route;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import aitta.server.eventual.coordinator.CoordinatorContext;
+import aitta.server.eventual.coordinator.Coordinators;
+import aitta.server.support.clock.NodeClock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Clients that wait, at the node to which they have come. */
+class WaitingClientsTest {
+  private static final NodeId SELF = new NodeId("self");
+  private static final NodeId LEADER = new NodeId("leader");
+  private static final Key JOBS = Key.of("redis-0", "jobs");
+  private static final Outcome JOB = new Outcome.CommandsDone(new byte[] {1});
+  private static final Outcome NOTHING = new Outcome.NothingYet(List.of(), new byte[] {9});
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final NodeClock clock =
+      new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
+  private final Peers peers =
+      new Peers(SELF, clock, (from, question, deadline, reply) -> {}, (to, envelope) -> true);
+  private final Leaders leaders = new Leaders(1);
+  private final BlockingQueue<Coordinators.Submit> asked = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Outcome> answers = new LinkedBlockingQueue<>();
+  private volatile Set<NodeId> reachable = Set.of(SELF, LEADER);
+  private final ActorRef<WaitingClients.Command> clients =
+      kit.spawn(WaitingClients.create(shared(), asked::add));
+
+  private CoordinatorContext shared() {
+    Route.Routes routes =
+        new Route.Routes() {
+          @Override
+          public Route of(Key key) {
+            return new Route(0, List.of(LEADER, SELF), 1, reachable, List.of());
+          }
+
+          @Override
+          public Set<NodeId> reachable() {
+            return reachable;
+          }
+        };
+    leaders.learn(0, LEADER);
+    return new CoordinatorContext(
+        SELF, peers, clock, routes, null, null, null, null, null, null, leaders, bucket -> true);
+  }
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  private void begin(long maxMillis) {
+    begin(maxMillis, Duration.ofSeconds(60));
+  }
+
+  private void begin(long maxMillis, Duration timeout) {
+    Request.Waiter client = new Request.Waiter(5, 1, maxMillis);
+    Request.RunCommands request =
+        new Request.RunCommands(JOBS, new byte[] {8}, false, timeout, client);
+    clients.tell(new WaitingClients.Submit(request, Caller.THIS_NODE, answers::add));
+  }
+
+  /** Answers the next question to the leader, and returns what it was. */
+  private Request.RunCommands answer(Outcome outcome) throws InterruptedException {
+    Coordinators.Submit next = asked.poll(30, TimeUnit.SECONDS);
+    next.done().accept(outcome);
+    return (Request.RunCommands) next.request();
+  }
+
+  private Outcome told() throws InterruptedException {
+    return answers.poll(30, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void theLeaderTellsWhenThereIsSomething() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    long back = answer(NOTHING).waiter().back();
+    peers.tell(SELF, new PeerMessage.LeaderIs(back, List.of()));
+    assertThat(answer(NOTHING).commands()).containsExactly(9); // as they mean the same later
+    peers.tell(SELF, new PeerMessage.Forwarded(back, JOB));
+    assertThat(told()).isEqualTo(JOB);
+    assertThat(peers.openCount()).isZero();
+  }
+
+  /** The leader has served the client, and that answer was lost. */
+  @Test
+  void aLastQuestionThatThisNodeRefusesIsAskedAgain() throws InterruptedException {
+    begin(1);
+    answer(NOTHING);
+    assertThat(answer(new Outcome.Overloaded("too many")).waiter().back()).isZero();
+    answer(JOB);
+    assertThat(told()).isEqualTo(JOB);
+  }
+
+  /** Both come to this node at once, by different ways. */
+  @Test
+  void theWishToBeAskedAgainMayOvertakeAnAnswer() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    Coordinators.Submit first = asked.poll(30, TimeUnit.SECONDS);
+    long back = ((Request.RunCommands) first.request()).waiter().back();
+    peers.tell(SELF, new PeerMessage.LeaderIs(back, List.of()));
+    first.done().accept(NOTHING);
+    answer(JOB);
+    assertThat(told()).isEqualTo(JOB);
+  }
+
+  @Test
+  void theNextLeaderIsAskedOnceTheLastOneCannotBeReached() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    answer(NOTHING);
+    reachable = Set.of(SELF);
+    answer(new Outcome.QuorumNotMet(2, 1, "they have no leader yet"));
+    assertThat(answer(JOB).waiter().number()).isEqualTo(1);
+    assertThat(told()).isEqualTo(JOB);
+  }
+
+  @Test
+  void theLeaderIsAskedAgainAfterTheTimeOfARequestAsItsAnswerMayBeLost()
+      throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER, Duration.ofMillis(100));
+    answer(NOTHING);
+    assertThat(answer(JOB).waiter().mayWait()).isTrue();
+    assertThat(told()).isEqualTo(JOB);
+  }
+
+  @Test
+  void ownersThatCannotAnswerHaveFiveSecondsForAllQuestions() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    Outcome failure = new Outcome.QuorumNotMet(2, 1, "they have no leader yet");
+    assertThat(answer(failure).timeout()).hasSeconds(60);
+    assertThat(answer(JOB).timeout()).isLessThan(Duration.ofSeconds(5));
+    assertThat(told()).isEqualTo(JOB);
+  }
+
+  @Test
+  void aLastQuestionEndsTheWaiting() throws InterruptedException {
+    begin(1);
+    answer(NOTHING);
+    assertThat(answer(JOB).waiter().mayWait()).isFalse();
+    assertThat(told()).isEqualTo(JOB);
+    begin(Request.Waiter.FOR_EVER);
+    answer(NOTHING);
+    clients.tell(new WaitingClients.Release(5, false));
+    assertThat(answer(JOB).waiter().mayWait()).isFalse();
+    assertThat(told()).isEqualTo(JOB);
+    begin(Request.Waiter.FOR_EVER);
+    answer(NOTHING);
+    clients.tell(new WaitingClients.Release(5, true));
+    assertThat(told()).isInstanceOf(Outcome.NotReady.class);
+  }
+}

@@ -1,0 +1,288 @@
+package aitta.server.strong.table;
+
+import static aitta.server.strong.table.LogUnderTest.RANGE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.raft.HardState;
+import aitta.core.raft.Members;
+import aitta.core.raft.Position;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.Ranking;
+import aitta.core.strong.row.Transaction;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.persistence.state.table.Corruptions;
+import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.strong.replica.LogReplica;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The log of a range's single owner, some of whose rows cannot be read. */
+class DamagedOnlyCopyTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final TableId TABLE = TableId.log(RANGE);
+
+  @TempDir Path dir;
+  private TestSystem system;
+  private LogUnderTest log;
+  private volatile Predicate<String> isDamaged = row -> false;
+  private volatile boolean canDrop = true;
+  private volatile TableId withDamagedMark; // null for none
+  private volatile boolean isNothingApplied;
+  private Members members = new Members(1, List.of(LogUnderTest.SELF), List.of());
+  private int keysOfRedis;
+  private volatile HardState state; // read instead of the stored one; null for that
+  private final AtomicInteger drops = new AtomicInteger();
+
+  @BeforeEach
+  void fill() {
+    system = TestSystem.real(dir);
+    start(TABLE);
+    for (String name : List.of("barley", "oats", "rye", "spelt", "wheat")) {
+      log.write(key(name), name, 0);
+    }
+    for (String sack : List.of("first", "second")) {
+      log.write(key("cart").inMap(sack), "1", 0);
+      log.write(key("wagon").inMap(sack + "-sack"), "1", 0);
+    }
+    log.write(key("last"), "perhaps an entry alone", 0);
+    system.stop(log.actor);
+  }
+
+  @AfterEach
+  void close() {
+    system.close();
+  }
+
+  @Test
+  void logThatCannotStartSaysSoAndGoesOnOnceTheLossIsAccepted() {
+    isDamaged = row -> row.equals("\0h");
+    start(TABLE);
+    assertThat(log.write(key("new"), "1", 0))
+        .isInstanceOfSatisfying(
+            Outcome.QuorumNotMet.class,
+            refused -> assertThat(refused.detail()).contains("damaged", "accept-loss"));
+    assertThat(system.store().tables()).containsExactly(TABLE);
+    acceptLoss();
+    expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
+  }
+
+  @Test
+  void onlyObjectsWithADamagedRowAreLost() {
+    isDamaged = row -> row.matches("(?s)\0So.*(oats|spelt)|\0Sf.*second-sack");
+    start(TABLE);
+    await().atMost(PATIENCE).until(() -> log.rows().stream().anyMatch(isDamaged));
+    assertThat(log.delete(key("oats"))).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(log.delete(key("barley"))).isInstanceOf(Outcome.WriteDone.class);
+    acceptLoss();
+    expect("cart", "last", "new", "rye", "wheat");
+  }
+
+  @Test
+  void salvageThatWasBrokenOffGoesOnUnasked() {
+    isDamaged = row -> row.equals("\0h");
+    canDrop = false;
+    start(TABLE);
+    acceptLoss();
+    await().atMost(PATIENCE).until(() -> drops.get() > 0);
+    system.stop(log.actor);
+    canDrop = true;
+    start(TABLE);
+    expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
+  }
+
+  @Test
+  void damageBehindTheFieldsOfAnObjectDoesNotLoseIt() {
+    isDamaged = row -> row.matches("(?s)\0So.*barley|\0Sk.*");
+    start(TABLE);
+    log.delete(key("barley"));
+    acceptLoss();
+    expect("cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
+  }
+
+  @Test
+  void indexOfARankingIsMadeAnewThoughTheSalvageBeginsAgain() {
+    int members = 1_100; // so many are counted by parts
+    start(TABLE);
+    List<String> words = new ArrayList<>(List.of("ZADD", "yields"));
+    for (int i = 0; i < members; i++) {
+      words.addAll(List.of(Integer.toString(-i), "field" + i));
+    }
+    log.run(LogUnderTest.command(words.toArray(String[]::new)));
+    keysOfRedis++;
+    await().atMost(PATIENCE).until(() -> log.rows().size() > 2 * members);
+    system.stop(log.actor);
+    AtomicInteger reads = new AtomicInteger();
+    isDamaged =
+        row -> {
+          if (row.matches("(?s)\0Sf.*field999") && reads.incrementAndGet() == 1) {
+            throw new DiskFullException("breaks off before the last member", null);
+          }
+          return row.matches("(?s)\0h|\0S[cn].*");
+        };
+    start(TABLE);
+    acceptLoss();
+    expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
+    assertThat(reads).hasValueGreaterThan(1);
+    try (StoredRows rows = new StoredRows(TABLE.next(), system.store())) {
+      Ranking ranking =
+          new ObjectStore(new Transaction(rows, 0, 0)).ranking(Key.of("redis-0", "yields"));
+      assertThat(ranking.byScore(false)).hasSize(members);
+      for (int i = 0; i < members; i += 99) {
+        assertThat(ranking.rank(("field" + i).getBytes(StandardCharsets.UTF_8)))
+            .isEqualTo(members - 1 - i);
+      }
+    }
+  }
+
+  /** The range is on its way here: the owner before has all of it. */
+  @Test
+  void halfCopiedTableIsReplacedUnasked() {
+    state = new HardState(1, 1, null, Position.START, HardState.Table.COPYING, false);
+    isDamaged = row -> row.equals("\0z");
+    start(TABLE);
+    await().atMost(PATIENCE).until(() -> drops.get() > 0 || log.states.isDamaged(RANGE));
+    assertThat(log.states.isDamaged(RANGE)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void newOwnerThatCannotReadItsStateKeepsOnlyATableThatItHasGotWhole(boolean isWhole) {
+    members = new Members(2, List.of(LogUnderTest.SELF), List.of(new NodeId("before")));
+    isNothingApplied = !isWhole;
+    isDamaged = row -> row.equals("\0h");
+    start(TABLE);
+    await().atMost(PATIENCE).until(() -> drops.get() > 0 || log.states.isDamaged(RANGE));
+    assertThat(log.states.isDamaged(RANGE)).isEqualTo(isWhole);
+  }
+
+  @Test
+  void tableWhoseMarkCannotBeReadIsSalvaged() {
+    start(TABLE);
+    await().atMost(PATIENCE).until(() -> log.rows().stream().anyMatch(row -> row.endsWith("last")));
+    system.stop(log.actor);
+    withDamagedMark = TABLE;
+    isDamaged = row -> row.equals("\0h");
+    start(TABLE);
+    acceptLoss();
+    expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
+  }
+
+  @Test
+  void logStartsThoughTheMarkOfItsNextTableCannotBeRead() {
+    withDamagedMark = TABLE.next();
+    start(TABLE);
+    assertThat(log.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
+  }
+
+  private void acceptLoss() {
+    await().atMost(PATIENCE).until(() -> log.states.waiting().length == 1);
+    log.actor.tell(LogReplica.Order.ACCEPT_LOSS);
+  }
+
+  /** Writes the object "new", and expects these objects in the next table. */
+  private void expect(String... names) {
+    assertThat(log.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
+    LogTables tables = new LogTables(system.store(), range -> TABLE.next());
+    await().atMost(PATIENCE).until(() -> !tables.find(RANGE, key("new")).versions().isEmpty());
+    List<String> found = new ArrayList<>();
+    try (StoredRows rows = new StoredRows(TABLE.next(), system.store())) {
+      ObjectStore objects = new ObjectStore(new Transaction(rows, 0, 0));
+      objects.bucket("barn").objects().forEach(one -> found.add(text(one.key().name())));
+      assertThat(objects.lastChange(key("new"))).isGreaterThan(objects.lastChange(key("last")));
+    }
+    assertThat(found).containsExactly(names);
+    assertThat(tables.size(List.of(RANGE)).keys()).isEqualTo(names.length + keysOfRedis);
+    assertThat(tables.isWhole(RANGE)).isTrue();
+    assertThat(system.store().tables()).containsExactly(TABLE.next());
+    assertThat(log.states.waiting()).isEmpty();
+  }
+
+  private void start(TableId table) {
+    LostLogs lost = new LostLogs(List.of(), 1, (ranges, loss) -> {}, this::drop);
+    log = new LogUnderTest(system, damagedStore(), table, lost, members);
+  }
+
+  private TableId drop(TableId table) {
+    drops.incrementAndGet();
+    if (!canDrop) {
+      throw new DiskFullException("no room", null);
+    }
+    system.store().drop(table);
+    return table.next();
+  }
+
+  private RowStore damagedStore() {
+    return proxy(
+        RowStore.class,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("mark") && arguments[0].equals(withDamagedMark)) {
+            throw Corruptions.of(withDamagedMark);
+          }
+          Object result = method.invoke(system.store(), arguments);
+          boolean isOfTable = arguments != null && TABLE.equals(arguments[0]);
+          if (isOfTable && isNothingApplied && method.getName().equals("mark")) {
+            return ((Optional<?>) result).map(mark -> new TableMark(1, new byte[] {0, 0}));
+          }
+          if (isOfTable && method.getName().equals("get")) {
+            check((byte[]) arguments[1]);
+            if (state != null && Arrays.equals(LogTable.STATE, (byte[]) arguments[1])) {
+              return LogFormat.encode(state);
+            }
+          }
+          return isOfTable && result instanceof RowScan scan ? damaged(scan) : result;
+        });
+  }
+
+  private RowScan damaged(RowScan scan) {
+    return proxy(
+        RowScan.class,
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(scan, arguments);
+          if (Boolean.TRUE.equals(result)) {
+            check(scan.row());
+          }
+          return result;
+        });
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private void check(byte[] row) {
+    if (isDamaged.test(text(row))) {
+      throw Corruptions.of(TABLE);
+    }
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  private static Key key(String name) {
+    return Key.of("barn", name);
+  }
+}

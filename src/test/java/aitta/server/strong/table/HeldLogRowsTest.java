@@ -1,0 +1,240 @@
+package aitta.server.strong.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.raft.Entry;
+import aitta.core.raft.HardState;
+import aitta.core.raft.Position;
+import aitta.core.raft.Saved;
+import aitta.core.raft.Write;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.SavedObjects;
+import aitta.core.strong.row.Transaction;
+import aitta.server.persistence.RowsChanged;
+import aitta.server.persistence.state.CrashedStore;
+import aitta.server.persistence.state.SavedState;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.strong.execution.Change;
+import aitta.server.strong.replica.CopiedObjects;
+import aitta.server.strong.replica.TableEvents;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A busy log, whose last events the store holds in memory, meets a crash, a copy of its table and a
+ * backup. Its entries are large and soon dropped, so RocksDB never gets most of them.
+ */
+class HeldLogRowsTest {
+  private static final TableId TABLE = TableId.log(1);
+  private static final int KEYS = 60;
+
+  private final Random random = new Random(7);
+  private final List<RowsChanged> journal = new ArrayList<>();
+  private final Map<Key, Integer> values = new HashMap<>(); // hashes, after the last entry
+  @TempDir Path home;
+  private StateStore store;
+  private LogTable rows;
+  private DecidedRows decided;
+  private int folders;
+
+  @BeforeEach
+  void open() {
+    store = StateStore.open(folder(), StateSettings.defaults());
+    rows = new LogTable(TABLE, store);
+    rows.read(TableMark.NONE);
+    decided = new DecidedRows(new StoredRows(TABLE, store), 0);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private Path folder() {
+    return home.resolve("store-" + folders++);
+  }
+
+  /** Writes entries. With each, the one before it is applied and dropped. */
+  private void write(int entries) {
+    for (int i = 0; i < entries; i++) {
+      long applied = journal.size();
+      Transaction entry = new Transaction(decided, applied + 1, 1_000);
+      change(new ObjectStore(entry));
+      Position base = applied == 0 ? Position.START : new Position(1, 1, applied);
+      Entry next = new Entry(new Position(1, 1, applied + 1), new Change(entry.effects()));
+      Write write = new Write(applied + 1, HardState.fresh(), base, applied, List.of(next));
+      decided.add(applied + 1, entry.effects());
+      journal.add(rows.event(write, Map.of(), Math.max(0, applied - 1), applied));
+      apply(store, journal.size(), journal.get(journal.size() - 1));
+      decided.stored(applied);
+    }
+  }
+
+  private void change(ObjectStore objects) {
+    Key deleted = Key.of("b", "k" + random.nextInt(KEYS));
+    objects.delete(deleted);
+    values.remove(deleted);
+    Key set = Key.of("b", "k" + random.nextInt(KEYS));
+    byte[] value = new byte[30_000];
+    random.nextBytes(value);
+    objects.setValue(set, value, ObjectStore.NEVER);
+    values.put(set, Arrays.hashCode(value));
+  }
+
+  private static void apply(StateStore to, long seqNr, RowsChanged event) {
+    to.apply(TABLE, seqNr, LogTable.changesOf(event, TABLE, to, index -> null), event.note());
+  }
+
+  private static long seqNr(StateStore of) {
+    return of.mark(TABLE).orElse(TableMark.NONE).seqNr();
+  }
+
+  /** Writes until the store holds several events: more than a table without a log could. */
+  private void writeUntilSomeAreHeld() {
+    for (int tries = 0; tries < 20; tries++) {
+      write(3);
+      try (StateStore crashed = CrashedStore.of(store, folder())) {
+        if (journal.size() - seqNr(crashed) > 3) {
+          return;
+        }
+      }
+    }
+    throw new AssertionError("no events are held");
+  }
+
+  private static Map<String, Integer> hashes(RowScan scan) {
+    try (scan) {
+      Map<String, Integer> all = new TreeMap<>();
+      while (scan.next()) {
+        all.put(HexFormat.of().formatHex(scan.row()), Arrays.hashCode(scan.value()));
+      }
+      return all;
+    }
+  }
+
+  @Test
+  void aReplayFromTheMarkOnDiskFindsEveryEntryThatItApplies() {
+    for (int crash = 0; crash < 4; crash++) {
+      writeUntilSomeAreHeld();
+      try (StateStore crashed = CrashedStore.of(store, folder())) {
+        for (long seqNr = seqNr(crashed) + 1; seqNr <= journal.size(); seqNr++) {
+          apply(crashed, seqNr, journal.get((int) seqNr - 1));
+        }
+        assertThat(hashes(crashed.scan(TABLE, new byte[0], null)))
+            .isEqualTo(hashes(store.scan(TABLE, new byte[0], null)));
+      }
+      write(10);
+    }
+  }
+
+  @Test
+  void whatTheJournalMayDeleteOutlastsACrash() {
+    writeUntilSomeAreHeld();
+    assertThat(store.flushedSeqNr(TABLE)).isZero();
+    store.flush();
+    assertThat(store.flushedSeqNr(TABLE)).isEqualTo(journal.size());
+    try (StateStore crashed = CrashedStore.of(store, folder())) {
+      assertThat(seqNr(crashed)).isEqualTo(journal.size());
+    }
+  }
+
+  @Test
+  void aCopyIsAsOfItsEntryWhileBothOwnersHoldRows() {
+    write(100);
+    writeUntilSomeAreHeld();
+    try (StateStore follower = CrashedStore.of(store, folder())) {
+      for (long seqNr = seqNr(follower) + 1; seqNr <= journal.size(); seqNr++) {
+        apply(follower, seqNr, journal.get((int) seqNr - 1));
+      }
+      write(40);
+      writeUntilSomeAreHeld();
+      Position at = new Position(1, 1, journal.size() - 1);
+      Map<Key, Integer> expected = objects(store);
+
+      assertThat(copy(at, follower)).as("parts").isGreaterThan(1);
+
+      assertThat(objects(follower)).isEqualTo(expected).isNotEqualTo(objects(store));
+      Saved saved = new LogTable(TABLE, follower).read(follower.mark(TABLE).orElseThrow());
+      assertThat(saved.base()).isEqualTo(at);
+      assertThat(saved.entries()).isEmpty();
+    }
+  }
+
+  /** Copies the table while the leader goes on, and returns the number of parts. */
+  private int copy(Position at, StateStore follower) {
+    LogTable its = new LogTable(TABLE, follower);
+    long applied = its.read(follower.mark(TABLE).orElseThrow()).applied();
+    TableEvents events = new TableEvents(TABLE, follower, its, applied);
+    int parts = 0;
+    try (RowScan scan = ObjectRows.scan(store, TABLE)) {
+      for (byte[] from = new byte[0]; parts == 0 || from.length > 0; parts++) {
+        write(20);
+        ObjectRows part = ObjectRows.read(scan, at, from);
+        RowsChanged event = events.next(applied, new CopiedObjects.Part(at, from, part), Map.of());
+        apply(follower, seqNr(follower) + 1, event);
+        events.written();
+        from = part.next();
+      }
+    }
+    return parts;
+  }
+
+  /** Reads each key by itself, so that no scan is compared with a scan. */
+  private static Map<Key, Integer> objects(StateStore of) {
+    Map<Key, Integer> found = new HashMap<>();
+    for (int i = 0; i < KEYS; i++) {
+      Key key = Key.of("b", "k" + i);
+      new LogTables(of, range -> TABLE)
+          .find(TABLE.range(), key)
+          .versions()
+          .forEach(version -> found.put(key, Arrays.hashCode(version.value())));
+    }
+    return found;
+  }
+
+  private static SavedObjects.Visitor<RuntimeException> into(Map<Key, Integer> found) {
+    return (key, siblings) -> found.put(key, Arrays.hashCode(siblings.versions().get(0).value()));
+  }
+
+  @Test
+  void aBackupHasTheEntriesThatWereHeld() {
+    write(40);
+    writeUntilSomeAreHeld();
+    Path checkpoint = folder();
+    store.checkpoint(checkpoint, () -> {});
+    Map<Key, Integer> found = new HashMap<>();
+    try (SavedState saved = SavedState.open(checkpoint)) {
+      new SavedLog(saved, TABLE, saved.marks().get(TABLE)).visit(1_000, into(found));
+    }
+    assertThat(found).isEqualTo(values);
+  }
+
+  @Test
+  void aContinuousBackupReadsTheHeldRowsOfOneMoment() {
+    write(40);
+    writeUntilSomeAreHeld();
+    Map<Key, Integer> expected = objects(store);
+    Map<Key, Integer> found = new HashMap<>();
+    try (TableObjects objects = new TableObjects(store, TABLE)) {
+      write(40);
+      objects.visit(null, into(found));
+    }
+    assertThat(found).isEqualTo(expected);
+  }
+}

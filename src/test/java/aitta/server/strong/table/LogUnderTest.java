@@ -1,0 +1,223 @@
+package aitta.server.strong.table;
+
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.raft.Members;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.request.RequestJudge;
+import aitta.core.version.Dot;
+import aitta.server.cluster.changes.ChangeSignals;
+import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.execution.CommandJudge;
+import aitta.server.frontend.redis.script.LuaScripts;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.execution.Judge;
+import aitta.server.strong.replica.LogReplica;
+import aitta.server.strong.replica.LogRequest;
+import aitta.server.strong.replica.LogRoom;
+import aitta.server.strong.replica.LogSetup;
+import aitta.server.strong.replica.LogStates;
+import aitta.server.strong.replica.LogStatistics;
+import aitta.server.support.clock.NodeClock;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Log of a range with a single owner, and a clock that a test moves. */
+public final class LogUnderTest {
+  public static final int RANGE = 3;
+  public static final long MAX_BYTES = 1 << 20; // of the entries of all logs
+  public static final NodeId SELF = new NodeId("self");
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  public final LogStatistics statistics = new LogStatistics();
+  public final LogStates states = new LogStates();
+  public final AtomicBoolean isDiskFull = new AtomicBoolean();
+  public final LogRoom room = new LogRoom(MAX_BYTES, 0, isDiskFull::get);
+  public final AtomicLong aheadMillis = new AtomicLong();
+  public final Queue<PeerMessage> sent = new ConcurrentLinkedQueue<>();
+  private final TestSystem system;
+  private final TableId table;
+
+  private final NodeClock clock =
+      new NodeClock(
+          () -> System.currentTimeMillis() + aheadMillis.get(),
+          System::nanoTime,
+          Duration.ofDays(1));
+  private final CommandJudge commands =
+      new CommandJudge(new Random(1), new LuaScripts(), Duration.ofSeconds(3));
+  public final ActorRef<LogReplica.Command> actor;
+
+  private record ForAll(CommandJudge commands) implements Judge {
+    @Override
+    public Outcome run(Request request, ObjectStore objects, int n) {
+      return request instanceof Request.RunCommands run
+          ? commands.runBriefly(run, objects)
+          : new RequestJudge(objects, n).run(request);
+    }
+
+    @Override
+    public Aside runAside(
+        Request request,
+        ObjectStore objects,
+        Function<Supplier<Outcome>, Outcome> around,
+        Consumer<Outcome> done) {
+      return commands.runAside((Request.RunCommands) request, objects, around, done);
+    }
+  }
+
+  public LogUnderTest(TestSystem system, TableId table) {
+    this(system, table, new LostLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next));
+  }
+
+  /**
+   * @param others further owners, which never answer
+   */
+  public LogUnderTest(TestSystem system, TableId table, LostLogs lost, NodeId... others) {
+    this(system, system.store(), table, lost, others);
+  }
+
+  /**
+   * @param store through which the log sees that of the system
+   */
+  LogUnderTest(TestSystem system, RowStore store, TableId table, LostLogs lost, NodeId... others) {
+    this(
+        system,
+        store,
+        table,
+        lost,
+        new Members(1, Stream.concat(Stream.of(SELF), Stream.of(others)).toList(), List.of()));
+  }
+
+  LogUnderTest(TestSystem system, RowStore store, TableId table, LostLogs lost, Members members) {
+    this.system = system;
+    this.table = table;
+    Peers peers =
+        new Peers(
+            SELF,
+            clock,
+            (from, question, deadline, reply) -> {},
+            (to, envelope) -> sent.add(envelope.message()));
+    LogSetup setup =
+        new LogSetup(
+            SELF,
+            store,
+            clock,
+            peers,
+            new Random(1),
+            range -> members,
+            new ForAll(commands),
+            lost,
+            states,
+            room,
+            Duration.ofDays(1),
+            new LogStarts(SELF, Dot.drawWriter(new Random())),
+            statistics,
+            new ChangeSignals());
+    actor = system.spawn(LogReplica.create(table, setup));
+  }
+
+  /** Runs a request, as soon as the log leads. */
+  public Outcome run(Request request) {
+    return ((PeerMessage.Forwarded)
+            await()
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(() -> ask(request), PeerMessage.Forwarded.class::isInstance))
+        .outcome();
+  }
+
+  private PeerMessage.Reply ask(Request request) {
+    return send(request, PATIENCE).join();
+  }
+
+  /** Sends a request that waits for so long. */
+  public CompletableFuture<PeerMessage.Reply> send(Request request, Duration patience) {
+    CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
+    long deadline = clock.nanos() + patience.toNanos();
+    actor.tell(
+        new LogRequest(
+            1,
+            SELF,
+            request,
+            deadline,
+            reply -> {
+              if (!(reply instanceof PeerMessage.Underway)) {
+                answer.complete(reply);
+              }
+            }));
+    return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  /** Makes a request for a command of Redis. */
+  public static Request.RunCommands command(String... words) {
+    List<byte[]> command =
+        Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.UTF_8)).toList();
+    CommandRequest commands =
+        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false);
+    return new Request.RunCommands(Key.of("redis-0", "any"), commands.encode(), false, PATIENCE);
+  }
+
+  public Outcome write(Key key, String value, long expiresAtMillis) {
+    byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+    return run(write(key, new Request.Content(bytes, "text/plain", "", expiresAtMillis)));
+  }
+
+  public Outcome delete(Key key) {
+    return run(write(key, null));
+  }
+
+  private static Request.Write write(Key key, Request.Content content) {
+    return new Request.Write(
+        key,
+        content,
+        Request.Supersedes.AllKnown.INSTANCE,
+        null,
+        ConsistencyLevel.QUORUM,
+        false,
+        false,
+        PATIENCE);
+  }
+
+  public long nowMillis() {
+    return clock.millis();
+  }
+
+  /** Names of all rows of objects, as the disk has them, but for the time of the last entry. */
+  public List<String> rows() {
+    List<String> rows = new ArrayList<>();
+    try (RowScan scan = ObjectRows.scan(system.store(), table)) {
+      while (scan.next()) {
+        if ("adekxyz".indexOf(scan.row()[2]) < 0) { // else what is known of changes
+          rows.add(new String(scan.row(), StandardCharsets.ISO_8859_1));
+        }
+      }
+    }
+    return rows;
+  }
+}

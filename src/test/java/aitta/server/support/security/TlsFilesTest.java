@@ -1,0 +1,197 @@
+package aitta.server.support.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.server.support.config.InvalidSettingException;
+import aitta.server.support.config.SecuritySettings;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.interfaces.ECPrivateKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests of certificates and keys, valid and invalid. */
+class TlsFilesTest {
+  @TempDir static Path folder;
+
+  private static TestAuthority authority;
+  private static TestAuthority.Issued good;
+  private static TestAuthority.Issued rsa;
+
+  @BeforeAll
+  static void issue() {
+    authority = new TestAuthority(folder, "ca");
+    good = authority.issue("good");
+    rsa = authority.issue("rsa", wish("RSA", -1, 90, false));
+  }
+
+  private static TestAuthority.Wish wish(
+      String algorithm, int fromDays, int toDays, boolean serverOnly) {
+    return new TestAuthority.Wish(
+        algorithm, Duration.ofDays(fromDays), Duration.ofDays(toDays), serverOnly);
+  }
+
+  private static Credentials open(Path certificate, Path key, Path authorities) {
+    return Credentials.open(
+        new SecuritySettings(
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(new SecuritySettings.Tls(certificate, key, authorities)),
+            Optional.empty()));
+  }
+
+  private static void refused(ThrowingCallable opening, String... words) {
+    assertThatThrownBy(opening)
+        .isInstanceOf(InvalidSettingException.class)
+        .hasMessageContainingAll((CharSequence[]) words);
+  }
+
+  private static Path file(String name, String text) throws Exception {
+    return Files.writeString(folder.resolve(name), text);
+  }
+
+  @Test
+  void validCertificateIsUsedAndItsExpiryKnown() {
+    try (Credentials opened = open(good.certificate(), good.key(), authority.authorities())) {
+      assertThat(opened.https().get().getUseClientMode()).isFalse();
+      assertThat(opened.https().get().getNeedClientAuth()).isFalse();
+      assertThat(opened.peers().get().createServerSSLEngine("h", 1).getNeedClientAuth()).isTrue();
+      double day = Duration.ofDays(1).toSeconds();
+      assertThat(opened.certificateSeconds()).isBetween(89 * day, 90 * day);
+    }
+    assertThat(Credentials.NONE.certificateSeconds()).isNaN();
+    assertThat(Credentials.NONE.https()).isNull();
+  }
+
+  @Test
+  void endOfTheCertificateIsToldOnceADayInItsLastWeekAndWhenItIsOver() {
+    try (Credentials opened = open(good.certificate(), good.key(), authority.authorities())) {
+      Instant end = Instant.now().plus(Duration.ofDays(1000));
+      List<Long> told =
+          LongStream.rangeClosed(-8 * 24, 25)
+              .filter(hour -> opened.remind(end, end.plus(Duration.ofHours(hour))))
+              .boxed()
+              .toList();
+      assertThat(told).containsExactly(-168L, -144L, -120L, -96L, -72L, -48L, -24L, 0L, 24L);
+      assertThat(opened.remind(end, end.plus(Duration.ofHours(47)))).isFalse();
+    }
+  }
+
+  @Test
+  void keysInPkcs1AndSec1FormAreAccepted() throws Exception {
+    byte[] pkcs8 = Pem.privateKey(Files.readAllBytes(rsa.key())).getEncoded();
+    Path pkcs1 =
+        file(
+            "pkcs1.pem",
+            TestAuthority.pem("RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, 26, pkcs8.length)));
+    open(rsa.certificate(), pkcs1, authority.authorities()).close();
+    Path sec1 =
+        file(
+            "sec1.pem",
+            "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n"
+                + "-----END EC PARAMETERS-----\n"
+                + TestAuthority.pem("EC PRIVATE KEY", sec1(SECObjectIdentifiers.secp256r1)));
+    open(good.certificate(), sec1, authority.authorities()).close();
+  }
+
+  /** Encodes the key of {@link #good} as in RFC 5915. */
+  private static byte[] sec1(ASN1ObjectIdentifier curve) throws Exception {
+    BigInteger secret = ((ECPrivateKey) good.keys().getPrivate()).getS();
+    return new org.bouncycastle.asn1.sec.ECPrivateKey(256, secret, curve).getEncoded();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Ed25519", "Ed448"})
+  void edwardsCurveKeysAreAccepted(String algorithm) {
+    TestAuthority.Issued issued = authority.issue(algorithm, wish(algorithm, -1, 90, false));
+    open(issued.certificate(), issued.key(), authority.authorities()).close();
+  }
+
+  @Test
+  void oneLooselyFormattedFileCanHoldCertificateAndKey() throws Exception {
+    String text =
+        "\uFEFF"
+            + Files.readString(good.certificate()).strip()
+            + Files.readString(good.key()).indent(2).stripLeading()
+            + "a comment\n"
+            + TestAuthority.pem("DH PARAMETERS", new byte[9]);
+    Path both = file("both.pem", text.replace("\n", "\r\n"));
+    open(both, both, authority.authorities()).close();
+  }
+
+  @Test
+  void unreadableKeyIsRefusedWithTheReason() throws Exception {
+    String headers = "KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\n";
+    String key = Files.readString(good.key());
+    Map<String, String> reasons =
+        Map.of(
+            TestAuthority.pem("RSA PRIVATE KEY", new byte[16]).replaceFirst("KEY-----\n", headers),
+            "its key is encrypted",
+            TestAuthority.pem("RSA PRIVATE KEY", new byte[16]),
+            "its key is damaged",
+            TestAuthority.pem("EC PRIVATE KEY", sec1(null)),
+            "its EC key names no curve",
+            key.substring(0, key.indexOf("-----END")),
+            "a PEM block in it is damaged",
+            key.replaceFirst("\nM", "\n!"),
+            "a PEM block in it is damaged");
+    for (Map.Entry<String, String> reason : reasons.entrySet()) {
+      Path bad = file("bad.pem", reason.getKey());
+      refused(
+          () -> open(good.certificate(), bad, authority.authorities()),
+          "bad.pem: " + reason.getValue());
+    }
+  }
+
+  @Test
+  void invalidFileIsNamedWithTheReason() throws Exception {
+    Path ca = authority.authorities();
+    Path nothing = file("empty.pem", "hello\n");
+    Path encrypted = file("enc.pem", TestAuthority.pem("ENCRYPTED PRIVATE KEY", new byte[9]));
+    Path damaged = file("damaged.pem", TestAuthority.pem("PRIVATE KEY", new byte[99]));
+    Path torn = file("torn.pem", TestAuthority.pem("EC PRIVATE KEY", new byte[] {0x30, 99, 1}));
+    Path noCert = file("nocert.pem", TestAuthority.pem("CERTIFICATE", new byte[99]));
+    Path absent = folder.resolve("absent.pem");
+    refused(() -> open(good.certificate(), rsa.key(), ca), "cert.pem", "does not belong to");
+    refused(() -> open(rsa.certificate(), good.key(), ca), "does not belong to the certificate");
+    refused(() -> open(absent, good.key(), ca), "aitta.security.tls-cert", "there is no file");
+    refused(() -> open(nothing, good.key(), ca), "empty.pem: it holds no certificate");
+    refused(() -> open(noCert, good.key(), ca), "nocert.pem: a certificate in it is damaged");
+    refused(() -> open(good.certificate(), nothing, ca), "empty.pem: it holds no private key");
+    refused(() -> open(good.certificate(), encrypted, ca), "enc.pem: its key is encrypted");
+    refused(() -> open(good.certificate(), damaged, ca), "damaged.pem: its key is damaged");
+    refused(() -> open(good.certificate(), torn, ca), "torn.pem: its EC key");
+    refused(() -> open(good.certificate(), good.key(), nothing), "empty.pem: it holds no cert");
+  }
+
+  @Test
+  void certificatesThatPeersWouldNotTakeAreRefused() {
+    Path ca = authority.authorities();
+    TestAuthority.Issued old = authority.issue("old", wish("EC", -9, -7, false));
+    refused(() -> open(old.certificate(), old.key(), ca), "old-cert.pem", "CN=old expired at");
+    TestAuthority.Issued early = authority.issue("early", wish("EC", 9, 90, false));
+    refused(() -> open(early.certificate(), early.key(), ca), "not valid before", "clock");
+    TestAuthority other = new TestAuthority(folder, "other");
+    refused(() -> open(good.certificate(), good.key(), other.authorities()), "peers would refuse");
+    TestAuthority.Issued serverOnly = authority.issue("server", wish("EC", -1, 90, true));
+    refused(
+        () -> open(serverOnly.certificate(), serverOnly.key(), ca),
+        "be valid for servers and clients");
+  }
+}

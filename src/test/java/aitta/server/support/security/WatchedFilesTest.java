@@ -1,0 +1,80 @@
+package aitta.server.support.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WatchedFilesTest {
+  @TempDir Path folder;
+  private Path file;
+  private WatchedFiles<String> watched;
+
+  @BeforeEach
+  void open() throws Exception {
+    file = Files.writeString(folder.resolve("file"), "one");
+    watched = new WatchedFiles<>("Words", List.of(file), WatchedFilesTest::read);
+  }
+
+  private static String read(List<byte[]> files) throws BadCredentialsException {
+    String text = WatchedFiles.text(files.get(0));
+    if (text.contains("bad")) {
+      throw new BadCredentialsException("it says " + text);
+    }
+    return text;
+  }
+
+  @Test
+  void changeIsAdoptedOnceItWasReadTwice() throws Exception {
+    Files.writeString(file, "tw");
+    watched.look();
+    assertThat(watched.current()).isEqualTo("one");
+    Files.writeString(file, "two");
+    watched.look();
+    assertThat(watched.current()).isEqualTo("one");
+    watched.look();
+    assertThat(watched.current()).isEqualTo("two");
+  }
+
+  @Test
+  void invalidFileChangesNothing() throws Exception {
+    Files.writeString(file, "bad");
+    for (int i = 0; i < 5; i++) {
+      watched.look();
+    }
+    assertThat(watched.current()).isEqualTo("one");
+    assertThat(watched.isStale()).isTrue();
+    Files.delete(file);
+    watched.look();
+    assertThat(watched.current()).isEqualTo("one");
+    Files.writeString(file, "three");
+    watched.look();
+    watched.look();
+    assertThat(watched.current()).isEqualTo("three");
+    assertThat(watched.isStale()).isFalse();
+  }
+
+  @Test
+  void restoredFileIsNoLongerStale() throws Exception {
+    Files.writeString(file, "bad");
+    watched.look();
+    watched.look();
+    Files.writeString(file, "one");
+    watched.look();
+    assertThat(watched.isStale()).isFalse();
+  }
+
+  @Test
+  void missingFileIsRefusedAtTheStart() {
+    assertThatThrownBy(
+            () ->
+                new WatchedFiles<>("Words", List.of(folder.resolve("no")), WatchedFilesTest::read))
+        .isInstanceOf(BadCredentialsException.class)
+        .hasMessageContaining("there is no file");
+  }
+}

@@ -1,0 +1,156 @@
+package aitta.server.support.throttle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.server.support.throttle.ThrottledRate.LoadSample;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ThrottledRateTest {
+  private static final long MIB = 1L << 20;
+  private static final long SAMPLE_NANOS = 200_000_000;
+  private static final LoadSample QUIET = new LoadSample(SAMPLE_NANOS, 0, 10, 10);
+  private static final LoadSample FREE = new LoadSample(SAMPLE_NANOS, 100, 10, 2);
+  private static final LoadSample CROWDED = new LoadSample(SAMPLE_NANOS, 100, 10, 3);
+
+  private long setting = 32 * MIB;
+  private final ThrottledRate rate = new ThrottledRate(() -> setting);
+
+  @Test
+  void withoutRequestsTheFullRateIsAllowed() {
+    assertThat(rate.bytesPerSecond()).isEqualTo(MIB); // nothing is known yet
+    rate.update(QUIET);
+    assertThat(rate.bytesPerSecond()).isEqualTo(32 * MIB);
+  }
+
+  @Test
+  void rateFallsAtOnceWhenRequestsWait() {
+    rate.update(QUIET);
+    use(1);
+    rate.update(CROWDED);
+    assertThat(rate.bytesPerSecond()).isBetween(22 * MIB, 23 * MIB);
+  }
+
+  @Test
+  void concurrencyIsAQuarterWhileThrottled() {
+    assertThat(rate.concurrency(8)).as("nothing is known yet").isEqualTo(2);
+    rate.update(QUIET);
+    assertThat(rate.concurrency(8)).isEqualTo(8);
+    use(1);
+    rate.update(CROWDED);
+    assertThat(rate.concurrency(8)).isEqualTo(2);
+    assertThat(rate.concurrency(3)).isEqualTo(1);
+    setting = 64 << 10; // below the floor, so never throttled
+    assertThat(rate.concurrency(8)).isEqualTo(8);
+  }
+
+  @Test
+  void rateFallsFromTheActualRate() {
+    rate.update(QUIET);
+    rate.sent(10 * MIB * SAMPLE_NANOS / 1_000_000_000);
+    rate.update(CROWDED);
+    assertThat(rate.bytesPerSecond()).isBetween(6 * MIB, 7 * MIB);
+  }
+
+  @Test
+  void rateStaysAtTheFloorUnderLastingLoad() {
+    rate.update(QUIET);
+    for (int i = 0; i < 100; i++) {
+      use(1);
+      rate.update(CROWDED);
+    }
+    assertThat(rate.bytesPerSecond()).isEqualTo(MIB);
+  }
+
+  @Test
+  void rateGrowsByStepsWhileRequestsDoNotWait() {
+    int samples = 0;
+    for (long before = 0; rate.bytesPerSecond() < setting; samples++) {
+      assertThat(rate.bytesPerSecond()).isGreaterThan(before);
+      before = rate.bytesPerSecond();
+      use(1);
+      rate.update(FREE);
+      assertThat(rate.bytesPerSecond() - before).isBetween(1L, MIB / 8 + before / 16);
+    }
+    assertThat(samples).isBetween(20, 100); // 4 to 20 s
+  }
+
+  @Test
+  void unusedRateDoesNotGrow() {
+    use(1);
+    rate.update(FREE);
+    long before = rate.bytesPerSecond();
+    for (int i = 0; i < 100; i++) {
+      use(0.4);
+      rate.update(FREE);
+    }
+    assertThat(rate.bytesPerSecond()).isEqualTo(before);
+  }
+
+  @Test
+  void aChangedSettingAppliesAtOnce() {
+    rate.update(QUIET);
+    setting = 5 * MIB;
+    assertThat(rate.bytesPerSecond()).isEqualTo(5 * MIB);
+    setting = 64 << 10; // below the floor
+    assertThat(rate.bytesPerSecond()).isEqualTo(64 << 10);
+    rate.update(CROWDED);
+    assertThat(rate.bytesPerSecond()).isEqualTo(64 << 10);
+    setting = 64 * MIB;
+    rate.update(QUIET);
+    assertThat(rate.bytesPerSecond()).isEqualTo(64 * MIB);
+  }
+
+  @Test
+  void fewProbesChangeNothing() {
+    rate.update(QUIET);
+    rate.update(new LoadSample(SAMPLE_NANOS, 100, 3, 3));
+    assertThat(rate.bytesPerSecond()).isEqualTo(32 * MIB);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void rateIsAlwaysBetweenTheFloorAndTheSetting(long seed) {
+    Random random = new Random(seed);
+    for (int i = 0; i < 10_000; i++) {
+      setting = random.nextInt(5) == 0 ? 1 + random.nextLong(100 * MIB) : setting;
+      rate.sent(random.nextLong(100 * MIB));
+      int probes = random.nextInt(20);
+      rate.update(
+          new LoadSample(
+              random.nextLong(SAMPLE_NANOS),
+              random.nextInt(3),
+              probes,
+              random.nextInt(probes + 1)));
+      assertThat(rate.bytesPerSecond())
+          .as("seed %d, step %d", seed, i)
+          .isBetween(Math.min(setting, MIB), setting);
+    }
+  }
+
+  /**
+   * Requests wait above a certain rate, the limit of a machine. The allowed rate settles near it.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {3, 6, 12, 24})
+  void rateSettlesNearTheLimitOfTheMachine(long limitMib) {
+    rate.update(QUIET);
+    double sum = 0;
+    for (int i = 0; i < 1_000; i++) {
+      use(1);
+      rate.update(rate.bytesPerSecond() > limitMib * MIB ? CROWDED : FREE);
+      if (i >= 100) {
+        assertThat(rate.bytesPerSecond()).isBetween(limitMib * MIB / 2, limitMib * MIB * 5 / 4);
+        sum += rate.bytesPerSecond();
+      }
+    }
+    assertThat(sum / 900).isBetween(0.7 * limitMib * MIB, 1.0 * limitMib * MIB);
+  }
+
+  /** Sends at a fraction of the allowed rate. */
+  private void use(double part) {
+    rate.sent((long) Math.ceil(part * rate.bytesPerSecond() * SAMPLE_NANOS / 1e9));
+  }
+}
