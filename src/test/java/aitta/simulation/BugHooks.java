@@ -9,8 +9,8 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.coordinator.VersionAssigner;
 import aitta.server.persistence.state.table.RowStore;
-import aitta.server.strong.execution.Judge;
-import aitta.server.strong.table.LostLogs;
+import aitta.server.strong.execution.RequestExecutor;
+import aitta.server.strong.table.LostRaftLogs;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -63,7 +63,7 @@ class BugHooks {
   }
 
   /** Runs requests on strong buckets. */
-  Judge judge(SimulatedNode node, Judge judge) {
+  RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
     return judge;
   }
 
@@ -108,7 +108,7 @@ class BugHooks {
   }
 
   /** Changes which logs know that they may have forgotten something. */
-  LostLogs lostLogs(LostLogs lost) {
+  LostRaftLogs lostLogs(LostRaftLogs lost) {
     return lost;
   }
 

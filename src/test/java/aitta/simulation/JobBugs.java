@@ -2,7 +2,7 @@ package aitta.simulation;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.strong.execution.Judge;
+import aitta.server.strong.execution.RequestExecutor;
 
 /** Planted bugs with clients that wait for jobs. */
 final class JobBugs {
@@ -16,7 +16,7 @@ final class JobBugs {
       private long lookedMillis;
 
       @Override
-      Judge judge(SimulatedNode node, Judge judge) {
+      RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
         return (request, objects, n) -> {
           Outcome outcome = judge.run(request, objects, n);
           if (outcome instanceof Outcome.NothingYet) {

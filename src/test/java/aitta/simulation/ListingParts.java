@@ -23,7 +23,7 @@ import aitta.server.store.listing.Deletions;
 import aitta.server.store.listing.Listings;
 import aitta.server.store.listing.RowLister;
 import aitta.server.strong.routing.Leaders;
-import aitta.server.strong.table.LogTables;
+import aitta.server.strong.table.RaftTables;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,7 +63,7 @@ final class ListingParts {
     this.reports = new NodeReports(node.clock::nanos);
     lister =
         context.spawnAnonymous(
-            RowLister.create(store, node.clock, this::table, new LogTables(store, TableId::log)));
+            RowLister.create(store, node.clock, this::table, new RaftTables(store, TableId::log)));
     listings =
         context.spawnAnonymous(
             Listings.create(

@@ -2,7 +2,7 @@ package aitta.simulation;
 
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.table.LogTables;
+import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.StoredLogs;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -114,7 +114,7 @@ final class LogFaults {
   }
 
   private static boolean isWhole(OpenDisk disk, int range) {
-    LogTables tables = new LogTables(disk, one -> LogStorage.tableOf(disk, one));
+    RaftTables tables = new RaftTables(disk, one -> LogStorage.tableOf(disk, one));
     return tables.isWhole(range) && StoredLogs.hasReachedItsFloor(disk, tables.of(range));
   }
 

@@ -3,10 +3,10 @@ package aitta.simulation;
 import aitta.core.ring.Owners;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.replica.LogReplica;
-import aitta.server.strong.replica.LogRoom;
-import aitta.server.strong.replica.LogSetup;
-import aitta.server.strong.table.LostLogs;
+import aitta.server.strong.replica.RaftCapacity;
+import aitta.server.strong.replica.RaftReplica;
+import aitta.server.strong.replica.RaftSetup;
+import aitta.server.strong.table.LostRaftLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -58,11 +58,11 @@ final class LogStorage {
   }
 
   /** With faults, mostly too small for the entries that an owner misses while it is away. */
-  LogRoom room() {
+  RaftCapacity room() {
     return hasFaults
-        ? new LogRoom(
+        ? new RaftCapacity(
             MAX_BYTES[(int) (cluster.seed() >> 8 ^ cluster.seed() >> 2) & 3], 0, this::isFull)
-        : new LogRoom(0, 1 << 20, this::isFull);
+        : new RaftCapacity(0, 1 << 20, this::isFull);
   }
 
   boolean isFull() {
@@ -70,17 +70,18 @@ final class LogStorage {
   }
 
   /** Behavior of a range's log. Damage that it cannot get rid of restarts it; all else is a bug. */
-  Behavior<LogReplica.Command> replica(int range, LogSetup setup) {
+  Behavior<RaftReplica.Command> replica(int range, RaftSetup setup) {
     if (!hasFaults) {
-      return LogReplica.create(TableId.log(range), setup);
+      return RaftReplica.create(TableId.log(range), setup);
     }
-    Behavior<LogReplica.Command> replica =
+    Behavior<RaftReplica.Command> replica =
         Behaviors.setup(
             again ->
-                LogReplica.create(tables.computeIfAbsent(range, one -> tableOf(disk, one)), setup));
+                RaftReplica.create(
+                    tables.computeIfAbsent(range, one -> tableOf(disk, one)), setup));
     return Behaviors.supervise(
             Behaviors.intercept(Failures::new, replica.<Object>unsafeCast())
-                .<LogReplica.Command>narrow())
+                .<RaftReplica.Command>narrow())
         .onFailure(RESTART);
   }
 
@@ -111,7 +112,7 @@ final class LogStorage {
   }
 
   /** Logs that the disk has lost, or may have in an older state, as production finds them. */
-  LostLogs lostLogs(Owners owners) {
+  LostRaftLogs lostLogs(Owners owners) {
     if (directory.lostLogs == null) {
       boolean isTrusted = !directory.isNew && !directory.isCopied;
       directory.loss = cluster.timeline().now();
@@ -126,10 +127,11 @@ final class LogStorage {
                   .collect(Collectors.toSet());
     }
 
-    LostLogs lost =
+    LostRaftLogs lost =
         cluster
             .bug()
-            .lostLogs(new LostLogs(directory.lostLogs, directory.loss, this::store, this::replace));
+            .lostLogs(
+                new LostRaftLogs(directory.lostLogs, directory.loss, this::store, this::replace));
     if (hasFaults) {
       keepLater(lost);
     }
@@ -148,7 +150,7 @@ final class LogStorage {
     return ranges;
   }
 
-  private void keepLater(LostLogs lost) {
+  private void keepLater(LostRaftLogs lost) {
     Runnable keep =
         () -> {
           if (!disk.isClosed()) {

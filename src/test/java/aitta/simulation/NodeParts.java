@@ -41,12 +41,12 @@ import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.admin.RepairAnswers;
 import aitta.server.store.feed.Watchers;
-import aitta.server.strong.replica.LogReplica;
-import aitta.server.strong.replica.LogSetup;
-import aitta.server.strong.replica.LogStates;
-import aitta.server.strong.replica.LogStatistics;
-import aitta.server.strong.replica.LogSupervisor;
-import aitta.server.strong.replica.RangeLogs;
+import aitta.server.strong.replica.RaftReplica;
+import aitta.server.strong.replica.RaftRouter;
+import aitta.server.strong.replica.RaftSetup;
+import aitta.server.strong.replica.RaftStates;
+import aitta.server.strong.replica.RaftStatistics;
+import aitta.server.strong.replica.RaftSupervisor;
 import aitta.server.strong.routing.Leaders;
 import aitta.server.strong.routing.WaitingClients;
 import aitta.server.support.config.TombstoneSettings;
@@ -93,7 +93,7 @@ final class NodeParts {
   private final Peers peers;
   private final ChangeSignals strongSignals = new ChangeSignals();
   private FeedParts feeds; // null in runs without connected readers
-  private RangeLogs logs;
+  private RaftRouter logs;
   private ActorRef<HintStore.Command> hints;
   private ActorRef<Coordinators.Command> coordinators;
 
@@ -255,16 +255,16 @@ final class NodeParts {
    * needed.
    */
   private void startLogs(ActorContext<Nothing> context) {
-    LogStates states = new LogStates();
+    RaftStates states = new RaftStates();
     LogStorage storage = new LogStorage(node, cluster, disk, dropped);
-    LogSetup setup =
-        new LogSetup(
+    RaftSetup setup =
+        new RaftSetup(
             node.id,
             new LogDisk(disk, cluster.bug().recordsDamage()),
             node.clock,
             peers,
             new SplittableRandom(31 * cluster.seed() + node.id.hashCode() + disk.disk().start),
-            range -> cluster.bug().members(LogSetup.membersOf(owners, range)),
+            range -> cluster.bug().members(RaftSetup.membersOf(owners, range)),
             cluster
                 .strongJudge()
                 .watch(cluster.bug().judge(node, cluster.strongJudge()), storage::isFull),
@@ -273,18 +273,18 @@ final class NodeParts {
             storage.room(),
             SimulatedCluster.GRACE,
             starts(),
-            new LogStatistics(),
+            new RaftStatistics(),
             strongSignals);
-    ConcurrentHashMap<Integer, Inbox<LogReplica.Command>> running = new ConcurrentHashMap<>();
-    ActorRef<LogSupervisor.Command> supervisor =
-        part(context, LogSupervisor.create(running, range -> storage.replica(range, setup)));
+    ConcurrentHashMap<Integer, Inbox<RaftReplica.Command>> running = new ConcurrentHashMap<>();
+    ActorRef<RaftSupervisor.Command> supervisor =
+        part(context, RaftSupervisor.create(running, range -> storage.replica(range, setup)));
     for (TableId table : disk.tables()) {
       if (table.kind() == TableId.LOG) {
-        supervisor.tell(new LogSupervisor.Begin(table.range(), null));
+        supervisor.tell(new RaftSupervisor.Begin(table.range(), null));
       }
     }
-    storage.withoutTable().forEach(range -> supervisor.tell(new LogSupervisor.Begin(range, null)));
-    logs = new RangeLogs(running, states, supervisor);
+    storage.withoutTable().forEach(range -> supervisor.tell(new RaftSupervisor.Begin(range, null)));
+    logs = new RaftRouter(running, states, supervisor);
     tellReachable();
   }
 
@@ -294,7 +294,7 @@ final class NodeParts {
         node.id, new SplittableRandom(process).nextLong() + cluster.timeline().now());
   }
 
-  RangeLogs logs() {
+  RaftRouter logs() {
     return logs;
   }
 
@@ -439,13 +439,13 @@ final class NodeParts {
   }
 
   private void tellLog(int range) {
-    Members members = LogSetup.membersOf(owners, range);
+    Members members = RaftSetup.membersOf(owners, range);
     Members told = cluster.bug().members(members);
-    Inbox<LogReplica.Command> log = logs.running().get(range);
+    Inbox<RaftReplica.Command> log = logs.running().get(range);
     if (log == null || told.equals(members)) {
       logs.learn(owners, range);
     } else {
-      log.tell(new LogReplica.Learn(told));
+      log.tell(new RaftReplica.Learn(told));
     }
   }
 

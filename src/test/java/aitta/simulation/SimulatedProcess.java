@@ -6,7 +6,7 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.cluster.handoff.LogHandoff;
+import aitta.server.cluster.handoff.StrongHandoff;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerTransport;
 import aitta.server.cluster.peer.Peers;
@@ -99,7 +99,7 @@ final class SimulatedProcess {
             peers,
             random);
     this.state = new NodeState(node, parts, disk);
-    LogHandoff handoff = new LogHandoff(parts.owners(), this::request);
+    StrongHandoff handoff = new StrongHandoff(parts.owners(), this::request);
     BooleanSupplier isEmptied =
         () -> state.isEmptied() && handoff.isDone(parts.logs().running().keySet());
     this.decommission = new SimulatedDecommission(node, cluster, register, isEmptied);

@@ -11,9 +11,9 @@ import aitta.core.strong.row.OtherTime;
 import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.execution.Judge;
+import aitta.server.strong.execution.RequestExecutor;
 import aitta.server.strong.table.LogMessages;
-import aitta.server.strong.table.LostLogs;
+import aitta.server.strong.table.LostRaftLogs;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -96,7 +96,7 @@ final class StrongBugs {
       private int requests;
 
       @Override
-      Judge judge(SimulatedNode node, Judge judge) {
+      RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
         return (request, objects, n) ->
             OtherTime.run(
                 objects, requests++, node.clock.millis(), own -> judge.run(request, own, n));
@@ -116,8 +116,8 @@ final class StrongBugs {
   static BugHooks lostLogVotes() {
     return new ForgottenPromises() {
       @Override
-      LostLogs lostLogs(LostLogs lost) {
-        return new LostLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+      LostRaftLogs lostLogs(LostRaftLogs lost) {
+        return new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
       }
     };
   }
@@ -184,7 +184,7 @@ final class StrongBugs {
       private byte[] before; // null if there was no number
 
       @Override
-      Judge judge(SimulatedNode node, Judge judge) {
+      RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
         return (request, objects, n) -> {
           StrongRequest asked = ((StrongJudge) judge).requestIn(request);
           if (asked != null && asked.kind() == StrongRequest.Kind.ADD) {
@@ -246,7 +246,7 @@ final class StrongBugs {
     }
 
     @Override
-    Judge judge(SimulatedNode node, Judge judge) {
+    RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
       return (request, objects, n) -> {
         Outcome outcome = judge.run(request, objects, n);
         if (outcome instanceof Outcome.CommandsDone done

@@ -5,11 +5,11 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.Bucket;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.request.RequestJudge;
+import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.version.ClientView;
 import aitta.core.version.Siblings;
-import aitta.server.frontend.redis.execution.CommandJudge;
-import aitta.server.strong.execution.Judge;
+import aitta.server.frontend.redis.execution.RedisCommandExecutor;
+import aitta.server.strong.execution.RequestExecutor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,10 +24,10 @@ import java.util.function.BooleanSupplier;
  * Runs requests at the leader as production does, and notes each write in one more object, together
  * with what it changes. Answers tell that history, so that they can be judged without a search.
  */
-final class StrongJudge implements Judge {
+final class StrongJudge implements RequestExecutor {
   private final Key history;
   private final List<StrongRequest> requests = new ArrayList<>();
-  private final CommandJudge commands;
+  private final RedisCommandExecutor commands;
   private final List<String> answers = new ArrayList<>();
   private final Set<String> withoutRoom = new HashSet<>(); // answers to what a full disk refuses
   private final Map<String, Set<JobClients.Turn>> taken = new HashMap<>();
@@ -35,7 +35,7 @@ final class StrongJudge implements Judge {
   StrongJudge(Key history, long seed) {
     this.history = history;
     this.commands =
-        new CommandJudge(
+        new RedisCommandExecutor(
             new SplittableRandom(seed),
             (text, keys, arguments, host, check) -> {
               throw new IllegalStateException("no client has a script");
@@ -74,13 +74,13 @@ final class StrongJudge implements Judge {
   @Override
   public Outcome run(Request request, ObjectStore objects, int n) {
     if (request instanceof Request.Read) { // who reads changes asks whether this node leads
-      return new RequestJudge(objects, n).run(request);
+      return new ObjectRequestExecutor(objects, n).run(request);
     }
     StrongRequest asked = requestIn(request);
     if (asked == null) {
       return runJob((Request.RunCommands) request, objects);
     }
-    Outcome outcome = new RequestJudge(objects, n).run(asked.request());
+    Outcome outcome = new ObjectRequestExecutor(objects, n).run(asked.request());
     String writes = historyIn(objects);
     boolean isDone = outcome instanceof Outcome.WriteDone || outcome instanceof Outcome.AllDone;
     if (isDone && !asked.kind().isRead()) {
@@ -96,7 +96,7 @@ final class StrongJudge implements Judge {
   }
 
   /** Returns a judge that notes the requests which make the bucket grow while a disk is full. */
-  Judge watch(Judge judge, BooleanSupplier isFull) {
+  RequestExecutor watch(RequestExecutor judge, BooleanSupplier isFull) {
     return (request, objects, n) -> {
       if (!isFull.getAsBoolean() || !request.key().equals(history)) {
         return judge.run(request, objects, n);

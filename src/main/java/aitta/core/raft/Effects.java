@@ -12,7 +12,7 @@ import java.util.List;
  *     one, has to contain their effects, since the log may drop them with that write
  * @param answers to be followed after {@code decided} is applied
  * @param wakeAtMillis time for the next {@link Fact.Signal#TICK}; it replaces the earlier one.
- *     {@link RangeLog#NEVER} for none
+ *     {@link RaftProtocol#NEVER} for none
  */
 public record Effects(
     Write write,

@@ -20,7 +20,7 @@ final class Election {
   private Election() {}
 
   /** Goes on without a leader until there is another one. */
-  static void begin(RangeLog log) {
+  static void begin(RaftProtocol log) {
     log.become(Follower.OF_NOBODY);
     await(log);
   }
@@ -31,7 +31,7 @@ final class Election {
    * others leave it more time then: all logs of a cluster may begin at once, on nodes that are
    * slow.
    */
-  static void await(RangeLog log) {
+  static void await(RaftProtocol log) {
     long before =
         log.members.all().stream()
             .takeWhile(owner -> !owner.equals(log.self))
@@ -39,26 +39,26 @@ final class Election {
             .count();
     before += log.isReluctant() ? log.members.owners().size() : 0;
     if (log.state.term() == 0) {
-      log.wakeIn(before * RangeLog.ANSWER_MILLIS / 2);
+      log.wakeIn(before * RaftProtocol.ANSWER_MILLIS / 2);
     } else {
       log.wakeIn((before * TURN_MILLIS + log.random.nextInt(TURN_MILLIS / 2)) << log.trials);
     }
   }
 
   /** Waits some time in which others may get ahead, so that not all stand at once. */
-  private static void awaitOthers(RangeLog log) {
-    log.wakeIn(RangeLog.ANSWER_MILLIS + log.random.nextInt(RangeLog.ANSWER_MILLIS));
+  private static void awaitOthers(RaftProtocol log) {
+    log.wakeIn(RaftProtocol.ANSWER_MILLIS + log.random.nextInt(RaftProtocol.ANSWER_MILLIS));
   }
 
   /**
    * Tries to lead, if it may vote and a majority can be reached. An owner without its table looks
    * for a leader.
    */
-  static void stand(RangeLog log, boolean isTrial) {
+  static void stand(RaftProtocol log, boolean isTrial) {
     Set<NodeId> reachable = reachable(log);
     if (!reachable.contains(log.self) || !canWin(log, reachable)) {
       log.become(Follower.OF_NOBODY);
-      log.wakeAt = RangeLog.NEVER;
+      log.wakeAt = RaftProtocol.NEVER;
       return;
     }
     awaitOthers(log);
@@ -77,7 +77,7 @@ final class Election {
     log.others().forEach(peer -> log.reply(peer, new RequestVote(log.entries.last(), isTrial)));
   }
 
-  private static Set<NodeId> reachable(RangeLog log) {
+  private static Set<NodeId> reachable(RaftProtocol log) {
     Set<NodeId> reachable = log.members.all();
     reachable.removeIf(log::isGone);
     return reachable;
@@ -87,7 +87,7 @@ final class Election {
    * Whether the votes of these nodes make this owner the leader. Owners that have left the cluster
    * are not waited for once an operator has accepted the loss of what only they had.
    */
-  static boolean canWin(RangeLog log, Set<NodeId> voters) {
+  static boolean canWin(RaftProtocol log, Set<NodeId> voters) {
     Members members = log.members;
     Set<NodeId> heard = voters;
     if (log.lossAcceptedIn == members.epoch()) {
@@ -97,7 +97,7 @@ final class Election {
     return members.hasMajority(voters) && members.isInAllMajorities(heard, log.hasBegun());
   }
 
-  static void vote(RangeLog log, NodeId from, RequestVote request) {
+  static void vote(RaftProtocol log, NodeId from, RequestVote request) {
     if (request.isTrial() && !hasLost(log, from)) {
       return;
     }
@@ -121,7 +121,7 @@ final class Election {
    * Whether this owner stands, and cannot win without one who stands, too. A is gone, and B and C
    * have each voted for themselves: neither need wait for an answer.
    */
-  private static boolean isSplitBy(RangeLog log, NodeId rival) {
+  private static boolean isSplitBy(RaftProtocol log, NodeId rival) {
     Set<NodeId> left = reachable(log);
     left.remove(rival);
     return log.phase instanceof Candidate own && !own.isTrial() && !canWin(log, left);
@@ -131,7 +131,7 @@ final class Election {
    * Whether this owner knows no leader. Asks the one that it knows: if that stays silent, the next
    * candidate gets the vote.
    */
-  private static boolean hasLost(RangeLog log, NodeId candidate) {
+  private static boolean hasLost(RaftProtocol log, NodeId candidate) {
     if (log.phase instanceof Leader leader) {
       leader.probe(log, candidate);
       return false;
@@ -141,10 +141,10 @@ final class Election {
   }
 
   /** Asks the leader to show itself. If it does not in time, it is given up. */
-  static void doubt(RangeLog log, NodeId leader) {
+  static void doubt(RaftProtocol log, NodeId leader) {
     log.send(leader, Signal.FIND_LEADER);
-    if (log.wakeAt == RangeLog.NEVER) {
-      log.wakeIn(RangeLog.ANSWER_MILLIS);
+    if (log.wakeAt == RaftProtocol.NEVER) {
+      log.wakeIn(RaftProtocol.ANSWER_MILLIS);
     }
   }
 
@@ -160,7 +160,7 @@ final class Election {
     }
 
     @Override
-    public void received(RangeLog log, NodeId from, Message.Body body) {
+    public void received(RaftProtocol log, NodeId from, Message.Body body) {
       if (body instanceof Vote vote) {
         if (!vote.isTrial()) {
           Promise.note(log, from, promise -> promise.vote(log.state.term()));
@@ -178,7 +178,7 @@ final class Election {
 
     /** Begins a term, or leads, once it has a majority. Its own vote counts when it is on disk. */
     @Override
-    public void settle(RangeLog log) {
+    public void settle(RaftProtocol log) {
       if (!canWin(log, votes)) {
         return;
       }
@@ -191,7 +191,7 @@ final class Election {
     }
 
     @Override
-    public void wake(RangeLog log) {
+    public void wake(RaftProtocol log) {
       Election.stand(log, true);
     }
   }

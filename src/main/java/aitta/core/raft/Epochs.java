@@ -9,7 +9,7 @@ final class Epochs {
   private Epochs() {}
 
   /** Begins an epoch. Its first leader needs votes of a majority of the epoch before. */
-  static void learn(RangeLog log, Members next) {
+  static void learn(RaftProtocol log, Members next) {
     if (next.epoch() > log.state.epoch()) {
       log.promises = next.epoch() == log.state.epoch() + 1 ? ofVoters(log, next) : Map.of();
       log.members = next;
@@ -36,7 +36,7 @@ final class Epochs {
    * Promises of those who still vote. A node that has none of this log any more, and becomes an
    * owner again, has not forgotten anything that matters: it must count like a new one.
    */
-  private static Map<NodeId, Promise> ofVoters(RangeLog log, Members next) {
+  private static Map<NodeId, Promise> ofVoters(RaftProtocol log, Members next) {
     Map<NodeId, Promise> kept = new HashMap<>(log.promises);
     kept.keySet().retainAll(next.all());
     return Map.copyOf(kept);

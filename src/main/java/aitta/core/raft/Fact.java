@@ -13,7 +13,7 @@ public sealed interface Fact {
   /**
    * An entry shall be decided.
    *
-   * @param at what {@link RangeLog#turn} returned before the content was made
+   * @param at what {@link RaftProtocol#turn} returned before the content was made
    */
   record Propose(Position at, Entry.Content content) implements Fact {}
 

@@ -21,7 +21,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
   static final Follower OF_NOBODY = new Follower(null, false);
 
   @Override
-  public void received(RangeLog log, NodeId from, Message.Body body) {
+  public void received(RaftProtocol log, NodeId from, Message.Body body) {
     if (!body.isOfLeader()) {
       return;
     }
@@ -30,7 +30,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
       if (decided.last().epoch() == log.state.epoch()) {
         TableCopy.leave(log);
       } else {
-        log.wakeIn(RangeLog.ANSWER_MILLIS); // a candidate may still need this vote
+        log.wakeIn(RaftProtocol.ANSWER_MILLIS); // a candidate may still need this vote
       }
       return;
     }
@@ -65,7 +65,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
     }
   }
 
-  private static void decided(RangeLog log, NodeId from, Position last) {
+  private static void decided(RaftProtocol log, NodeId from, Position last) {
     if (log.entries.has(last)) {
       log.decided = Math.max(log.decided, last.index());
     } else if (last.index() > log.decided) {
@@ -73,7 +73,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
     }
   }
 
-  private static void append(RangeLog log, NodeId from, Append append) {
+  private static void append(RaftProtocol log, NodeId from, Append append) {
     Position before = append.before();
     if (!log.isWhole()) {
       TableCopy.from(log, from);
@@ -94,7 +94,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
    * Whether the leader has other entries in place of decided ones: an operator has accepted their
    * loss while this owner was away, or has forced one of the epochs that it has missed.
    */
-  private static boolean isGivenUp(RangeLog log, Message.Body body) {
+  private static boolean isGivenUp(RaftProtocol log, Message.Body body) {
     Position own = log.entries.at(log.decided);
     boolean hasMissedEpochs = own.epoch() + 1 < log.state.epoch();
     return (hasMissedEpochs || Recalling.isLossBetween(own.term(), log.state.term()))
@@ -114,13 +114,13 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
    * Whether this owner has what the leader has up to {@code last}. Entries up to the base are
    * decided, so every leader has the same.
    */
-  private static boolean hasUpTo(RangeLog log, Position last) {
+  private static boolean hasUpTo(RaftProtocol log, Position last) {
     Position base = log.entries.base();
     return last.index() < base.index() ? last.compareTo(base) < 0 : log.entries.has(last);
   }
 
   /** Takes an entry of the leader, in place of others that were never decided. */
-  private static void take(RangeLog log, Entry entry) {
+  private static void take(RaftProtocol log, Entry entry) {
     long index = entry.at().index();
     if (index <= log.entries.base().index() || log.entries.has(entry.at())) {
       return;
@@ -135,18 +135,18 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
     log.entries = log.entries.with(entry);
   }
 
-  private static void lacks(RangeLog log, NodeId leader, long index) {
+  private static void lacks(RaftProtocol log, NodeId leader, long index) {
     long next = Math.min(log.entries.lastIndex(), index - 1);
     log.reply(leader, new Lacks(index, Math.max(log.decided, next)));
   }
 
   @Override
-  public void wake(RangeLog log) {
+  public void wake(RaftProtocol log) {
     Election.stand(log, true);
   }
 
   @Override
-  public void reachable(RangeLog log, NodeId peer, boolean isReachable) {
+  public void reachable(RaftProtocol log, NodeId peer, boolean isReachable) {
     if (!isReachable && peer.equals(leader)) {
       Election.begin(log);
     } else if (isReachable && leader == null) {

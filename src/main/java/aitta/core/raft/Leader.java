@@ -29,42 +29,42 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   private static final int BATCH_BYTES = 1 << 20;
 
   /** Begins the term with an empty entry: older ones count as decided with it, never before. */
-  static Leader begin(RangeLog log) {
+  static Leader begin(RaftProtocol log) {
     long last = log.entries.lastIndex();
     Map<NodeId, FollowerProgress> peers = new TreeMap<>();
     log.members.owners().stream()
         .filter(owner -> !owner.equals(log.self))
         .forEach(owner -> peers.put(owner, FollowerProgress.after(last)));
     log.add(Entry.Content.NONE);
-    log.wakeAt = RangeLog.NEVER;
+    log.wakeAt = RaftProtocol.NEVER;
     return new Leader(last + 1, peers, log.delivered, Reads.NONE, null);
   }
 
-  private void with(RangeLog log, NodeId id, FollowerProgress peer) {
+  private void with(RaftProtocol log, NodeId id, FollowerProgress peer) {
     Map<NodeId, FollowerProgress> changed = new TreeMap<>(peers);
     changed.put(id, peer);
     log.become(new Leader(first, changed, told, reads, heir));
   }
 
-  private void with(RangeLog log, Reads now) {
+  private void with(RaftProtocol log, Reads now) {
     log.become(new Leader(first, peers, told, now, heir));
   }
 
-  private void with(RangeLog log, long nowTold, NodeId nowHeir) {
+  private void with(RaftProtocol log, long nowTold, NodeId nowHeir) {
     log.become(new Leader(first, peers, nowTold, reads, nowHeir));
   }
 
-  private static Leader now(RangeLog log) {
+  private static Leader now(RaftProtocol log) {
     return (Leader) log.phase;
   }
 
   /** Whether nothing stands in the way of the next entry. */
-  boolean isFree(RangeLog log) {
+  boolean isFree(RaftProtocol log) {
     return heir == null && isReady(log) && log.delivered == log.entries.lastIndex();
   }
 
-  /** See {@link RangeLog#isReplicated}. */
-  boolean isReplicated(RangeLog log) {
+  /** See {@link RaftProtocol#isReplicated}. */
+  boolean isReplicated(RaftProtocol log) {
     return peers.values().stream().anyMatch(peer -> !peer.isCopying() && peer.has() >= log.decided)
         || isWithFormerOwner(log);
   }
@@ -74,7 +74,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
    * has, nothing is decided, and C keeps its table: that of A is not the only one. C need not have
    * an entry that is still open: that would wait for B, and B for a table that can't be read.
    */
-  private static boolean isWithFormerOwner(RangeLog log) {
+  private static boolean isWithFormerOwner(RaftProtocol log) {
     return log.members.owners().size() > 1
         && log.entries.at(log.decided).epoch() < log.state.epoch()
         && log.formerOwnerHas.entrySet().stream()
@@ -84,21 +84,21 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
                 has -> has.getValue().compareTo(log.entries.lastWithContent(log.decided)) >= 0);
   }
 
-  private boolean isReady(RangeLog log) {
+  private boolean isReady(RaftProtocol log) {
     return log.delivered >= first;
   }
 
-  void propose(RangeLog log, Entry.Content content) {
+  void propose(RaftProtocol log, Entry.Content content) {
     log.add(content);
     with(log, log.delivered, null); // the entry's message tells it
   }
 
-  void read(RangeLog log, long number) {
+  void read(RaftProtocol log, long number) {
     with(log, reads.ask(number));
   }
 
   @Override
-  public void received(RangeLog log, NodeId from, Message.Body body) {
+  public void received(RaftProtocol log, NodeId from, Message.Body body) {
     FollowerProgress peer = peers.get(from);
     if (peer == null) {
       if (body == Signal.FIND_LEADER) {
@@ -127,7 +127,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   }
 
   /** Goes back to what the peer has, or lets it copy the state if it lacks even the base. */
-  private void lacks(RangeLog log, NodeId id, Lacks lacks) {
+  private void lacks(RaftProtocol log, NodeId id, Lacks lacks) {
     long base = log.entries.base().index();
     with(log, id, peers.get(id).lacks(Math.max(lacks.last(), base)));
     if (lacks.index() <= base) {
@@ -137,7 +137,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   }
 
   /** Asks a peer whether it has all that was sent to it. */
-  void probe(RangeLog log, NodeId id) {
+  void probe(RaftProtocol log, NodeId id) {
     if (!peers.containsKey(id)) { // an owner of the epoch before
       log.send(id, new Decided(log.entries.at(log.delivered)));
       return;
@@ -148,12 +148,12 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
     with(log, id, peer.sent(before));
   }
 
-  private static void append(RangeLog log, NodeId to, long before, List<Entry> entries) {
+  private static void append(RaftProtocol log, NodeId to, long before, List<Entry> entries) {
     log.send(to, new Append(log.entries.at(before), entries, log.delivered, log.everywhere));
   }
 
   @Override
-  public void settle(RangeLog log) {
+  public void settle(RaftProtocol log) {
     decide(log);
     log.deliver();
     for (NodeId id : peers.keySet()) {
@@ -168,7 +168,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
    * Finds what a majority has on disk. Entries of earlier terms count only together with one of
    * this term: Raft, figure 3.7.
    */
-  private void decide(RangeLog log) {
+  private void decide(RaftProtocol log) {
     List<NodeId> owners = log.members.owners();
     long[] has = new long[owners.size()];
     Arrays.setAll(
@@ -182,7 +182,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
     log.everywhere = Math.max(log.everywhere, has[0]);
   }
 
-  private void sendEntries(RangeLog log, NodeId id) {
+  private void sendEntries(RaftProtocol log, NodeId id) {
     FollowerProgress peer = peers.get(id);
     if (peer.isAsked() || peer.isCopying() || log.isGone(id)) {
       return;
@@ -197,7 +197,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
     }
   }
 
-  private void confirmReads(RangeLog log) {
+  private void confirmReads(RaftProtocol log) {
     if (!isReady(log) || !reads.isWaiting()) {
       return;
     }
@@ -220,7 +220,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   }
 
   /** Hands over to the first owner that is reachable and has everything, if that is another one. */
-  private void handOver(RangeLog log) {
+  private void handOver(RaftProtocol log) {
     if (!isFree(log)) {
       return;
     }
@@ -238,14 +238,14 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
     giveAway(log); // a former owner asks until one takes over: offers may be lost
   }
 
-  private void offer(RangeLog log, NodeId id) {
+  private void offer(RaftProtocol log, NodeId id) {
     log.send(id, Signal.TAKE_OVER);
     with(log, id, peers.get(id).offered(true));
     now(log).with(log, told, id);
   }
 
   /** Hands over to whoever has most. Where that one does not want to, the others get their turn. */
-  void giveAway(RangeLog log) {
+  void giveAway(RaftProtocol log) {
     List<NodeId> reachable =
         peers.keySet().stream()
             .filter(id -> !log.isGone(id) && !peers.get(id).isCopying())
@@ -260,24 +260,24 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
         .ifPresent(id -> now.offer(log, id));
   }
 
-  private boolean awaits(RangeLog log, NodeId id) {
+  private boolean awaits(RaftProtocol log, NodeId id) {
     return !log.isGone(id) && (peers.get(id).isAsked() || reads.lacks(id));
   }
 
-  private void setTimer(RangeLog log) {
+  private void setTimer(RaftProtocol log) {
     boolean isAwaiting = heir != null;
     for (NodeId id : peers.keySet()) {
       isAwaiting |= awaits(log, id);
     }
     if (!isAwaiting && told == log.delivered) {
-      log.wakeAt = RangeLog.NEVER;
-    } else if (log.wakeAt == RangeLog.NEVER) {
+      log.wakeAt = RaftProtocol.NEVER;
+    } else if (log.wakeAt == RaftProtocol.NEVER) {
       log.wakeIn(isAwaiting ? RETRY_MILLIS : TELL_MILLIS);
     }
   }
 
   @Override
-  public void wake(RangeLog log) {
+  public void wake(RaftProtocol log) {
     if (told < log.delivered) {
       Decided decided = new Decided(log.entries.at(log.delivered));
       peers.keySet().stream().filter(id -> !log.isGone(id)).forEach(id -> log.send(id, decided));
@@ -291,7 +291,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
     now(log).stepDownIfAlone(log);
   }
 
-  private void missed(RangeLog log, NodeId id) {
+  private void missed(RaftProtocol log, NodeId id) {
     FollowerProgress peer = peers.get(id).missed();
     with(log, id, peer);
     if (reads.lacks(id)) {
@@ -302,7 +302,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
     }
   }
 
-  private void stepDownIfAlone(RangeLog log) {
+  private void stepDownIfAlone(RaftProtocol log) {
     List<NodeId> reachable =
         log.members.owners().stream()
             .filter(id -> !log.isGone(id))
@@ -314,7 +314,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   }
 
   @Override
-  public void reachable(RangeLog log, NodeId peer, boolean isReachable) {
+  public void reachable(RaftProtocol log, NodeId peer, boolean isReachable) {
     if (isReachable && peers.containsKey(peer)) {
       with(log, peer, peers.get(peer).offered(false));
       now(log).probe(log, peer);
@@ -324,7 +324,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   }
 
   /** Says what is left open when this owner leads no more. */
-  void end(RangeLog log) {
+  void end(RaftProtocol log) {
     Position last = log.entries.last();
     if (last.index() > Math.max(first, log.delivered)) {
       log.answer(new Effects.MayBeDecided(last));

@@ -15,7 +15,7 @@ public record Promise(long term, boolean isVote, long index) {
   static final Promise NONE = new Promise(0, false, 0);
 
   /** Notes what another owner has just promised. */
-  static void note(RangeLog log, NodeId from, UnaryOperator<Promise> more) {
+  static void note(RaftProtocol log, NodeId from, UnaryOperator<Promise> more) {
     Promise known = log.promises.getOrDefault(from, NONE);
     Promise now = more.apply(known);
     if (!now.equals(known)) {

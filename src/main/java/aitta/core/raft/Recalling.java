@@ -51,7 +51,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
     told = Map.copyOf(told);
   }
 
-  static Recalling begin(RangeLog log, boolean isAccepted) {
+  static Recalling begin(RaftProtocol log, boolean isAccepted) {
     return new Recalling(log.random.nextLong(), Map.of(), 0, isAccepted);
   }
 
@@ -65,7 +65,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
   }
 
   /** Answers another owner that has just started. */
-  static void answer(RangeLog log, NodeId from, long itsTerm, Recall recall) {
+  static void answer(RaftProtocol log, NodeId from, long itsTerm, Recall recall) {
     Promise promise = log.promises.getOrDefault(from, Promise.NONE);
     boolean isKept = promise.isKept(itsTerm, recall.hasVoted(), recall.newest());
     Position has = log.isWhole() ? log.entries.last() : Position.START;
@@ -73,7 +73,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
   }
 
   /** Goes on without what is lost, if this owner waits for that. */
-  static void lossAccepted(RangeLog log) {
+  static void lossAccepted(RaftProtocol log) {
     if (log.isWaiting()) {
       log.lossAcceptedIn = log.members.epoch();
       log.become(begin(log, true));
@@ -91,19 +91,19 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
    * before is needed, who may have left.
    */
   @Override
-  public void received(RangeLog log, NodeId from, Message.Body body) {
+  public void received(RaftProtocol log, NodeId from, Message.Body body) {
     Answer answer = told.get(from);
     if (body.isOfLeader() && answer != null && answer.body().newest().epoch() < log.state.epoch()) {
       log.send(from, question(log));
     }
   }
 
-  private Recall question(RangeLog log) {
+  private Recall question(RaftProtocol log) {
     return new Recall(id, log.state.vote() != null, log.newest());
   }
 
   @Override
-  public void wake(RangeLog log) {
+  public void wake(RaftProtocol log) {
     Recall recall = question(log);
     Set<NodeId> sound = sound();
     log.phase = new Recalling(id, told, rounds + 1, isAccepted);
@@ -112,19 +112,19 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
         .forEach(
             peer -> {
               log.send(peer, recall);
-              log.wakeIn(RangeLog.ANSWER_MILLIS);
+              log.wakeIn(RaftProtocol.ANSWER_MILLIS);
             });
   }
 
   @Override
-  public void reachable(RangeLog log, NodeId peer, boolean isReachable) {
+  public void reachable(RaftProtocol log, NodeId peer, boolean isReachable) {
     if (isReachable) {
       log.wakeIn(0);
     }
   }
 
   @Override
-  public void settle(RangeLog log) {
+  public void settle(RaftProtocol log) {
     if (!log.members.all().contains(log.self)) {
       log.become(Follower.OF_NOBODY);
       TableCopy.leave(log);
@@ -162,7 +162,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
    * alone may know of an entry: {A,B} becomes {A,C}, and A loses its disk. Or {A,B,C} becomes
    * {A,B,D}, and A has lost an entry that B has missed.
    */
-  private static List<NodeId> awaited(RangeLog log) {
+  private static List<NodeId> awaited(RaftProtocol log) {
     Members members = log.members;
     boolean areOwnersEnough = log.hasBegun() || members.keepsMajority() && !log.state.isLost();
     return log.others()
@@ -170,7 +170,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
         .toList();
   }
 
-  private static boolean isOnlyOwner(RangeLog log) {
+  private static boolean isOnlyOwner(RaftProtocol log) {
     return log.members.owners().equals(List.of(log.self));
   }
 
@@ -182,7 +182,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
   }
 
   /** Whether the others know every entry that can have been decided. */
-  private boolean isKnownToOthers(RangeLog log) {
+  private boolean isKnownToOthers(RaftProtocol log) {
     boolean hasBegun =
         told.values().stream().anyMatch(a -> a.body().newest().epoch() == log.state.epoch());
     return log.members.isInAllMajorities(sound(), hasBegun);
@@ -192,7 +192,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
    * Whether nobody misses anything, though too many may have forgotten something: all directories
    * of a cluster were copied, or nobody ever had a log.
    */
-  private boolean isNothingMissing(RangeLog log) {
+  private boolean isNothingMissing(RaftProtocol log) {
     boolean isEmpty = log.newest().equals(Position.START);
     return told.values().stream()
         .map(Answer::body)
@@ -207,7 +207,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
    * Goes on. Its vote in the newest term may have been given: it counts as given. If somebody has
    * not told his term, it goes on in one that nobody can be in.
    */
-  private void recall(RangeLog log) {
+  private void recall(RaftProtocol log) {
     Position newest = log.newest();
     for (Answer answer : told.values()) {
       newest = Position.newer(newest, answer.body().newest());
@@ -218,13 +218,13 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
     end(log, log.state.recalled(term, log.self, newest, table));
   }
 
-  private long newestTerm(RangeLog log) {
+  private long newestTerm(RaftProtocol log) {
     return Math.max(
         log.state.term(), told.values().stream().mapToLong(Answer::term).max().orElse(0));
   }
 
   /** Goes on with the newest log of those that can be reached. */
-  private void accept(RangeLog log) {
+  private void accept(RaftProtocol log) {
     Position own = log.isWhole() ? log.entries.last() : Position.START;
     Position newest = own;
     for (Answer answer : told.values()) {
@@ -244,7 +244,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
   }
 
   /** Looks for a leader. If there is none, it stands when it is its turn. */
-  private static void end(RangeLog log, HardState state) {
+  private static void end(RaftProtocol log, HardState state) {
     log.state = state;
     log.become(Follower.OF_NOBODY);
     log.others().forEach(peer -> log.send(peer, Signal.FIND_LEADER));

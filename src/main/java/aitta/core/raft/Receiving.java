@@ -15,7 +15,7 @@ import java.util.Map;
 final class Receiving {
   private Receiving() {}
 
-  static void take(RangeLog log, NodeId from, Message message) {
+  static void take(RaftProtocol log, NodeId from, Message message) {
     if (!log.isOther(from) || message.epoch() != log.state.epoch()) {
       return;
     }

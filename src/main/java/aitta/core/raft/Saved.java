@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param base position before the first entry
  * @param applied index of the last entry whose effects the table has
- * @param promises what {@link RangeLog#promises} was
+ * @param promises what {@link RaftProtocol#promises} was
  */
 public record Saved(
     HardState state,

@@ -11,23 +11,23 @@ final class TableCopy {
   private TableCopy() {}
 
   /** Gives up the table: it is too far behind. */
-  static void begin(RangeLog log) {
+  static void begin(RaftProtocol log) {
     HardState now = log.state;
     log.state = now.recalled(now.term(), now.vote(), log.newest(), HardState.Table.COPYING);
   }
 
   /** Gives up the table for good: the owners of this epoch have everything. */
-  static void leave(RangeLog log) {
+  static void leave(RaftProtocol log) {
     if (log.isWhole()) {
       begin(log);
     }
     log.everywhere = log.delivered;
-    log.wakeAt = RangeLog.NEVER;
+    log.wakeAt = RaftProtocol.NEVER;
     log.answer(new Effects.Left());
   }
 
   /** Has the shell copy the table of this leader, unless it does so already. */
-  static void from(RangeLog log, NodeId leader) {
+  static void from(RaftProtocol log, NodeId leader) {
     log.reply(leader, Signal.COPYING);
     if (log.phase instanceof Follower now && !now.isCopying()) {
       log.answer(new Effects.CopyFrom(leader));
@@ -40,7 +40,7 @@ final class TableCopy {
    *
    * @param at decided entry as of which it is
    */
-  static void end(RangeLog log, Position at) {
+  static void end(RaftProtocol log, Position at) {
     if (log.isWhole()) {
       throw new IllegalStateException("a copy as of " + at + " has come, but " + log);
     }

@@ -2,9 +2,9 @@
  * The log of a key range, for what its owners must decide: Raft as published, without actor, disk,
  * clock or chance. Ongaro, <em>Consensus: Bridging Theory and Practice</em>, 2014.
  *
- * <p>{@link aitta.core.raft.RangeLog} is one owner's part. A shell tells it facts and does what the
- * {@link aitta.core.raft.Effects} say. The stories under {@code src/test/resources/aitta/core/log}
- * show what owners say to each other.
+ * <p>{@link aitta.core.raft.RaftProtocol} is one owner's part. A shell tells it facts and does what
+ * the {@link aitta.core.raft.Effects} say. The stories under {@code
+ * src/test/resources/aitta/core/log} show what owners say to each other.
  *
  * <p>Invariants:
  *

@@ -22,8 +22,8 @@
  * EntryEffects effects = entry.effects();                      // to the log; then to the rows, anywhere
  * }</pre>
  *
- * <p>{@link aitta.core.strong.request.RequestJudge} does so for requests of the HTTP API, and
- * {@link aitta.core.strong.RangeListing} makes the entries of listings.
+ * <p>{@link aitta.core.strong.request.ObjectRequestExecutor} does so for requests of the HTTP API,
+ * and {@link aitta.core.strong.RangeListing} makes the entries of listings.
  *
  * <ul>
  *   <li>Answers, also those of reads, are given once the entry is decided; at once if it

@@ -169,17 +169,17 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
 
   @Override
   public void confirmed(int range, long incarnation) {
-    tell(range, new RangeReplica.Judge(Verdict.CONFIRMED, incarnation));
+    tell(range, new RangeReplica.ApplyVerdict(Verdict.CONFIRMED, incarnation));
   }
 
   @Override
   public void denied(int range, long incarnation) {
-    tell(range, new RangeReplica.Judge(Verdict.DENIED, incarnation));
+    tell(range, new RangeReplica.ApplyVerdict(Verdict.DENIED, incarnation));
   }
 
   @Override
   public void caughtUp(int range, long incarnation) {
-    tell(range, new RangeReplica.Judge(Verdict.CAUGHT_UP, incarnation));
+    tell(range, new RangeReplica.ApplyVerdict(Verdict.CAUGHT_UP, incarnation));
   }
 
   @Override
@@ -187,7 +187,9 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     of(range)
         .ifPresent(
             replica ->
-                tell(range, new RangeReplica.Judge(Verdict.LOSS_ACCEPTED, replica.incarnation())));
+                tell(
+                    range,
+                    new RangeReplica.ApplyVerdict(Verdict.LOSS_ACCEPTED, replica.incarnation())));
   }
 
   @Override

@@ -8,7 +8,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Route;
-import aitta.server.cluster.handoff.LogHandoff;
+import aitta.server.cluster.handoff.StrongHandoff;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
@@ -39,11 +39,11 @@ import aitta.server.store.admin.NodeReports;
 import aitta.server.store.admin.RepairReports;
 import aitta.server.store.reimport.Reimporter;
 import aitta.server.strong.replica.Leadership;
-import aitta.server.strong.replica.LogStatistics;
-import aitta.server.strong.replica.RangeLogs;
+import aitta.server.strong.replica.RaftRouter;
+import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.routing.StrongExplanation;
-import aitta.server.strong.table.LogTables;
-import aitta.server.strong.table.LostLogs;
+import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.RaftTables;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.Settings;
 import java.security.SecureRandom;
@@ -79,12 +79,12 @@ final class DataActors {
   private final RepairReports repairs;
   private final ThrottlingSources throttling;
   private final LocalData local;
-  private final LogStatistics logStatistics = new LogStatistics();
+  private final RaftStatistics logStatistics = new RaftStatistics();
   private final Channels channels;
-  private final LostLogs lostLogs;
-  private final RangeLogs logs;
-  private final LogTables logTables;
-  private final LogHandoff logHandoff;
+  private final LostRaftLogs lostLogs;
+  private final RaftRouter logs;
+  private final RaftTables logTables;
+  private final StrongHandoff logHandoff;
   private final StartupReplay replay;
   private final Coordination coordination;
   private final ListingPlane listings;
@@ -128,12 +128,12 @@ final class DataActors {
     throttling = new ThrottlingSources(system, clock, node.runtimeSettings());
     local =
         new LocalData(guardian, node, shared, storage, routes, throttling.hints(), this::mayVote);
-    logTables = new LogTables(storage.store(), storage::logTable);
-    logHandoff = new LogHandoff(owners, peers::request);
+    logTables = new RaftTables(storage.store(), storage::logTable);
+    logHandoff = new StrongHandoff(owners, peers::request);
     channels = ChannelPlane.start(system, node, peers);
     lostLogs = storage.lostLogs(owners);
     logs =
-        LogPlane.start(
+        RaftPlane.start(
             guardian, node, shared, storage, channels, lostLogs, logStatistics, local.signals());
     replay = new StartupReplay(system, owners, local, logs, logTables);
     coordination =
@@ -356,7 +356,7 @@ final class DataActors {
   }
 
   /** Logs that may have forgotten something. */
-  LostLogs lostLogs() {
+  LostRaftLogs lostLogs() {
     return lostLogs;
   }
 
@@ -364,7 +364,7 @@ final class DataActors {
     return coordination;
   }
 
-  LogStatistics logStatistics() {
+  RaftStatistics logStatistics() {
     return logStatistics;
   }
 

@@ -20,7 +20,7 @@ import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.ownership.OwnershipAnswers;
 import aitta.server.eventual.ownership.ReplicaSupervisor;
 import aitta.server.store.admin.RepairAnswers;
-import aitta.server.strong.replica.RangeLogs;
+import aitta.server.strong.replica.RaftRouter;
 import aitta.server.support.config.Settings;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
@@ -60,7 +60,7 @@ final class Healing {
       NodeStorage storage,
       ThrottlingSources rates,
       LocalData local,
-      RangeLogs logs) {
+      RaftRouter logs) {
     this.settings = node.settings();
     this.runtimeSettings = node.runtimeSettings();
     this.rates = rates;

@@ -22,9 +22,9 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.listing.Deletions;
 import aitta.server.store.listing.Listings;
 import aitta.server.store.listing.RowLister;
-import aitta.server.strong.replica.RangeLogs;
+import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.routing.Leaders;
-import aitta.server.strong.table.LogTables;
+import aitta.server.strong.table.RaftTables;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ final class ListingPlane {
   private final Peers peers;
   private final ActorRef<RowLister.Answer> rowLister;
   private final ActorRef<Listings.Submit> listings;
-  private final RangeLogs logs;
+  private final RaftRouter logs;
   private final IntPredicate isUnused;
   private final Deletions deletions;
 
@@ -62,8 +62,8 @@ final class ListingPlane {
       Supplier<Map<NodeId, Long>> lacking,
       StateStore store,
       IntFunction<TableId> tables,
-      LogTables logTables,
-      RangeLogs logs,
+      RaftTables logTables,
+      RaftRouter logs,
       IntPredicate isUnused,
       Leaders leaders,
       Function<Request, CompletionStage<Outcome>> submit,

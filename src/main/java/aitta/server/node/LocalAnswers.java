@@ -11,7 +11,7 @@ import aitta.server.eventual.coordinator.Coordinators;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.store.admin.RepairAnswers;
-import aitta.server.strong.replica.RangeLogs;
+import aitta.server.strong.replica.RaftRouter;
 import aitta.server.support.throttle.ServedTransfers;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -33,7 +33,7 @@ public final class LocalAnswers implements LocalHandlers {
   public record DataParts(
       int ranges,
       ReplicaRouter replicas,
-      RangeLogs logs,
+      RaftRouter logs,
       ActorRef<HintStore.Command> hints,
       Consumer<Coordinators.Accept> coordinators,
       RepairAnswers repairs,

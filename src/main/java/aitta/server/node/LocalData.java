@@ -33,8 +33,8 @@ import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.replica.RangeLogs;
-import aitta.server.strong.table.LogTables;
+import aitta.server.strong.replica.RaftRouter;
+import aitta.server.strong.table.RaftTables;
 import aitta.server.support.config.Settings;
 import aitta.server.support.throttle.Rate;
 import java.util.List;
@@ -215,8 +215,8 @@ final class LocalData {
       Map<NodeId, Long> toCompare,
       List<RangeTransfer> transfers,
       int orphanedFolders,
-      RangeLogs logs,
-      LogTables logTables) {
+      RaftRouter logs,
+      RaftTables logTables) {
     Map<NodeId, Long> counted = hintStatistics.counts();
     ReplicaStatistics statistics = router.statistics();
     RangeStatistics held = statistics.total().plus(logTables.size(logs.running().keySet()));

@@ -23,7 +23,7 @@ import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.store.admin.Reports;
 import aitta.server.store.feed.FeedStatistics;
-import aitta.server.strong.replica.LogStatistics;
+import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.support.metrics.Readings;
 import java.time.Duration;
 import java.util.List;
@@ -151,7 +151,7 @@ final class NodeReadings extends Readings {
         coordinators.hottestKeyShare());
   }
 
-  private void logs(LogStatistics logs) {
+  private void logs(RaftStatistics logs) {
     gauge("aitta_log_ranges_led", "Ranges whose strong buckets this node leads", logs.led().size());
     gauge("aitta_log_open_requests", "Requests not answered by leaders here", logs.openCount());
     counter("aitta_log_entries", "Entries decided, as this node knows", logs.decidedCount());

@@ -15,7 +15,7 @@ import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.StorageSetup;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.LostLogs;
+import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Durability;
 import aitta.server.support.config.Settings;
@@ -187,7 +187,7 @@ final class NodeStorage {
    * Finds the logs that this directory has lost, or has in an older state. It can tell that only at
    * the first start after it has happened, and notes them.
    */
-  LostLogs lostLogs(Owners owners) {
+  LostRaftLogs lostLogs(Owners owners) {
     try {
       Optional<KeptLostLogs> noted = directory.lostLogs();
       Set<Integer> lost = new HashSet<>(tables.droppedLogs());
@@ -201,7 +201,7 @@ final class NodeStorage {
       if (isNewLoss) {
         directory.keepLostLogs(lost, loss);
       }
-      return new LostLogs(lost, loss, this::keepLostLogs, this::replaceLog);
+      return new LostRaftLogs(lost, loss, this::keepLostLogs, this::replaceLog);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

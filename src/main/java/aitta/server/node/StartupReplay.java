@@ -3,8 +3,8 @@ package aitta.server.node;
 import aitta.core.ring.Owners;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.replica.RangeLogs;
-import aitta.server.strong.table.LogTables;
+import aitta.server.strong.replica.RaftRouter;
+import aitta.server.strong.table.RaftTables;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -18,12 +18,16 @@ public final class StartupReplay {
   private final JournalMonitor journal;
   private final Owners owners;
   private final LocalData local;
-  private final RangeLogs logs;
-  private final LogTables logTables;
+  private final RaftRouter logs;
+  private final RaftTables logTables;
   private volatile boolean hasEnded;
 
   StartupReplay(
-      ActorSystem<?> system, Owners owners, LocalData local, RangeLogs logs, LogTables logTables) {
+      ActorSystem<?> system,
+      Owners owners,
+      LocalData local,
+      RaftRouter logs,
+      RaftTables logTables) {
     this.journal = JournalMonitor.get(system);
     this.owners = owners;
     this.local = local;

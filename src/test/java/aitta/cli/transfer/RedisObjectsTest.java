@@ -9,7 +9,7 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamId;
-import aitta.core.strong.request.RequestJudge;
+import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.row.RangePages;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.RunningEdge;
@@ -69,7 +69,7 @@ class RedisObjectsTest {
     edge.backend.script =
         request ->
             CompletableFuture.completedFuture(
-                decide(objects -> new RequestJudge(objects, 3).run(request)));
+                decide(objects -> new ObjectRequestExecutor(objects, 3).run(request)));
     edge.backend.listScript =
         request -> CompletableFuture.completedFuture(decide(one -> RangePages.page(one, request)));
     decide(

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** Copies logs. All that a log's fields hold is immutable, so a copy of the fields is enough. */
 final class Clones {
   private static final List<Field> FIELDS =
-      Stream.of(RangeLog.class.getDeclaredFields())
+      Stream.of(RaftProtocol.class.getDeclaredFields())
           .filter(field -> !Modifier.isStatic(field.getModifiers()))
           .peek(field -> field.setAccessible(true))
           .toList();
@@ -30,12 +30,13 @@ final class Clones {
 
   private Clones() {}
 
-  static RangeLog of(RangeLog log) {
+  static RaftProtocol of(RaftProtocol log) {
     if (log == null) {
       return null;
     }
     try {
-      RangeLog clone = new RangeLog(log.self, log.members, Saved.of(HardState.fresh()), () -> 0);
+      RaftProtocol clone =
+          new RaftProtocol(log.self, log.members, Saved.of(HardState.fresh()), () -> 0);
       for (Field field : FIELDS) {
         field.set(clone, field.get(log));
       }
@@ -46,12 +47,12 @@ final class Clones {
   }
 
   /** Hash of all that decides what a log does, but for the time: a timer may fire at any. */
-  static int hash(RangeLog log) {
+  static int hash(RaftProtocol log) {
     if (log == null) {
       return 0;
     }
     try {
-      int hash = log.wakeAt == RangeLog.NEVER ? 1 : 2;
+      int hash = log.wakeAt == RaftProtocol.NEVER ? 1 : 2;
       DiskLag disk = log.disk; // without the number of its last write
       hash =
           31 * hash

@@ -22,7 +22,7 @@ class DepartedOwnerTest {
       new Saved(
           HardState.fresh().epoch(1).vote(1, A), new Position(1, 1, 6), List.of(), 6, Map.of());
 
-  private RangeLog log;
+  private RaftProtocol log;
   private long now;
   private long wakeAt;
 
@@ -64,7 +64,7 @@ class DepartedOwnerTest {
   }
 
   private void start(Saved saved) {
-    log = new RangeLog(B, members(Set.of()), saved, () -> 1L << 33);
+    log = new RaftProtocol(B, members(Set.of()), saved, () -> 1L << 33);
     tell(new Fact.PeerGone(A));
     tell(new Fact.PeerGone(C));
     runTimers();
@@ -80,7 +80,7 @@ class DepartedOwnerTest {
   }
 
   private void runTimers() {
-    while (wakeAt != RangeLog.NEVER && log.leader().isEmpty()) {
+    while (wakeAt != RaftProtocol.NEVER && log.leader().isEmpty()) {
       now = Math.max(now, wakeAt);
       tell(Fact.Signal.TICK);
     }

@@ -16,12 +16,12 @@ class ElectionTest {
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
 
-  private RangeLog log;
+  private RaftProtocol log;
   private long now;
 
   private void start(NodeId self) {
     Members members = new Members(1, List.of(A, B, C), List.of());
-    log = new RangeLog(self, members, StoredLog.EMPTY.saved(), () -> 1L << 33);
+    log = new RaftProtocol(self, members, StoredLog.EMPTY.saved(), () -> 1L << 33);
     for (Effects.Sending sent : tell(Fact.Signal.TICK).messages()) {
       long id = ((Recall) sent.message().body()).id();
       Recalled nothing = new Recalled(id, Position.START, Position.START, false, false);
@@ -76,7 +76,7 @@ class ElectionTest {
     tell(new Fact.Received(B, new Message(1, 0, new Message.Vote(true))));
     Message rival = new Message(1, 1, new Message.RequestVote(Position.START, false));
     tell(new Fact.Received(B, rival));
-    assertThat(log.wakeAt - now).isGreaterThanOrEqualTo(RangeLog.ANSWER_MILLIS);
+    assertThat(log.wakeAt - now).isGreaterThanOrEqualTo(RaftProtocol.ANSWER_MILLIS);
     tell(new Fact.PeerGone(C));
     tell(new Fact.Received(B, rival));
     assertThat(log.wakeAt - now).isLessThan(100);

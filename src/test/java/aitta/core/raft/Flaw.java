@@ -20,7 +20,7 @@ class Flaw {
   }
 
   /** Whether an owner votes for a next epoch. */
-  boolean canReconfigure(RangeLog log) {
+  boolean canReconfigure(RaftProtocol log) {
     return log.canReconfigure();
   }
 
@@ -30,7 +30,7 @@ class Flaw {
   }
 
   /** Last entry that a read shows. */
-  Position shown(RangeLog log) {
+  Position shown(RaftProtocol log) {
     return log.applied();
   }
 

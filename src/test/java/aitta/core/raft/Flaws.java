@@ -35,7 +35,7 @@ final class Flaws {
   private static final class OwnDiskIsEnough extends Flaw {
     @Override
     Effects effects(World world, int node, Fact fact, Effects effects) {
-      RangeLog log = world.logs[node];
+      RaftProtocol log = world.logs[node];
       if (!(fact instanceof Fact.Persisted) || !(log.phase instanceof Leader)) {
         return effects;
       }
@@ -73,7 +73,7 @@ final class Flaws {
 
   private static final class ReadsUndecided extends Flaw {
     @Override
-    Position shown(RangeLog log) {
+    Position shown(RaftProtocol log) {
       return log.entries.last();
     }
   }
@@ -81,7 +81,7 @@ final class Flaws {
   private static final class ReadsFromMemory extends Flaw {
     @Override
     Effects effects(World world, int node, Fact fact, Effects effects) {
-      RangeLog log = world.logs[node];
+      RaftProtocol log = world.logs[node];
       if (!(fact instanceof Fact.Read read) || log.turn().isEmpty()) {
         return effects;
       }
@@ -147,7 +147,7 @@ final class Flaws {
   private static final class CountsOldTerms extends Flaw {
     @Override
     Effects effects(World world, int node, Fact fact, Effects effects) {
-      RangeLog log = world.logs[node];
+      RaftProtocol log = world.logs[node];
       if (!(log.phase instanceof Leader leader)) {
         return effects;
       }
@@ -174,7 +174,7 @@ final class Flaws {
 
   private static final class ReconfiguresTooEarly extends Flaw {
     @Override
-    boolean canReconfigure(RangeLog log) {
+    boolean canReconfigure(RaftProtocol log) {
       return true;
     }
   }

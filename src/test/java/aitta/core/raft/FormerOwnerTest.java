@@ -22,7 +22,7 @@ class FormerOwnerTest {
   private static final Position OF_A = new Position(17, 2, 3);
   private static final Members OWNER_AGAIN = new Members(18, List.of(A, B), List.of(A));
 
-  private RangeLog log;
+  private RaftProtocol log;
 
   @Test
   void votesForTheLogThatHasGoneOn() {
@@ -47,13 +47,13 @@ class FormerOwnerTest {
     long wakeAt = log.on(new Fact.PeerBack(A), 0).wakeAtMillis();
     Effects effects = log.on(Fact.Signal.TICK, wakeAt);
     assertThat(effects.messages()).isEmpty();
-    assertThat(effects.wakeAtMillis()).isEqualTo(RangeLog.NEVER);
+    assertThat(effects.wakeAtMillis()).isEqualTo(RaftProtocol.NEVER);
   }
 
   private void start(Members members) {
     HardState state = HardState.fresh().epoch(2).vote(5, B);
     Saved saved = new Saved(state, new Position(2, 5, 9), List.of(), 9, Map.of());
-    log = new RangeLog(B, members, saved, () -> 1L << 33);
+    log = new RaftProtocol(B, members, saved, () -> 1L << 33);
     Effects effects = log.on(Fact.Signal.TICK, 0);
     log.on(new Fact.Persisted(effects.write().number()), 0);
     for (Effects.Sending sent : effects.messages()) {

@@ -27,7 +27,7 @@ class HandOverTest {
   private static final Position BEGUN = new Position(2, 2, 2);
   private static final HardState KEPT = HardState.fresh().epoch(1).vote(1, A);
 
-  private RangeLog log;
+  private RaftProtocol log;
   private long now;
 
   @Test
@@ -70,14 +70,14 @@ class HandOverTest {
   private long start(NodeId self, HardState state) {
     Position base = state.isLost() ? Position.START : LAST;
     Saved saved = new Saved(state, base, List.of(), base.index(), Map.of());
-    log = new RangeLog(self, MEMBERS, saved, () -> 1L << 33);
+    log = new RaftProtocol(self, MEMBERS, saved, () -> 1L << 33);
     long id = ((Recall) tell(Fact.Signal.TICK).get(0)).id();
     MEMBERS.owners().forEach(owner -> hear(owner, 1, new Recalled(id, LAST, LAST, false, false)));
     return id;
   }
 
   private List<Body> wake() {
-    assertThat(log.wakeAt).isNotEqualTo(RangeLog.NEVER);
+    assertThat(log.wakeAt).isNotEqualTo(RaftProtocol.NEVER);
     now = log.wakeAt;
     return tell(Fact.Signal.TICK);
   }

@@ -71,8 +71,8 @@ final class Promises {
     }
   }
 
-  void check(int node, RangeLog[] logs) {
-    RangeLog log = logs[node];
+  void check(int node, RaftProtocol[] logs) {
+    RaftProtocol log = logs[node];
     if (log.phase instanceof Leader) {
       Integer other = leaders.putIfAbsent(log.state.term(), node);
       expect(other == null || other == node, "two lead in term %s", log.state.term());
@@ -84,7 +84,7 @@ final class Promises {
         }
       }
     }
-    for (RangeLog another : logs) {
+    for (RaftProtocol another : logs) {
       if (another != null && another != log) {
         checkMatch(log.entries, another.entries);
       }

@@ -23,7 +23,7 @@ class RecallingTest {
     Position six = new Position(1, 1, 6);
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     Saved saved = new Saved(HardState.fresh().epoch(1).vote(1, A), six, List.of(), 6, Map.of());
-    RangeLog log = new RangeLog(A, members, saved.lost(), () -> 1L << 33);
+    RaftProtocol log = new RaftProtocol(A, members, saved.lost(), () -> 1L << 33);
     Effects started = log.on(Fact.Signal.TICK, 0);
     log.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((Recall) started.messages().get(0).message().body()).id();
@@ -42,7 +42,7 @@ class RecallingTest {
   /** The same, but B was away from the beginning, and A has lost its disk: all three are empty. */
   @Test
   void aLostDiskIsNotTakenForANewLogWhileTheOwnerBeforeHasNotAnswered() {
-    RangeLog log = emptyAmongEmptyOwners();
+    RaftProtocol log = emptyAmongEmptyOwners();
     long id = ((Recalling) log.phase).id();
     assertThat(log.isWaiting()).as("an operator can accept the loss").isTrue();
 
@@ -56,15 +56,15 @@ class RecallingTest {
   /** That B and D are empty does not show that there never was a log. */
   @Test
   void theOwnerBeforeIsNotGivenUpWithoutAnOperator() {
-    RangeLog log = emptyAmongEmptyOwners();
+    RaftProtocol log = emptyAmongEmptyOwners();
     log.on(new Fact.Reconfigured(new Members(2, List.of(A, B, D), List.of(A, B, C), Set.of(C))), 0);
     assertThat(log.isWaiting()).isTrue();
   }
 
-  private static RangeLog emptyAmongEmptyOwners() {
+  private static RaftProtocol emptyAmongEmptyOwners() {
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     Saved saved = Saved.of(HardState.fresh()).lost();
-    RangeLog log = new RangeLog(A, members, saved, () -> 1L << 33);
+    RaftProtocol log = new RaftProtocol(A, members, saved, () -> 1L << 33);
     Effects started = log.on(Fact.Signal.TICK, 0);
     log.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((Recall) started.messages().get(0).message().body()).id();
@@ -75,7 +75,7 @@ class RecallingTest {
     return log;
   }
 
-  private static Effects hear(RangeLog log, NodeId from, Message.Body body) {
+  private static Effects hear(RaftProtocol log, NodeId from, Message.Body body) {
     return log.on(new Fact.Received(from, new Message(2, 1, body)), 0);
   }
 }

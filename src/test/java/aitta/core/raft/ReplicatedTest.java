@@ -23,7 +23,7 @@ class ReplicatedTest {
   private static final Position NINE = new Position(1, 1, 9);
   private static final Members TWO_LEFT = new Members(2, List.of(A, B), List.of(A, B, C));
 
-  private RangeLog log;
+  private RaftProtocol log;
   private Position ofFormerOwner;
   private long wakeAt;
 
@@ -78,7 +78,7 @@ class ReplicatedTest {
     ofFormerOwner = formerOwnerHas;
     Saved saved =
         new Saved(HardState.fresh().epoch(1).vote(1, A), NINE, List.of(open), 9, Map.of());
-    log = new RangeLog(A, members, saved, () -> 1L << 33);
+    log = new RaftProtocol(A, members, saved, () -> 1L << 33);
     for (int ticks = 0; ticks < 5 && log.leader().isEmpty(); ticks++) {
       tell(Fact.Signal.TICK, wakeAt);
     }

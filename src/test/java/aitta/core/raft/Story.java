@@ -38,7 +38,7 @@ import java.util.TreeMap;
 final class Story {
   private static final int MOST_BYTES = 8;
 
-  private final Map<NodeId, RangeLog> logs = new TreeMap<>();
+  private final Map<NodeId, RaftProtocol> logs = new TreeMap<>();
   private final Map<NodeId, StoredLog> disks = new HashMap<>();
   private final Map<NodeId, Write> writes = new HashMap<>();
   private final Map<NodeId, Long> tables = new HashMap<>(); // entries applied with the write
@@ -146,7 +146,7 @@ final class Story {
   }
 
   private List<String> start(NodeId node) {
-    logs.put(node, new RangeLog(node, members, disks.get(node).saved(), () -> 1L << 33));
+    logs.put(node, new RaftProtocol(node, members, disks.get(node).saved(), () -> 1L << 33));
     logs.get(node).keepAtMost(MOST_BYTES);
     return tell(node, Fact.Signal.TICK);
   }

@@ -29,7 +29,7 @@ final class World {
    */
   record Waiting(int node, long number, long seen) {}
 
-  final RangeLog[] logs;
+  final RaftProtocol[] logs;
   final StoredLog[] disks;
   final Write[] writes;
   private final long[] tables; // entries that the table will have with the write
@@ -60,7 +60,7 @@ final class World {
   World(int first, int owners, Flaw flaw, RandomGenerator random) {
     this.flaw = flaw;
     this.random = random;
-    logs = new RangeLog[owners];
+    logs = new RaftProtocol[owners];
     disks = new StoredLog[owners];
     writes = new Write[owners];
     tables = new long[owners];
@@ -84,7 +84,7 @@ final class World {
   World(World other) {
     flaw = other.flaw;
     random = other.random;
-    logs = Arrays.stream(other.logs).map(Clones::of).toArray(RangeLog[]::new);
+    logs = Arrays.stream(other.logs).map(Clones::of).toArray(RaftProtocol[]::new);
     disks = other.disks.clone();
     writes = other.writes.clone();
     tables = other.tables.clone();
@@ -131,11 +131,11 @@ final class World {
   /** Whether this step can happen now. */
   boolean allows(Step step) {
     int node = step.node();
-    RangeLog log = logs[node];
+    RaftProtocol log = logs[node];
     return switch (step.kind()) {
       case HEAR, HEAR_TWICE, MISS -> step.other() < packets.size();
       case WRITE, CRASH_AFTER_WRITE -> writes[node] != null;
-      case WAKE -> log != null && log.wakeAt != RangeLog.NEVER;
+      case WAKE -> log != null && log.wakeAt != RaftProtocol.NEVER;
       case PROPOSE -> log != null && log.turn().isPresent();
       case PROPOSE_LATE -> log != null && turns[node] != null;
       case READ -> log != null && log.phase instanceof Leader;
@@ -300,7 +300,7 @@ final class World {
     RandomGenerator chance = () -> random.nextLong() ^ number; // no two starts are the same
     copying[node] = -1;
     StoredLog disk = flaw.found(this, disks[node]);
-    logs[node] = new RangeLog(name(node), flaw.learnt(known[node]), disk.saved(), chance);
+    logs[node] = new RaftProtocol(name(node), flaw.learnt(known[node]), disk.saved(), chance);
     logs[node].keepAtMost(MOST_BYTES);
     tell(node, Fact.Signal.TICK);
   }

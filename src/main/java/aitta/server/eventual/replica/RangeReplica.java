@@ -103,7 +103,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
    * @param incarnation of the replica that was judged; ignored if the replica has another one by
    *     now
    */
-  public record Judge(Verdict verdict, long incarnation) implements Command {}
+  public record ApplyVerdict(Verdict verdict, long incarnation) implements Command {}
 
   /**
    * Request to replace an outdated replica, which missed a tombstone collection, with an empty one.
@@ -183,7 +183,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
         .onMessage(Answer.class, this::onAnswer)
         .onMessage(AssignVersion.class, this::onAssignVersion)
         .onMessage(Arrived.class, this::onArrived)
-        .onMessage(Judge.class, this::onJudge)
+        .onMessage(ApplyVerdict.class, this::onVerdict)
         .onMessage(Learn.class, this::onLearn)
         .onMessageEquals(SaveIncarnations.INSTANCE, this::onSaveIncarnations)
         .onMessage(End.class, message -> onEnd())
@@ -267,7 +267,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
         : onAssignVersion((AssignVersion) request);
   }
 
-  private Behavior<Command> onJudge(Judge message) {
+  private Behavior<Command> onVerdict(ApplyVerdict message) {
     if (replica != null && replica.incarnation() == message.incarnation()) {
       replica.judge(message.verdict());
       dropReplaced();

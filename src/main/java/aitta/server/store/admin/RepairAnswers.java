@@ -9,7 +9,7 @@ import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.VerificationAnswer;
 import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.table.RecoveryState;
-import aitta.server.strong.replica.RangeLogs;
+import aitta.server.strong.replica.RaftRouter;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
@@ -27,7 +27,7 @@ public record RepairAnswers(
     ActorRef<RepairScheduler.Command> repairs,
     LocalReplicas replicas,
     PeerPositions positions,
-    RangeLogs logs) {
+    RaftRouter logs) {
   private static final Logger LOG = LoggerFactory.getLogger(RepairAnswers.class);
 
   /** Stands for all ranges. */

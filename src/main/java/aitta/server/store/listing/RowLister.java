@@ -6,7 +6,7 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.LogTables;
+import aitta.server.strong.table.RaftTables;
 import aitta.server.support.clock.NodeClock;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,7 +29,7 @@ public final class RowLister {
   /**
    * Requests rows.
    *
-   * @param ledAtMillis see {@link LogTables#at}
+   * @param ledAtMillis see {@link RaftTables#at}
    * @param deadlineNanos on the monotonic clock; nobody waits for the reply after it
    * @param reply called once
    */
@@ -46,7 +46,7 @@ public final class RowLister {
    * @param logs those with the objects of strong buckets
    */
   public static Behavior<Answer> create(
-      RowStore store, NodeClock clock, IntFunction<TableId> tables, LogTables logs) {
+      RowStore store, NodeClock clock, IntFunction<TableId> tables, RaftTables logs) {
     return Behaviors.setup(
         context -> {
           AtomicInteger waiting = new AtomicInteger();
@@ -84,13 +84,13 @@ public final class RowLister {
       RowStore store,
       NodeClock clock,
       IntFunction<TableId> tables,
-      LogTables logs,
+      RaftTables logs,
       Answer message) {
     if (message.deadlineNanos() - clock.nanos() < 0) {
       return refused(message, Reason.LATE, "a listing");
     }
     try {
-      LogTables timed = logs.at(message.ledAtMillis());
+      RaftTables timed = logs.at(message.ledAtMillis());
       return RowMerge.answer(store, tables, timed, message.question(), clock.millis(), MAX_ROWS);
     } catch (StorageException e) {
       return refused(message, Reason.DISK, e.getMessage());

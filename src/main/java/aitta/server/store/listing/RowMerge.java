@@ -16,7 +16,7 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.LogTables;
+import aitta.server.strong.table.RaftTables;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -76,7 +76,7 @@ final class RowMerge {
   }
 
   private final RowStore store;
-  private final LogTables logs;
+  private final RaftTables logs;
   private final ListingMessage.ListRows question;
   private final String index; // start of the rows that are scanned; empty for the keys themselves
   private final int lead; // characters before the row of a key
@@ -92,7 +92,7 @@ final class RowMerge {
 
   private RowMerge(
       RowStore store,
-      LogTables logs,
+      RaftTables logs,
       ListingMessage.ListRows question,
       long nowMillis,
       int maxRows) {
@@ -122,7 +122,7 @@ final class RowMerge {
   static ListingMessage.Rows answer(
       RowStore store,
       IntFunction<TableId> tables,
-      LogTables logs,
+      RaftTables logs,
       ListingMessage.ListRows question,
       long nowMillis,
       int maxRows) {

@@ -15,7 +15,7 @@ import aitta.core.strong.RecentAnswers;
  *
  * @param n owners of the range
  */
-record AtMostOnce(Judge judge, int n, AllOrNothing whole) {
+record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
   /** Runs a request, unless it has come to an earlier leader, too, and was done there. */
   Outcome run(Request request, ObjectStore objects) {
     Outcome known = known(request, objects);

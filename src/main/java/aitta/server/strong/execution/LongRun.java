@@ -4,8 +4,8 @@ import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Transaction;
-import aitta.server.strong.replica.LogReplica;
-import aitta.server.strong.replica.LogRequest;
+import aitta.server.strong.replica.LeaderRequest;
+import aitta.server.strong.replica.RaftReplica;
 import aitta.server.strong.table.DecidedRows;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -15,16 +15,17 @@ import java.util.function.Supplier;
  * Other requests of the log wait for it; the log itself goes on. For the log's thread.
  */
 public final class LongRun {
-  private final LogRequest request;
+  private final LeaderRequest request;
   private final Position turn;
   private final DecidedRows rows;
   private final Transaction entry;
   private final ObjectStore objects;
-  private Judge.Aside aside;
+  private RequestExecutor.Aside aside;
   private boolean isAnnounced;
   private Outcome outcome; // null until it has ended
 
-  private LongRun(LogRequest request, Position turn, DecidedRows rows, long millis, long writer) {
+  private LongRun(
+      LeaderRequest request, Position turn, DecidedRows rows, long millis, long writer) {
     this.request = request;
     this.turn = turn;
     this.rows = rows;
@@ -37,14 +38,14 @@ public final class LongRun {
    * @param log told of the end
    */
   static LongRun begin(
-      LogRequest request,
+      LeaderRequest request,
       Position turn,
       DecidedRows rows,
       long millis,
       long writer,
-      Judge judge,
+      RequestExecutor judge,
       AllOrNothing whole,
-      Consumer<LogReplica.Command> log) {
+      Consumer<RaftReplica.Command> log) {
     LongRun run = new LongRun(request, turn, rows, millis, writer);
     run.aside =
         judge.runAside(
@@ -53,7 +54,7 @@ public final class LongRun {
             work -> whole.run(request.request(), run.objects, () -> run.keepingAnswer(work)),
             outcome -> {
               rows.rest();
-              log.accept(new LogReplica.Ran(run, outcome));
+              log.accept(new RaftReplica.Ran(run, outcome));
             });
     return run;
   }
@@ -65,7 +66,7 @@ public final class LongRun {
     return done;
   }
 
-  LogRequest request() {
+  LeaderRequest request() {
     return request;
   }
 
@@ -94,7 +95,7 @@ public final class LongRun {
   }
 
   /** Answers a request that is about this one; false for others. */
-  boolean answers(LogRequest other) {
+  boolean answers(LeaderRequest other) {
     Outcome answer = aside.answer(other.request());
     if (answer != null) {
       other.answer(answer);

@@ -4,7 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
 import aitta.core.strong.row.Notice;
-import aitta.server.strong.replica.LogRequest;
+import aitta.server.strong.replica.LeaderRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -19,12 +19,12 @@ public final class PendingAnswers {
    *
    * @param notices of which others are told first
    */
-  record Answer(LogRequest request, Outcome outcome, List<Notice> notices) {}
+  record Answer(LeaderRequest request, Outcome outcome, List<Notice> notices) {}
 
   /** Answers that wait for the read with this number. */
   private record Reading(long read, List<Answer> answers) {}
 
-  private final Judge judge;
+  private final RequestExecutor judge;
   private final int n;
   private final Deque<Reading> reading = new ArrayDeque<>();
   private Position deciding; // null for nothing
@@ -35,7 +35,7 @@ public final class PendingAnswers {
   /**
    * @param n owners of the range
    */
-  public PendingAnswers(Judge judge, int n) {
+  public PendingAnswers(RequestExecutor judge, int n) {
     this.judge = judge;
     this.n = n;
   }

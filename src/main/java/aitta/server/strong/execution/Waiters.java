@@ -6,7 +6,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.EntryFullException;
-import aitta.server.strong.replica.LogRequest;
+import aitta.server.strong.replica.LeaderRequest;
 import aitta.server.support.clock.NodeClock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +50,7 @@ final class Waiters {
    * @param keys objects of which one has to change before it is tried again
    */
   private record Waiting(
-      LogRequest request, Request.RunCommands run, long sinceNanos, List<Key> keys) {
+      LeaderRequest request, Request.RunCommands run, long sinceNanos, List<Key> keys) {
     private static final Comparator<Waiting> IN_ORDER =
         (one, other) -> {
           int order = Long.signum(one.sinceNanos - other.sinceNanos);
@@ -138,7 +138,7 @@ final class Waiters {
    *
    * @return {@link Outcome.NothingYet} if the client waits now, or has gone
    */
-  Outcome run(LogRequest request, Request.RunCommands run, ObjectStore objects) {
+  Outcome run(LeaderRequest request, Request.RunCommands run, ObjectStore objects) {
     Request.Waiter client = run.waiter();
     Waiting before = byClient.get(client.id());
     if (before != null && before.run().waiter().number() > client.number()
@@ -220,7 +220,7 @@ final class Waiters {
    * @param answer told of each answer
    * @throws EntryFullException if the others have to be served with a later entry
    */
-  void serve(ObjectStore objects, BiConsumer<LogRequest, Outcome> answer) {
+  void serve(ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
     note(objects);
     while (isReady()) {
       Key key = changed.iterator().next();
@@ -241,7 +241,7 @@ final class Waiters {
   }
 
   /** Returns false if a node has to answer first. */
-  private boolean serve(Key key, ObjectStore objects, BiConsumer<LogRequest, Outcome> answer) {
+  private boolean serve(Key key, ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
     TreeSet<Waiting> line = byKey.get(key);
     Waiting one = line == null ? null : line.first();
     while (one != null && objects.find(key) != null) {

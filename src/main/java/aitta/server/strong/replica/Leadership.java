@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Who leads the logs of the ranges, and how this node stops to. */
 public record Leadership(
-    ActorSystem<?> system, Owners owners, RangeLogs logs, LogStatistics statistics) {
+    ActorSystem<?> system, Owners owners, RaftRouter logs, RaftStatistics statistics) {
   private static final Duration HAND_OVER = Duration.ofSeconds(2);
   private static final Duration POLL = Duration.ofMillis(20);
 

@@ -23,7 +23,7 @@ final class ServedCopies {
   private final TableId table;
   private final RowStore store;
   private final Map<NodeId, Copy> copies = new HashMap<>();
-  private final List<LogReplica.Serve> asked = new ArrayList<>();
+  private final List<RaftReplica.Serve> asked = new ArrayList<>();
 
   ServedCopies(TableId table, RowStore store) {
     this.table = table;
@@ -31,7 +31,7 @@ final class ServedCopies {
   }
 
   /** Takes in a question for a part. */
-  void add(LogReplica.Serve question) {
+  void add(RaftReplica.Serve question) {
     asked.add(question);
   }
 
@@ -51,7 +51,7 @@ final class ServedCopies {
 
   /** Refuses all questions. */
   void refuse() {
-    for (LogReplica.Serve one : asked) {
+    for (RaftReplica.Serve one : asked) {
       one.reply()
           .accept(
               new PeerMessage.Refused(

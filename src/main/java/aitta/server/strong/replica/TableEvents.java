@@ -9,8 +9,8 @@ import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.LogTable;
 import aitta.server.strong.table.ObjectRows;
+import aitta.server.strong.table.RaftTable;
 import java.util.List;
 import java.util.Map;
 
@@ -29,7 +29,7 @@ public final class TableEvents {
 
   private final TableId table;
   private final RowStore store;
-  private final LogTable rows;
+  private final RaftTable rows;
   private long applied;
   private Write next; // null for none
   private Writing writing; // null for none
@@ -39,7 +39,7 @@ public final class TableEvents {
   /**
    * @param applied index of the last entry whose effects the table has
    */
-  public TableEvents(TableId table, RowStore store, LogTable rows, long applied) {
+  public TableEvents(TableId table, RowStore store, RaftTable rows, long applied) {
     this.table = table;
     this.store = store;
     this.rows = rows;

@@ -9,7 +9,7 @@ import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.eventual.coordinator.Coordinator;
 import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.eventual.coordinator.RunningRequest;
-import aitta.server.strong.execution.Judge;
+import aitta.server.strong.execution.RequestExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -158,7 +158,8 @@ public final class LeaderCoordinator implements Coordinator {
 
   /** Waits for longer, as the leader says that the request takes it long. */
   private void extendDeadline() {
-    deadlineNanos = shared.clock().nanos() + Judge.LONGEST.plus(request.timeout()).toNanos();
+    deadlineNanos =
+        shared.clock().nanos() + RequestExecutor.LONGEST.plus(request.timeout()).toNanos();
     if (phase instanceof Asking asking) {
       asking.suspectAtNanos = deadlineNanos;
     }

@@ -8,7 +8,7 @@ import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.eventual.coordinator.Explanation.ExplainedReplica;
 import aitta.server.store.admin.ControlPlane;
-import aitta.server.strong.table.LogTables;
+import aitta.server.strong.table.RaftTables;
 import aitta.server.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class StrongExplanation {
   /**
    * @param blocking runs reads of the disk
    */
-  public StrongExplanation(ControlPlane control, LogTables tables, Executor blocking) {
+  public StrongExplanation(ControlPlane control, RaftTables tables, Executor blocking) {
     this.control = control;
     control.on(
         TOPIC,
@@ -43,7 +43,7 @@ public final class StrongExplanation {
                 () -> answer(tables, Json.parse(document, Asked.class)), blocking));
   }
 
-  private static String answer(LogTables tables, Asked asked) {
+  private static String answer(RaftTables tables, Asked asked) {
     Siblings held = tables.find(asked.range(), new Key(asked.bucket(), asked.name()));
     return Json.text(new Held(SiblingsFormat.encode(held), tables.isWhole(asked.range())));
   }

@@ -95,7 +95,7 @@ public record ObjectRows(Position at, List<Row> rows, byte[] next) {
   }
 
   public byte[] encode() {
-    Output out = new Output(MAX_BYTES).putBytes(LogFormat.encode(at)).putBytes(next);
+    Output out = new Output(MAX_BYTES).putBytes(RaftFormat.encode(at)).putBytes(next);
     out.putVarint(rows.size());
     rows.forEach(row -> out.putBytes(row.name()).putBytes(row.value()));
     return out.toBytes();
@@ -103,7 +103,7 @@ public record ObjectRows(Position at, List<Row> rows, byte[] next) {
 
   public static ObjectRows decode(byte[] bytes) {
     Input in = new Input(bytes);
-    Position at = LogFormat.readPosition(new Input(in.getBytes()));
+    Position at = RaftFormat.readPosition(new Input(in.getBytes()));
     byte[] next = in.getBytes();
     int count = in.getCount(2);
     List<Row> rows = new ArrayList<>(count);

@@ -48,10 +48,10 @@ public final class TableObjects implements AutoCloseable {
   /**
    * Whether the table has all objects of its range.
    *
-   * @see LogTables#isWhole
+   * @see RaftTables#isWhole
    */
   public static boolean isWhole(RowStore store, TableId table) {
-    return new LogTables(store, range -> table).isWhole(table.range());
+    return new RaftTables(store, range -> table).isWhole(table.range());
   }
 
   /**

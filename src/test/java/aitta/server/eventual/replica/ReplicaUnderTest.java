@@ -200,7 +200,7 @@ public final class ReplicaUnderTest {
 
   /** Sends a verdict on the current incarnation, and waits until it has been handled. */
   public void judge(RangeReplica.Verdict verdict) {
-    actor.tell(new RangeReplica.Judge(verdict, replica().status().incarnation()));
+    actor.tell(new RangeReplica.ApplyVerdict(verdict, replica().status().incarnation()));
     fetch(Key.of("bucket", "any"));
   }
 

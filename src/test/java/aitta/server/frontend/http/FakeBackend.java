@@ -19,7 +19,7 @@ import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
-import aitta.core.strong.request.RequestJudge;
+import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
@@ -55,7 +55,7 @@ import org.apache.pekko.Done;
 
 /**
  * Backend in memory that fails on demand. Eventual buckets are one replica with real versions, and
- * strong buckets are executed by the real {@link RequestJudge}.
+ * strong buckets are executed by the real {@link ObjectRequestExecutor}.
  */
 public final class FakeBackend implements Backend {
   static final long WRITER = Dot.FIRST_RANDOM + 7;
@@ -228,7 +228,7 @@ public final class FakeBackend implements Backend {
     String bucket = request.key().bucket();
     if (properties.getOrDefault(bucket, BucketProperties.DEFAULT).strong()) {
       strongRows.passTo(System.currentTimeMillis());
-      return strongRows.decide(objects -> new RequestJudge(objects, 3).run(request));
+      return strongRows.decide(objects -> new ObjectRequestExecutor(objects, 3).run(request));
     }
     if (request.needsStrongBucket()) {
       return new Outcome.StrongBucketRequired(bucket);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.core.strong.DecidedRows;
-import aitta.core.strong.request.RequestJudge;
+import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.server.cluster.settings.BucketProperties;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class StrongExpiryTest {
     edge.backend.script =
         request ->
             CompletableFuture.completedFuture(
-                rows.decide(objects -> new RequestJudge(objects, 3).run(request)));
+                rows.decide(objects -> new ObjectRequestExecutor(objects, 3).run(request)));
   }
 
   private static RawConnection.Answer lock() throws Exception {

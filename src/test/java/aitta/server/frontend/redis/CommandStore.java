@@ -11,7 +11,7 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Notice;
 import aitta.core.strong.row.RangePages;
 import aitta.server.frontend.redis.command.CommandRequest;
-import aitta.server.frontend.redis.execution.CommandJudge;
+import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,7 +36,8 @@ public final class CommandStore {
 
   private static final LuaScripts SCRIPTS = new LuaScripts();
 
-  private final CommandJudge judge = new CommandJudge(new Random(7), SCRIPTS, LONGEST);
+  private final RedisCommandExecutor judge =
+      new RedisCommandExecutor(new Random(7), SCRIPTS, LONGEST);
   private final Map<Integer, DecidedRows> ranges = new HashMap<>();
   private final List<Asked> waiting = new ArrayList<>();
 
@@ -91,7 +92,7 @@ public final class CommandStore {
     }
   }
 
-  private Outcome done(Request request, CommandJudge leader) {
+  private Outcome done(Request request, RedisCommandExecutor leader) {
     boolean isOfCluster = request.key().bucket().equals("redis-cluster");
     int range = isOfCluster ? Spread.BY_TAG.rangeOf(request.key(), RANGES) : -1;
     return decide(range, objects -> leader.run((Request.RunCommands) request, objects));
@@ -99,7 +100,7 @@ public final class CommandStore {
 
   /** Runs commands as a leader that has not seen any before. */
   synchronized Outcome doneByAnother(Request request) {
-    return done(request, new CommandJudge(new Random(8), SCRIPTS, LONGEST));
+    return done(request, new RedisCommandExecutor(new Random(8), SCRIPTS, LONGEST));
   }
 
   <T> T decide(Function<ObjectStore, T> work) {

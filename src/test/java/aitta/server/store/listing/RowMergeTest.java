@@ -16,7 +16,7 @@ import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.LogTables;
+import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.WrittenLog;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -71,8 +71,8 @@ class RowMergeTest {
     store.apply(table, ++seqNr, List.of(RowChange.put(row, value)), new byte[0]);
   }
 
-  private LogTables logs() {
-    return new LogTables(store, TableId::log);
+  private RaftTables logs() {
+    return new RaftTables(store, TableId::log);
   }
 
   private ListingMessage.Rows list(
@@ -255,7 +255,7 @@ class RowMergeTest {
     assertThat(strongKeys(logs(), NOW + 45_000)).as("as of the last entry").containsExactly("b\0k");
   }
 
-  private List<String> strongKeys(LogTables logs, long nowMillis) {
+  private List<String> strongKeys(RaftTables logs, long nowMillis) {
     var question =
         new ListingMessage.ListRows(
             9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);

@@ -11,8 +11,8 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.replica.LogReplica;
-import aitta.server.strong.replica.LogRequest;
+import aitta.server.strong.replica.LeaderRequest;
+import aitta.server.strong.replica.RaftReplica;
 import aitta.server.strong.table.LogUnderTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class WaitersTest {
   }
 
   private void ask(long id, NodeId from, Request request) {
-    log.actor.tell(new LogRequest(id, from, request, Long.MAX_VALUE / 2, replies::add));
+    log.actor.tell(new LeaderRequest(id, from, request, Long.MAX_VALUE / 2, replies::add));
   }
 
   /** Next reply: its id, and what it says. */
@@ -195,13 +195,13 @@ class WaitersTest {
 
   @Test
   void nobodyWaitsForANodeThatCannotBeReachedAnyMore() throws InterruptedException {
-    log.actor.tell(new LogReplica.Reach(Set.of(SELF, OTHER)));
+    log.actor.tell(new RaftReplica.Reach(Set.of(SELF, OTHER)));
     log.run(command(null, "DEL", "jobs"));
     ask(1, OTHER, command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
     ask(2, SELF, command(waiter(6, 12), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("2 nothing yet");
-    log.actor.tell(new LogReplica.Reach(Set.of(SELF)));
+    log.actor.tell(new RaftReplica.Reach(Set.of(SELF)));
     ask(3, SELF, command(null, "RPUSH", "jobs", "a"));
     assertThat(next()).isEqualTo("11 ask again");
     assertThat(next()).isEqualTo("3 :1 ");

@@ -12,7 +12,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LogUnderTest;
-import aitta.server.strong.table.LostLogs;
+import aitta.server.strong.table.LostRaftLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class FollowedLogTest {
   }
 
   private void start(NodeId... others) {
-    LostLogs none = new LostLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
     log = new LogUnderTest(system, TABLE, none, others);
   }
 
@@ -58,7 +58,7 @@ class FollowedLogTest {
             1, LogUnderTest.RANGE, 1, true, "barn", new byte[0], after, max, false, false);
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
     log.actor.tell(
-        new LogReplica.Follow(
+        new RaftReplica.Follow(
             fetch, System.nanoTime() + TIMEOUT.toNanos(), reply::complete, false));
     return reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }

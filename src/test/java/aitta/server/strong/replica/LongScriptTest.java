@@ -139,7 +139,7 @@ class LongScriptTest {
   void itsClientIsSentToTheNextLeader() {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
     List<NodeId> others = List.of(new NodeId("other"));
-    log.actor.tell(new LogReplica.Learn(new Members(3, others, others)));
+    log.actor.tell(new RaftReplica.Learn(new Members(3, others, others)));
     assertThat(script.join()).isInstanceOf(PeerMessage.LeaderIs.class);
   }
 

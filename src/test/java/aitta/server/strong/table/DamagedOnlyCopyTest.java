@@ -20,7 +20,7 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.replica.LogReplica;
+import aitta.server.strong.replica.RaftReplica;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -199,13 +199,13 @@ class DamagedOnlyCopyTest {
 
   private void acceptLoss() {
     await().atMost(PATIENCE).until(() -> log.states.waiting().length == 1);
-    log.actor.tell(LogReplica.Order.ACCEPT_LOSS);
+    log.actor.tell(RaftReplica.Order.ACCEPT_LOSS);
   }
 
   /** Writes the object "new", and expects these objects in the next table. */
   private void expect(String... names) {
     assertThat(log.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
-    LogTables tables = new LogTables(system.store(), range -> TABLE.next());
+    RaftTables tables = new RaftTables(system.store(), range -> TABLE.next());
     await().atMost(PATIENCE).until(() -> !tables.find(RANGE, key("new")).versions().isEmpty());
     List<String> found = new ArrayList<>();
     try (StoredRows rows = new StoredRows(TABLE.next(), system.store())) {
@@ -221,7 +221,7 @@ class DamagedOnlyCopyTest {
   }
 
   private void start(TableId table) {
-    LostLogs lost = new LostLogs(List.of(), 1, (ranges, loss) -> {}, this::drop);
+    LostRaftLogs lost = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, this::drop);
     log = new LogUnderTest(system, damagedStore(), table, lost, members);
   }
 
@@ -248,8 +248,8 @@ class DamagedOnlyCopyTest {
           }
           if (isOfTable && method.getName().equals("get")) {
             check((byte[]) arguments[1]);
-            if (state != null && Arrays.equals(LogTable.STATE, (byte[]) arguments[1])) {
-              return LogFormat.encode(state);
+            if (state != null && Arrays.equals(RaftTable.STATE, (byte[]) arguments[1])) {
+              return RaftFormat.encode(state);
             }
           }
           return isOfTable && result instanceof RowScan scan ? damaged(scan) : result;

@@ -49,14 +49,14 @@ class HeldLogRowsTest {
   private final Map<Key, Integer> values = new HashMap<>(); // hashes, after the last entry
   @TempDir Path home;
   private StateStore store;
-  private LogTable rows;
+  private RaftTable rows;
   private DecidedRows decided;
   private int folders;
 
   @BeforeEach
   void open() {
     store = StateStore.open(folder(), StateSettings.defaults());
-    rows = new LogTable(TABLE, store);
+    rows = new RaftTable(TABLE, store);
     rows.read(TableMark.NONE);
     decided = new DecidedRows(new StoredRows(TABLE, store), 0);
   }
@@ -98,7 +98,7 @@ class HeldLogRowsTest {
   }
 
   private static void apply(StateStore to, long seqNr, RowsChanged event) {
-    to.apply(TABLE, seqNr, LogTable.changesOf(event, TABLE, to, index -> null), event.note());
+    to.apply(TABLE, seqNr, RaftTable.changesOf(event, TABLE, to, index -> null), event.note());
   }
 
   private static long seqNr(StateStore of) {
@@ -170,7 +170,7 @@ class HeldLogRowsTest {
       assertThat(copy(at, follower)).as("parts").isGreaterThan(1);
 
       assertThat(objects(follower)).isEqualTo(expected).isNotEqualTo(objects(store));
-      Saved saved = new LogTable(TABLE, follower).read(follower.mark(TABLE).orElseThrow());
+      Saved saved = new RaftTable(TABLE, follower).read(follower.mark(TABLE).orElseThrow());
       assertThat(saved.base()).isEqualTo(at);
       assertThat(saved.entries()).isEmpty();
     }
@@ -178,7 +178,7 @@ class HeldLogRowsTest {
 
   /** Copies the table while the leader goes on, and returns the number of parts. */
   private int copy(Position at, StateStore follower) {
-    LogTable its = new LogTable(TABLE, follower);
+    RaftTable its = new RaftTable(TABLE, follower);
     long applied = its.read(follower.mark(TABLE).orElseThrow()).applied();
     TableEvents events = new TableEvents(TABLE, follower, its, applied);
     int parts = 0;
@@ -200,7 +200,7 @@ class HeldLogRowsTest {
     Map<Key, Integer> found = new HashMap<>();
     for (int i = 0; i < KEYS; i++) {
       Key key = Key.of("b", "k" + i);
-      new LogTables(of, range -> TABLE)
+      new RaftTables(of, range -> TABLE)
           .find(TABLE.range(), key)
           .versions()
           .forEach(version -> found.put(key, Arrays.hashCode(version.value())));
@@ -220,7 +220,7 @@ class HeldLogRowsTest {
     store.checkpoint(checkpoint, () -> {});
     Map<Key, Integer> found = new HashMap<>();
     try (SavedState saved = SavedState.open(checkpoint)) {
-      new SavedLog(saved, TABLE, saved.marks().get(TABLE)).visit(1_000, into(found));
+      new SavedRaftLog(saved, TABLE, saved.marks().get(TABLE)).visit(1_000, into(found));
     }
     assertThat(found).isEqualTo(values);
   }

@@ -14,7 +14,7 @@ public final class LogMessages {
   private LogMessages() {}
 
   public static Message of(PeerMessage.OfLog question) {
-    return LogFormat.decodeMessage(question.message());
+    return RaftFormat.decodeMessage(question.message());
   }
 
   /** Copies an entry with other rows. */
@@ -31,6 +31,6 @@ public final class LogMessages {
   public static PeerMessage.OfLog with(PeerMessage.OfLog question, Message.Body body) {
     Message message = of(question);
     Message changed = new Message(message.epoch(), message.term(), body);
-    return new PeerMessage.OfLog(question.id(), question.range(), LogFormat.encode(changed));
+    return new PeerMessage.OfLog(question.id(), question.range(), RaftFormat.encode(changed));
   }
 }

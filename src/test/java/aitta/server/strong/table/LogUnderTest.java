@@ -9,7 +9,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Members;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.request.RequestJudge;
+import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.version.Dot;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
@@ -17,18 +17,18 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
-import aitta.server.frontend.redis.execution.CommandJudge;
+import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.execution.Judge;
-import aitta.server.strong.replica.LogReplica;
-import aitta.server.strong.replica.LogRequest;
-import aitta.server.strong.replica.LogRoom;
-import aitta.server.strong.replica.LogSetup;
-import aitta.server.strong.replica.LogStates;
-import aitta.server.strong.replica.LogStatistics;
+import aitta.server.strong.execution.RequestExecutor;
+import aitta.server.strong.replica.LeaderRequest;
+import aitta.server.strong.replica.RaftCapacity;
+import aitta.server.strong.replica.RaftReplica;
+import aitta.server.strong.replica.RaftSetup;
+import aitta.server.strong.replica.RaftStates;
+import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.support.clock.NodeClock;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -55,10 +55,10 @@ public final class LogUnderTest {
   public static final NodeId SELF = new NodeId("self");
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  public final LogStatistics statistics = new LogStatistics();
-  public final LogStates states = new LogStates();
+  public final RaftStatistics statistics = new RaftStatistics();
+  public final RaftStates states = new RaftStates();
   public final AtomicBoolean isDiskFull = new AtomicBoolean();
-  public final LogRoom room = new LogRoom(MAX_BYTES, 0, isDiskFull::get);
+  public final RaftCapacity room = new RaftCapacity(MAX_BYTES, 0, isDiskFull::get);
   public final AtomicLong aheadMillis = new AtomicLong();
   public final Queue<PeerMessage> sent = new ConcurrentLinkedQueue<>();
   private final TestSystem system;
@@ -69,16 +69,16 @@ public final class LogUnderTest {
           () -> System.currentTimeMillis() + aheadMillis.get(),
           System::nanoTime,
           Duration.ofDays(1));
-  private final CommandJudge commands =
-      new CommandJudge(new Random(1), new LuaScripts(), Duration.ofSeconds(3));
-  public final ActorRef<LogReplica.Command> actor;
+  private final RedisCommandExecutor commands =
+      new RedisCommandExecutor(new Random(1), new LuaScripts(), Duration.ofSeconds(3));
+  public final ActorRef<RaftReplica.Command> actor;
 
-  private record ForAll(CommandJudge commands) implements Judge {
+  private record ForAll(RedisCommandExecutor commands) implements RequestExecutor {
     @Override
     public Outcome run(Request request, ObjectStore objects, int n) {
       return request instanceof Request.RunCommands run
           ? commands.runBriefly(run, objects)
-          : new RequestJudge(objects, n).run(request);
+          : new ObjectRequestExecutor(objects, n).run(request);
     }
 
     @Override
@@ -92,20 +92,21 @@ public final class LogUnderTest {
   }
 
   public LogUnderTest(TestSystem system, TableId table) {
-    this(system, table, new LostLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next));
+    this(system, table, new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next));
   }
 
   /**
    * @param others further owners, which never answer
    */
-  public LogUnderTest(TestSystem system, TableId table, LostLogs lost, NodeId... others) {
+  public LogUnderTest(TestSystem system, TableId table, LostRaftLogs lost, NodeId... others) {
     this(system, system.store(), table, lost, others);
   }
 
   /**
    * @param store through which the log sees that of the system
    */
-  LogUnderTest(TestSystem system, RowStore store, TableId table, LostLogs lost, NodeId... others) {
+  LogUnderTest(
+      TestSystem system, RowStore store, TableId table, LostRaftLogs lost, NodeId... others) {
     this(
         system,
         store,
@@ -114,7 +115,8 @@ public final class LogUnderTest {
         new Members(1, Stream.concat(Stream.of(SELF), Stream.of(others)).toList(), List.of()));
   }
 
-  LogUnderTest(TestSystem system, RowStore store, TableId table, LostLogs lost, Members members) {
+  LogUnderTest(
+      TestSystem system, RowStore store, TableId table, LostRaftLogs lost, Members members) {
     this.system = system;
     this.table = table;
     Peers peers =
@@ -123,8 +125,8 @@ public final class LogUnderTest {
             clock,
             (from, question, deadline, reply) -> {},
             (to, envelope) -> sent.add(envelope.message()));
-    LogSetup setup =
-        new LogSetup(
+    RaftSetup setup =
+        new RaftSetup(
             SELF,
             store,
             clock,
@@ -139,7 +141,7 @@ public final class LogUnderTest {
             new LogStarts(SELF, Dot.drawWriter(new Random())),
             statistics,
             new ChangeSignals());
-    actor = system.spawn(LogReplica.create(table, setup));
+    actor = system.spawn(RaftReplica.create(table, setup));
   }
 
   /** Runs a request, as soon as the log leads. */
@@ -161,7 +163,7 @@ public final class LogUnderTest {
     CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
     long deadline = clock.nanos() + patience.toNanos();
     actor.tell(
-        new LogRequest(
+        new LeaderRequest(
             1,
             SELF,
             request,

@@ -14,7 +14,7 @@ public final class StoredLogs {
 
   /** Whether a log that had lost its table has all entries again that it may have acknowledged. */
   public static boolean hasReachedItsFloor(RowStore store, TableId table) {
-    Saved saved = new LogTable(table, store).read(store.mark(table).orElse(TableMark.NONE));
+    Saved saved = new RaftTable(table, store).read(store.mark(table).orElse(TableMark.NONE));
     List<Entry> entries = saved.entries();
     Position last = entries.isEmpty() ? saved.base() : entries.get(entries.size() - 1).at();
     return last.compareTo(saved.state().floor()) >= 0;

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 public final class WrittenLog {
   private final StateStore store;
   private final TableId table;
-  private final LogTable rows;
+  private final RaftTable rows;
   private final DecidedRows decided;
   private long events;
   private long last; // index of the last entry
@@ -29,7 +29,7 @@ public final class WrittenLog {
   public WrittenLog(StateStore store, int range) {
     this.store = store;
     this.table = TableId.log(range);
-    this.rows = new LogTable(table, store);
+    this.rows = new RaftTable(table, store);
     this.decided = new DecidedRows(new StoredRows(table, store), 0);
     rows.read(TableMark.NONE);
   }
@@ -61,6 +61,6 @@ public final class WrittenLog {
 
   private void apply(RowsChanged event) {
     store.apply(
-        table, ++events, LogTable.changesOf(event, table, store, index -> null), event.note());
+        table, ++events, RaftTable.changesOf(event, table, store, index -> null), event.note());
   }
 }

@@ -10,7 +10,7 @@ import aitta.core.strong.Ranking;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.row.Notice;
-import aitta.server.frontend.redis.execution.CommandJudge.SeldomEvents;
+import aitta.server.frontend.redis.execution.RedisCommandExecutor.SeldomEvents;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.math.BigDecimal;

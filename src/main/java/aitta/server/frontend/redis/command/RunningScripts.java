@@ -6,7 +6,7 @@ import aitta.server.frontend.redis.command.ScriptRunner.Host;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespWriter;
-import aitta.server.strong.execution.Judge;
+import aitta.server.strong.execution.RequestExecutor;
 import aitta.server.strong.execution.TakesLongException;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Scripts of one request, with the time that they have together. Others may stop them. Safe for use
  * by many threads.
  */
-public final class RunningScripts implements Judge.Aside {
+public final class RunningScripts implements RequestExecutor.Aside {
   public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
   /** Size of an encoded {@code SCRIPT KILL}, at most. */

@@ -9,7 +9,7 @@ import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.NodeShare;
 import aitta.server.store.backup.format.SavedReplica;
 import aitta.server.store.backup.format.TimeSpan;
-import aitta.server.strong.table.SavedLog;
+import aitta.server.strong.table.SavedRaftLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,12 +116,12 @@ public final class IncrementShare implements NodeShare {
   }
 
   @Override
-  public List<SavedLog> logs() {
+  public List<SavedRaftLog> logs() {
     return List.of();
   }
 
   @Override
-  public void visit(SavedLog log, SavedObjects.Visitor<IOException> visitor) {}
+  public void visit(SavedRaftLog log, SavedObjects.Visitor<IOException> visitor) {}
 
   @Override
   public void hints(int range, BiConsumer<Key, Siblings> visitor) {}

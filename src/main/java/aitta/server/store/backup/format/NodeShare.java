@@ -3,7 +3,7 @@ package aitta.server.store.backup.format;
 import aitta.core.model.Key;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
-import aitta.server.strong.table.SavedLog;
+import aitta.server.strong.table.SavedRaftLog;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -24,10 +24,10 @@ public interface NodeShare extends AutoCloseable {
   List<? extends SavedReplica> replicas(int part) throws IOException;
 
   /** Logs of all ranges, with the objects of strong buckets. */
-  List<SavedLog> logs();
+  List<SavedRaftLog> logs();
 
   /** Visits the objects of a log that have not ended. */
-  void visit(SavedLog log, SavedObjects.Visitor<IOException> visitor) throws IOException;
+  void visit(SavedRaftLog log, SavedObjects.Visitor<IOException> visitor) throws IOException;
 
   /** Visits the hints that the node stored for the keys of a range. */
   void hints(int range, BiConsumer<Key, Siblings> visitor) throws IOException;

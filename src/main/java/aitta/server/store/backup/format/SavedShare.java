@@ -16,7 +16,7 @@ import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.continuous.IncrementHeader;
-import aitta.server.strong.table.SavedLog;
+import aitta.server.strong.table.SavedRaftLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ public final class SavedShare implements NodeShare {
   private final ClusterSecrets secrets;
   private final List<SavedState> states = new ArrayList<>();
   private final List<Replica> replicas = new ArrayList<>();
-  private final List<SavedLog> logs = new ArrayList<>();
+  private final List<SavedRaftLog> logs = new ArrayList<>();
   private SavedHints hints;
 
   private SavedShare(Path folder, Manifest manifest, ClusterSecrets secrets) {
@@ -125,7 +125,7 @@ public final class SavedShare implements NodeShare {
                 });
         state
             .newest(TableId.LOG)
-            .forEach((table, mark) -> logs.add(new SavedLog(state, table, mark)));
+            .forEach((table, mark) -> logs.add(new SavedRaftLog(state, table, mark)));
       }
     }
     hints = new SavedHints(states, manifest.ranges());
@@ -168,12 +168,13 @@ public final class SavedShare implements NodeShare {
   }
 
   @Override
-  public List<SavedLog> logs() {
+  public List<SavedRaftLog> logs() {
     return logs;
   }
 
   @Override
-  public void visit(SavedLog log, SavedObjects.Visitor<IOException> visitor) throws IOException {
+  public void visit(SavedRaftLog log, SavedObjects.Visitor<IOException> visitor)
+      throws IOException {
     reading(
         () -> {
           log.visit(System.currentTimeMillis(), visitor);
@@ -193,7 +194,7 @@ public final class SavedShare implements NodeShare {
               }
             }
           }
-          for (SavedLog log : logs) {
+          for (SavedRaftLog log : logs) {
             log.visit(0, (key, version) -> {});
           }
           return null;

@@ -16,7 +16,7 @@ import aitta.server.store.backup.format.SavedReplica;
 import aitta.server.store.backup.format.SavedShare;
 import aitta.server.store.backup.format.ShareFolder;
 import aitta.server.store.backup.format.TimeSpan;
-import aitta.server.strong.table.SavedLog;
+import aitta.server.strong.table.SavedRaftLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -198,10 +198,10 @@ public final class SavedCluster implements AutoCloseable {
 
   /** Ranges whose strong objects every node with a share here was still copying. */
   public Set<Integer> incompleteRanges() {
-    List<SavedLog> logs = shares.stream().flatMap(share -> share.logs().stream()).toList();
+    List<SavedRaftLog> logs = shares.stream().flatMap(share -> share.logs().stream()).toList();
     Set<Integer> ranges = new TreeSet<>();
     logs.forEach(log -> ranges.add(log.range()));
-    logs.stream().filter(SavedLog::isWhole).forEach(log -> ranges.remove(log.range()));
+    logs.stream().filter(SavedRaftLog::isWhole).forEach(log -> ranges.remove(log.range()));
     return ranges;
   }
 
@@ -272,11 +272,11 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   private void visitLog(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
-    SavedLog newest = null;
+    SavedRaftLog newest = null;
     NodeShare in = null;
     boolean isAnyLeftOut = false;
     for (NodeShare share : shares) {
-      for (SavedLog log : share.logs()) {
+      for (SavedRaftLog log : share.logs()) {
         if (log.range() == range && !log.isWhole()) {
           isAnyLeftOut = true;
         } else if (log.range() == range && (newest == null || log.isNewerThan(newest))) {

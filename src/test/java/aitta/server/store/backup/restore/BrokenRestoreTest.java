@@ -9,7 +9,7 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.Elements;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.request.RequestJudge;
+import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.RunningEdge;
 import aitta.server.store.backup.SavedNode;
@@ -82,7 +82,7 @@ class BrokenRestoreTest {
 
   private CompletionStage<Outcome> run(Request request) {
     return CompletableFuture.completedStage(
-        decide(objects -> new RequestJudge(objects, 3).run(request)));
+        decide(objects -> new ObjectRequestExecutor(objects, 3).run(request)));
   }
 
   private synchronized <T> T decide(Function<ObjectStore, T> work) {

@@ -10,7 +10,7 @@ import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.SavedObjects;
-import aitta.core.strong.request.RequestJudge;
+import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
@@ -157,6 +157,6 @@ class RestoredStrongKeysTest {
   }
 
   private static Outcome run(DecidedRows rows, Request request) {
-    return rows.decide(objects -> new RequestJudge(objects, 3).run(request));
+    return rows.decide(objects -> new ObjectRequestExecutor(objects, 3).run(request));
   }
 }

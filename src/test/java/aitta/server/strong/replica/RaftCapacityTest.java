@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class LogRoomTest {
-  private final LogRoom room = new LogRoom(1_000, 10, () -> false);
+class RaftCapacityTest {
+  private final RaftCapacity room = new RaftCapacity(1_000, 10, () -> false);
 
   /** Lets a log grow as far as it may, and returns its size. */
   private long fill(int range, boolean isOwnerAway) {

@@ -21,7 +21,7 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespWriter;
 import aitta.server.persistence.state.table.CorruptionException;
-import aitta.server.strong.execution.Judge;
+import aitta.server.strong.execution.RequestExecutor;
 import aitta.server.strong.execution.TakesLongException;
 import aitta.server.support.concurrent.Daemons;
 import java.time.Duration;
@@ -44,10 +44,10 @@ import org.slf4j.LoggerFactory;
  * Runs commands where their keys are led. One that fails changes nothing; in a transaction the
  * others stay, as in Redis. Safe for use by many threads.
  */
-public final class CommandJudge {
+public final class RedisCommandExecutor {
   private static final String DEFECT =
       "ERR internal error; the log of the node that leads the key says more";
-  private static final Logger LOG = LoggerFactory.getLogger(CommandJudge.class);
+  private static final Logger LOG = LoggerFactory.getLogger(RedisCommandExecutor.class);
 
   /** Time for scripts on the thread of a log: most need far less. */
   private static final Duration BRIEF = Duration.ofMillis(20);
@@ -65,7 +65,7 @@ public final class CommandJudge {
    * @param random safe for use by many threads
    * @param longest time for the scripts of a request
    */
-  public CommandJudge(RandomGenerator random, ScriptRunner scripts, Duration longest) {
+  public RedisCommandExecutor(RandomGenerator random, ScriptRunner scripts, Duration longest) {
     this.random = random;
     this.scripts = scripts;
     this.longest = longest;
@@ -98,8 +98,8 @@ public final class CommandJudge {
     return run(request, objects, new RunningScripts(scripts, BRIEF, false).begin());
   }
 
-  /** Runs commands in a thread of their own, see {@link Judge#runAside}. */
-  public Judge.Aside runAside(
+  /** Runs commands in a thread of their own, see {@link RequestExecutor#runAside}. */
+  public RequestExecutor.Aside runAside(
       Request.RunCommands request,
       ObjectStore objects,
       Function<Supplier<Outcome>, Outcome> around,

@@ -25,7 +25,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LogTableTest {
+class RaftTableTest {
   private static final TableId TABLE = TableId.log(1);
   private static final byte[] ROW = {0, 'S', 'o', 'k'};
 
@@ -35,7 +35,7 @@ class LogTableTest {
   @Test
   void timeOfTheLastEntryIsKeptWhenTheEntryIsDropped() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
-      LogTable rows = new LogTable(TABLE, store);
+      RaftTable rows = new RaftTable(TABLE, store);
       rows.read(TableMark.NONE);
       Position at = new Position(1, 1, 1);
       byte[] large = new byte[64 << 10]; // small ones are dropped together
@@ -60,7 +60,7 @@ class LogTableTest {
   @Test
   void aWriteFromBeforeAnOlderCopyDropsNothingOfIt() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
-      LogTable rows = new LogTable(TABLE, store);
+      RaftTable rows = new RaftTable(TABLE, store);
       rows.read(TableMark.NONE);
       Position older = new Position(1, 1, 7);
       apply(store, 1, rows.event(null, List.of(), older, 7));
@@ -79,7 +79,7 @@ class LogTableTest {
         old.add(RowChange.put(ByteBuffer.allocate(1_000).put(ROW).putInt(i).array(), new byte[1]));
       }
       store.apply(TABLE, 1, old, new byte[0]);
-      LogTable rows = new LogTable(TABLE, store);
+      RaftTable rows = new RaftTable(TABLE, store);
       rows.read(TableMark.NONE);
       TableEvents events = new TableEvents(TABLE, store, rows, 0);
       Position at = new Position(1, 1, 7);
@@ -99,8 +99,8 @@ class LogTableTest {
   @Test
   void onlyAFirstOwnerWithoutTableOrLossKnowsThatItsLogIsUnused() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
-      LogTables tables = new LogTables(store, TableId::log);
-      LostLogs lost = new LostLogs(List.of(2), 1, (ranges, loss) -> {}, TableId::next);
+      RaftTables tables = new RaftTables(store, TableId::log);
+      LostRaftLogs lost = new LostRaftLogs(List.of(2), 1, (ranges, loss) -> {}, TableId::next);
       new WrittenLog(store, 1).append(objects -> {});
       assertThat(tables.isUnused(0, 1, lost)).isTrue();
       assertThat(tables.isUnused(0, 2, lost)).isFalse();
@@ -110,6 +110,7 @@ class LogTableTest {
   }
 
   private static void apply(StateStore store, long seqNr, RowsChanged event) {
-    store.apply(TABLE, seqNr, LogTable.changesOf(event, TABLE, store, index -> null), event.note());
+    store.apply(
+        TABLE, seqNr, RaftTable.changesOf(event, TABLE, store, index -> null), event.note());
   }
 }

@@ -18,8 +18,8 @@ import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.execution.LongRun;
-import aitta.server.strong.table.LogFormat;
-import aitta.server.strong.table.LogTable;
+import aitta.server.strong.table.RaftFormat;
+import aitta.server.strong.table.RaftTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,13 +36,14 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Persistent actor of one owner's log of a range, with the objects of strong buckets in its table.
- * Its events are replayed first, then {@link OpenLog} does the work. Runs on the storage
+ * Its events are replayed first, then {@link ActiveRaftReplica} does the work. Runs on the storage
  * dispatcher, whose threads may wait for the disk.
  */
-public final class LogReplica extends AbstractBehavior<LogReplica.Command> implements RowLog.Owner {
+public final class RaftReplica extends AbstractBehavior<RaftReplica.Command>
+    implements RowLog.Owner {
   public sealed interface Command
       permits Hear,
-          LogRequest,
+          LeaderRequest,
           Arrived,
           Reach,
           Doubt,
@@ -145,24 +146,24 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   private static final String DAMAGED =
       "the only copy of range %d is damaged; restore a backup, or repair with accept-loss=true";
 
-  private final LogSetup shared;
+  private final RaftSetup shared;
   private final TimerScheduler<Command> timers;
   private final RowLog events;
   private TableId table;
   private Set<NodeId> reachable;
-  private OpenLog log; // null while the events are replayed, or damage has stopped it
-  private LogSalvage salvage; // null for none
+  private ActiveRaftReplica log; // null while the events are replayed, or damage has stopped it
+  private RaftSalvage salvage; // null for none
   private final List<Command> early = new ArrayList<>(); // what has come meanwhile
 
-  private LogReplica(
+  private RaftReplica(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       TableId table,
-      LogSetup shared,
+      RaftSetup shared,
       RowLog events) {
     super(context);
-    context.setLoggerName(LogReplica.class);
-    this.table = LogSalvage.tableInUse(shared.store(), table);
+    context.setLoggerName(RaftReplica.class);
+    this.table = RaftSalvage.tableInUse(shared.store(), table);
     this.shared = shared;
     this.timers = timers;
     this.events = events;
@@ -170,11 +171,11 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     events.start(this.table, this);
   }
 
-  public static Behavior<Command> create(TableId table, LogSetup shared) {
+  public static Behavior<Command> create(TableId table, RaftSetup shared) {
     return RowLog.of(
         Command.class,
         shared.store(),
-        (context, timers, events) -> new LogReplica(context, timers, table, shared, events));
+        (context, timers, events) -> new RaftReplica(context, timers, table, shared, events));
   }
 
   @Override
@@ -236,7 +237,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       shared.states().noteDamage(table.range(), false);
       shared.states().noteOpened(table.range(), false);
       table = table.next();
-      salvage = new LogSalvage(table, shared);
+      salvage = new RaftSalvage(table, shared);
       events.start(table, this);
     } else if (message instanceof Reach reach) {
       Set<NodeId> before = reachable;
@@ -252,18 +253,18 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
       }
     } else if (log != null) {
       log.take(message);
-    } else if (message instanceof LogRequest request && isDamaged()) {
+    } else if (message instanceof LeaderRequest request && isDamaged()) {
       request.answer(new Outcome.QuorumNotMet(1, 0, DAMAGED.formatted(table.range())));
     } else if (message instanceof Follow follow) {
       follow.refuse();
     } else if (message == Due.REFUSE) {
       refuse();
-    } else if (message instanceof LogRequest || message instanceof Hear) {
+    } else if (message instanceof LeaderRequest || message instanceof Hear) {
       if (early.size() >= MAX_EARLY) {
         refuse();
       }
       early.add(message); // a candidate that got no answer would wait before it asks again
-      if (message instanceof LogRequest && !timers.isTimerActive(Due.REFUSE)) {
+      if (message instanceof LeaderRequest && !timers.isTimerActive(Due.REFUSE)) {
         timers.startSingleTimer(Due.REFUSE, REPLAY);
       }
     }
@@ -272,7 +273,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
   /** Sends requests that have waited for the replay to other owners. */
   private void refuse() {
     for (Command one : early) {
-      if (one instanceof LogRequest request) {
+      if (one instanceof LeaderRequest request) {
         request.refer(null);
       }
     }
@@ -281,15 +282,15 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
 
   @Override
   public void onReady(TableMark mark) {
-    if (salvage != null && mark.seqNr() == 0 || LogSalvage.isUnfinished(shared.store(), table)) {
+    if (salvage != null && mark.seqNr() == 0 || RaftSalvage.isUnfinished(shared.store(), table)) {
       stop();
-      salvage = new LogSalvage(table, shared);
+      salvage = new RaftSalvage(table, shared);
       events.append(salvage.next());
       return;
     }
     salvage = null;
     shared.states().noteOpened(table.range(), true);
-    LogTable rows = new LogTable(table, shared.store());
+    RaftTable rows = new RaftTable(table, shared.store());
     Saved saved = rows.read(mark);
     Members members = shared.members().apply(table.range());
     if (members.epoch() < saved.state().epoch()) {
@@ -306,7 +307,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
     } else {
       shared.lost().noted(table.range());
     }
-    log = new OpenLog(table, shared, getContext(), timers, events, members, rows, saved);
+    log = new ActiveRaftReplica(table, shared, getContext(), timers, events, members, rows, saved);
     log.begin(reachable);
     timers.cancel(Due.REFUSE);
     early.forEach(log::take);
@@ -316,7 +317,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
 
   private void tellOfEpoch(int epoch, List<NodeId> owners) {
     Message news = new Message(epoch, 0, Message.Signal.NEWER_TERM);
-    PeerMessage.OfLog told = new PeerMessage.OfLog(0, table.range(), LogFormat.encode(news));
+    PeerMessage.OfLog told = new PeerMessage.OfLog(0, table.range(), RaftFormat.encode(news));
     owners.stream()
         .filter(owner -> !owner.equals(shared.self()))
         .forEach(owner -> shared.peers().ask(owner, told, 0));
@@ -324,7 +325,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
 
   @Override
   public List<RowChange> changesOf(RowsChanged event, TableMark before) {
-    return LogTable.changesOf(
+    return RaftTable.changesOf(
         event, table, shared.store(), index -> log == null ? null : log.effects(index));
   }
 
@@ -362,7 +363,7 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
             table.range(),
             table,
             why.getMessage());
-    table = shared.lost().replace(table, next -> LogTable.beginLost(next, shared.store()));
+    table = shared.lost().replace(table, next -> RaftTable.beginLost(next, shared.store()));
     shared.store().flush();
     return true;
   }
@@ -373,20 +374,20 @@ public final class LogReplica extends AbstractBehavior<LogReplica.Command> imple
 
   private boolean hasOnlyCopy() {
     return shared.members().apply(table.range()).owners().equals(List.of(shared.self()))
-        && LogSalvage.exists(shared.store(), table)
+        && RaftSalvage.exists(shared.store(), table)
         && !isHalfCopied();
   }
 
   /** Whether the table is known to be on its way from another owner, who has all of it. */
   private boolean isHalfCopied() {
     try {
-      byte[] row = shared.store().get(table, LogTable.STATE);
+      byte[] row = shared.store().get(table, RaftTable.STATE);
       return row != null
-          && LogFormat.readState(new Input(row)).table() == HardState.Table.COPYING
-          && !LogSalvage.isUnfinished(shared.store(), table);
+          && RaftFormat.readState(new Input(row)).table() == HardState.Table.COPYING
+          && !RaftSalvage.isUnfinished(shared.store(), table);
     } catch (CorruptionException e) { // a first copy counts as applied only with its last part
       return !shared.members().apply(table.range()).before().isEmpty()
-          && LogSalvage.applied(shared.store(), table) == 0;
+          && RaftSalvage.applied(shared.store(), table) == 0;
     }
   }
 

@@ -20,11 +20,11 @@ import java.util.TreeMap;
  * Encoding of what logs write and send. A position is epoch, term and index; an entry its position
  * and its content with its length, which is 0 for that of a leader's first entry.
  */
-public final class LogFormat {
+public final class RaftFormat {
   private static final Message.Signal[] SIGNALS = Message.Signal.values();
   private static final int FIRST_SIGNAL = 32;
 
-  private LogFormat() {}
+  private RaftFormat() {}
 
   public static byte[] encode(Position position) {
     return write(position, new Output(20)).toBytes();

@@ -8,7 +8,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.request.RequestJudge;
+import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.row.Notice;
 import aitta.core.version.Dot;
 import aitta.server.cluster.changes.ChangeSignals;
@@ -18,18 +18,18 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.frontend.redis.channel.Channels;
-import aitta.server.frontend.redis.execution.CommandJudge;
+import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.execution.Judge;
-import aitta.server.strong.replica.LogReplica;
-import aitta.server.strong.replica.LogRoom;
-import aitta.server.strong.replica.LogSetup;
-import aitta.server.strong.replica.LogStates;
-import aitta.server.strong.replica.LogStatistics;
-import aitta.server.strong.replica.LogSupervisor;
-import aitta.server.strong.replica.RangeLogs;
-import aitta.server.strong.table.LostLogs;
+import aitta.server.strong.execution.RequestExecutor;
+import aitta.server.strong.replica.RaftCapacity;
+import aitta.server.strong.replica.RaftReplica;
+import aitta.server.strong.replica.RaftRouter;
+import aitta.server.strong.replica.RaftSetup;
+import aitta.server.strong.replica.RaftStates;
+import aitta.server.strong.replica.RaftStatistics;
+import aitta.server.strong.replica.RaftSupervisor;
+import aitta.server.strong.table.LostRaftLogs;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -44,19 +44,20 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Creates the actors for the logs of ranges, in which strong buckets live. */
-final class LogPlane {
+final class RaftPlane {
   /** Part of the heap for entries that some owner lacks. */
   private static final long MAX_LOG_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-  private LogPlane() {}
+  private RaftPlane() {}
 
   /** Runs requests of all clients. */
-  private record ForAll(CommandJudge commands, Channels channels) implements Judge {
+  private record ForAll(RedisCommandExecutor commands, Channels channels)
+      implements RequestExecutor {
     @Override
     public Outcome run(Request request, ObjectStore objects, int n) {
       return request instanceof Request.RunCommands run
           ? commands.runBriefly(run, objects)
-          : new RequestJudge(objects, n).run(request);
+          : new ObjectRequestExecutor(objects, n).run(request);
     }
 
     @Override
@@ -74,47 +75,48 @@ final class LogPlane {
     }
   }
 
-  static RangeLogs start(
+  static RaftRouter start(
       ActorContext<?> guardian,
       NodeContext node,
       SharedContext shared,
       NodeStorage storage,
       Channels channels,
-      LostLogs lost,
-      LogStatistics statistics,
+      LostRaftLogs lost,
+      RaftStatistics statistics,
       ChangeSignals signals) {
-    LogStates states = new LogStates();
-    CommandJudge commands = new CommandJudge(shared.random(), new LuaScripts(), Judge.LONGEST);
-    LogSetup setup =
-        new LogSetup(
+    RaftStates states = new RaftStates();
+    RedisCommandExecutor commands =
+        new RedisCommandExecutor(shared.random(), new LuaScripts(), RequestExecutor.LONGEST);
+    RaftSetup setup =
+        new RaftSetup(
             shared.self(),
             storage.store(),
             shared.clock(),
             shared.peers(),
             shared.random(),
-            range -> LogSetup.membersOf(shared.owners(), range),
+            range -> RaftSetup.membersOf(shared.owners(), range),
             new ForAll(commands, channels),
             lost,
             states,
-            new LogRoom(
+            new RaftCapacity(
                 MAX_LOG_BYTES, MAX_LOG_BYTES / 4 / shared.owners().ranges(), storage.disk()),
             node.settings().tombstone().grace(),
             new LogStarts(shared.self(), Dot.drawWriter(shared.random())),
             statistics,
             signals);
-    ConcurrentHashMap<Integer, Inbox<LogReplica.Command>> running = new ConcurrentHashMap<>();
-    ActorRef<LogSupervisor.Command> supervisor =
+    ConcurrentHashMap<Integer, Inbox<RaftReplica.Command>> running = new ConcurrentHashMap<>();
+    ActorRef<RaftSupervisor.Command> supervisor =
         guardian.spawn(
             restartingAlone(
-                LogSupervisor.create(
+                RaftSupervisor.create(
                     running,
                     range ->
                         restarting(
-                            Behaviors.<LogReplica.Command>setup(
-                                again -> LogReplica.create(storage.logTable(range), setup))))),
+                            Behaviors.<RaftReplica.Command>setup(
+                                again -> RaftReplica.create(storage.logTable(range), setup))))),
             "logs",
             STORAGE);
-    RangeLogs logs = new RangeLogs(running, states, supervisor);
+    RaftRouter logs = new RaftRouter(running, states, supervisor);
     guardian.spawnAnonymous(
         Behaviors.<ClusterView>setup(
             context -> {
@@ -129,7 +131,7 @@ final class LogPlane {
     Stream.of(storage.tables().ranges(TableId.LOG), storage.tables().droppedLogs(), lost.ranges())
         .flatMap(Collection::stream)
         .distinct()
-        .forEach(range -> supervisor.tell(new LogSupervisor.Begin(range, null)));
+        .forEach(range -> supervisor.tell(new RaftSupervisor.Begin(range, null)));
     return logs;
   }
 

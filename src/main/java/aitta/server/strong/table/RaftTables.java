@@ -25,17 +25,17 @@ import java.util.function.IntFunction;
  * @param tables names the table of a range: another one after damage
  * @param ledAtMillis times of the logs that this node leads, by range, as far as they are known
  */
-public record LogTables(
+public record RaftTables(
     RowStore store, IntFunction<TableId> tables, Map<Integer, Long> ledAtMillis) {
-  public LogTables(RowStore store, IntFunction<TableId> tables) {
+  public RaftTables(RowStore store, IntFunction<TableId> tables) {
     this(store, tables, Map.of());
   }
 
   /**
-   * The same tables at the times that {@link aitta.server.strong.replica.RangeLogs#led} has told.
+   * The same tables at the times that {@link aitta.server.strong.replica.RaftRouter#led} has told.
    */
-  public LogTables at(Map<Integer, Long> ledAtMillis) {
-    return new LogTables(store, tables, ledAtMillis);
+  public RaftTables at(Map<Integer, Long> ledAtMillis) {
+    return new RaftTables(store, tables, ledAtMillis);
   }
 
   /**
@@ -44,7 +44,7 @@ public record LogTables(
    */
   public long millis(int range) {
     Long led = ledAtMillis.get(range);
-    return led == null ? LogTable.millisIn(store.get(of(range), LogTable.MILLIS)) : led;
+    return led == null ? RaftTable.millisIn(store.get(of(range), RaftTable.MILLIS)) : led;
   }
 
   /** Table of a range, whether it has rows or not. */
@@ -64,8 +64,8 @@ public record LogTables(
    * owner, or may be older than this node's promises.
    */
   public boolean isWhole(int range) {
-    byte[] row = store.get(of(range), LogTable.STATE);
-    HardState state = row == null ? HardState.fresh() : LogFormat.readState(new Input(row));
+    byte[] row = store.get(of(range), RaftTable.STATE);
+    HardState state = row == null ? HardState.fresh() : RaftFormat.readState(new Input(row));
     return state.table() == HardState.Table.WHOLE && !state.isLost();
   }
 
@@ -73,7 +73,7 @@ public record LogTables(
    * Whether this owner has acknowledged no entry of a range, and has forgotten none. Only the first
    * owners can say so: later ones may still have to fetch what those have decided.
    */
-  public boolean isUnused(int range, int epoch, LostLogs lost) {
+  public boolean isUnused(int range, int epoch, LostRaftLogs lost) {
     // In this order, as a loss is named until the table knows it.
     return epoch == 1 && !lost.has(range) && store.mark(of(range)).isEmpty();
   }

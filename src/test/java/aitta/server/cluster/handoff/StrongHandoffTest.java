@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** C leaves; {A,B,C} has become {A,B,D}. */
-class LogHandoffTest {
+class StrongHandoffTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
@@ -42,8 +42,8 @@ class LogHandoffTest {
           new NodeClock(() -> 1, () -> 1, Duration.ofDays(1)),
           (from, question, deadline, reply) -> {},
           this::answer);
-  private final LogHandoff handoff =
-      new LogHandoff(new Owners(C, () -> RING, reachable::contains), peers::request);
+  private final StrongHandoff handoff =
+      new StrongHandoff(new Owners(C, () -> RING, reachable::contains), peers::request);
 
   private boolean answer(NodeId owner, Envelope envelope) {
     if (envelope.message() instanceof OwnerMessage.AskStands ask) {
@@ -68,7 +68,7 @@ class LogHandoffTest {
 
   /** What this thread logs in so many looks. */
   private List<String> saidIn(int looks) {
-    Logger logger = (Logger) LoggerFactory.getLogger(LogHandoff.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(StrongHandoff.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     String thread = Thread.currentThread().getName();
     log.start();

@@ -12,7 +12,7 @@ import aitta.core.ring.Ring;
 import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
-import aitta.server.strong.table.LogFormat;
+import aitta.server.strong.table.RaftFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,10 +32,10 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param running logs by range, as the supervisor has them
  * @param states what the logs say of themselves
  */
-public record RangeLogs(
-    ConcurrentHashMap<Integer, Inbox<LogReplica.Command>> running,
-    LogStates states,
-    ActorRef<LogSupervisor.Command> supervisor) {
+public record RaftRouter(
+    ConcurrentHashMap<Integer, Inbox<RaftReplica.Command>> running,
+    RaftStates states,
+    ActorRef<RaftSupervisor.Command> supervisor) {
 
   /** Read that any leader answers as soon as others have confirmed it. */
   private static final Request ANY_READ =
@@ -53,15 +53,15 @@ public record RangeLogs(
   /** Starts the log of a range, unless it runs. */
   public void begin(int range) {
     if (!running.containsKey(range)) {
-      supervisor.tell(new LogSupervisor.Begin(range, null));
+      supervisor.tell(new RaftSupervisor.Begin(range, null));
     }
   }
 
   /** Tells a log of its range's new owners. */
   public void learn(Owners owners, int range) {
-    Inbox<LogReplica.Command> log = running.get(range);
+    Inbox<RaftReplica.Command> log = running.get(range);
     if (log != null) {
-      log.tell(new LogReplica.Learn(LogSetup.membersOf(owners, range)));
+      log.tell(new RaftReplica.Learn(RaftSetup.membersOf(owners, range)));
     } else {
       beginIfUrgent(owners, range);
     }
@@ -70,7 +70,7 @@ public record RangeLogs(
   /** Tells all logs that the ring has changed, or which nodes can be reached. */
   public void viewChanged(Owners owners, Set<NodeId> reachable) {
     states.reach(reachable);
-    supervisor.tell(new LogSupervisor.Reach(reachable));
+    supervisor.tell(new RaftSupervisor.Reach(reachable));
     for (int range = 0; range < owners.ranges(); range++) {
       if (!running.containsKey(range)) {
         beginIfUrgent(owners, range);
@@ -90,17 +90,17 @@ public record RangeLogs(
         set.before().stream()
                 .filter(former -> !set.isOwner(former))
                 .anyMatch(former -> ring.isLeaving(former) || !ring.members().containsKey(former))
-            || !LogSetup.membersOf(owners, range).keepsMajority();
+            || !RaftSetup.membersOf(owners, range).keepsMajority();
     if (isUrgent && set.isOwner(owners.self())) {
-      supervisor.tell(new LogSupervisor.Begin(range, null));
+      supervisor.tell(new RaftSupervisor.Begin(range, null));
     }
   }
 
   /** Lets another owner lead a range, as far as one can. */
   public void handOver(int range) {
-    Inbox<LogReplica.Command> log = running.get(range);
+    Inbox<RaftReplica.Command> log = running.get(range);
     if (log != null) {
-      log.tell(LogReplica.Order.HAND_OVER);
+      log.tell(RaftReplica.Order.HAND_OVER);
     }
   }
 
@@ -111,9 +111,9 @@ public record RangeLogs(
 
   /** Lets the log of a range go on without what it has forgotten, if it waits for that. */
   public void acceptLoss(int range) {
-    Inbox<LogReplica.Command> log = running.get(range);
+    Inbox<RaftReplica.Command> log = running.get(range);
     if (log != null) {
-      log.tell(LogReplica.Order.ACCEPT_LOSS);
+      log.tell(RaftReplica.Order.ACCEPT_LOSS);
     }
   }
 
@@ -133,7 +133,7 @@ public record RangeLogs(
           range,
           confirmation(
               deadlineNanos,
-              () -> tell(range, new LogReplica.Apply(answer::complete)),
+              () -> tell(range, new RaftReplica.Apply(answer::complete)),
               () -> answer.complete(null)));
     }
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
@@ -151,7 +151,7 @@ public record RangeLogs(
    * @param then run if it leads, and knows all entries that were committed before
    * @param otherwise run if it does not lead, or cannot respond now
    */
-  static LogRequest confirmation(long deadlineNanos, Runnable then, Runnable otherwise) {
+  static LeaderRequest confirmation(long deadlineNanos, Runnable then, Runnable otherwise) {
     Consumer<PeerMessage.Reply> answered =
         reply -> {
           boolean leads =
@@ -159,7 +159,7 @@ public record RangeLogs(
                   && !(read.outcome() instanceof Outcome.Busy);
           (leads ? then : otherwise).run();
         };
-    return new LogRequest(0, null, ANY_READ, deadlineNanos, answered);
+    return new LeaderRequest(0, null, ANY_READ, deadlineNanos, answered);
   }
 
   /**
@@ -174,29 +174,29 @@ public record RangeLogs(
       long deadlineNanos,
       Consumer<PeerMessage.Reply> reply) {
     if (question instanceof PeerMessage.AskLeader ask) {
-      tell(ask.range(), new LogRequest(ask.id(), from, ask.request(), deadlineNanos, reply));
+      tell(ask.range(), new LeaderRequest(ask.id(), from, ask.request(), deadlineNanos, reply));
     } else if (question instanceof PeerMessage.OfLog ofLog) {
-      Message message = LogFormat.decodeMessage(ofLog.message());
+      Message message = RaftFormat.decodeMessage(ofLog.message());
       if (message.body() == Message.Signal.NEWER_TERM) {
         states.noteDecided(ofLog.range(), message.epoch());
       }
-      tell(ofLog.range(), new LogReplica.Hear(from, message));
+      tell(ofLog.range(), new RaftReplica.Hear(from, message));
     } else if (question instanceof PeerMessage.FetchObjects fetch) {
-      tell(fetch.range(), new LogReplica.Serve(from, fetch, reply));
+      tell(fetch.range(), new RaftReplica.Serve(from, fetch, reply));
     } else if (question instanceof PeerMessage.DoubtLeader doubt) {
-      tell(doubt.range(), new LogReplica.Doubt(doubt.leader()));
+      tell(doubt.range(), new RaftReplica.Doubt(doubt.leader()));
     } else if (question instanceof RangeMessage.FetchChanges fetch && fetch.strong()) {
-      tell(fetch.range(), new LogReplica.Follow(fetch, deadlineNanos, reply, false));
+      tell(fetch.range(), new RaftReplica.Follow(fetch, deadlineNanos, reply, false));
     } else {
       return false;
     }
     return true;
   }
 
-  private void tell(int range, LogReplica.Command message) {
-    Inbox<LogReplica.Command> log = running.get(range);
+  private void tell(int range, RaftReplica.Command message) {
+    Inbox<RaftReplica.Command> log = running.get(range);
     if (log == null) {
-      supervisor.tell(new LogSupervisor.Begin(range, message));
+      supervisor.tell(new RaftSupervisor.Begin(range, message));
     } else {
       log.tell(message);
     }

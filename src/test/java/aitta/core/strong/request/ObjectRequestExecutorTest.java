@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class RequestJudgeTest {
+class ObjectRequestExecutorTest {
   private static final Key KEY = Key.of("b", "cart");
   private static final Supersedes ALL = Supersedes.AllKnown.INSTANCE;
 
@@ -93,7 +93,7 @@ class RequestJudgeTest {
     List<Notice> notices =
         decided.decide(
             objects -> {
-              requests.forEach(new RequestJudge(objects, 3)::run);
+              requests.forEach(new ObjectRequestExecutor(objects, 3)::run);
               return objects.takeNotices();
             });
     assertThat(notices)
@@ -300,12 +300,13 @@ class RequestJudgeTest {
 
   @Test
   void severalRequestsReadNoMoreThanOneAnswerHolds() {
-    put(KEY, "x".repeat((int) RequestJudge.MAX_READ_BYTES / 3));
+    put(KEY, "x".repeat((int) ObjectRequestExecutor.MAX_READ_BYTES / 3));
     Request.Write write = request(Key.of("b", "other"), content("two", 0), ALL, null);
     Request read = reading(KEY);
     assertThat(runAll(read, read, read)).isInstanceOf(Outcome.AllDone.class);
     assertThat(runAll(write, read, read, read, read))
-        .isEqualTo(new Outcome.OneRefused(4, new Outcome.TooLarge(RequestJudge.MAX_READ_BYTES)));
+        .isEqualTo(
+            new Outcome.OneRefused(4, new Outcome.TooLarge(ObjectRequestExecutor.MAX_READ_BYTES)));
     assertThat(read(write.key()).siblings().isEmpty()).isTrue();
   }
 
@@ -350,7 +351,7 @@ class RequestJudgeTest {
   }
 
   private Outcome run(Request request) {
-    return decided.decide(objects -> new RequestJudge(objects, 3).run(request));
+    return decided.decide(objects -> new ObjectRequestExecutor(objects, 3).run(request));
   }
 
   private Outcome runAll(Request... requests) {

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  * <p>A log keeps entries in memory until all owners have them. One that is busy may take all the
  * memory that the others leave; an owner that lacks older entries gets a copy of the table.
  */
-public final class LogRoom {
+public final class RaftCapacity {
   private final long maxBytes;
   private final long leastBytes;
   private final BooleanSupplier isDiskFull;
@@ -23,7 +23,7 @@ public final class LogRoom {
    * @param leastBytes that each log may keep, whatever the others do
    * @param isDiskFull must not block
    */
-  public LogRoom(long maxBytes, long leastBytes, BooleanSupplier isDiskFull) {
+  public RaftCapacity(long maxBytes, long leastBytes, BooleanSupplier isDiskFull) {
     this.maxBytes = maxBytes;
     this.leastBytes = leastBytes;
     this.isDiskFull = isDiskFull;

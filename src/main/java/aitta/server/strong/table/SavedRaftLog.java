@@ -18,7 +18,7 @@ import aitta.server.strong.execution.Change;
  * applied by any owner. So the log with the newest entry counts, as in an election, and all its
  * entries are applied: it has every decided one.
  */
-public final class SavedLog {
+public final class SavedRaftLog {
   private final SavedState state;
   private final TableId table;
   private final TableMark mark;
@@ -28,7 +28,7 @@ public final class SavedLog {
   /**
    * @throws aitta.core.codec.MalformedException if the log is damaged
    */
-  public SavedLog(SavedState state, TableId table, TableMark mark) {
+  public SavedRaftLog(SavedState state, TableId table, TableMark mark) {
     this.state = state;
     this.table = table;
     this.mark = mark;
@@ -41,7 +41,7 @@ public final class SavedLog {
   }
 
   private Saved read() {
-    return new LogTable(table, state).read(mark);
+    return new RaftTable(table, state).read(mark);
   }
 
   public int range() {
@@ -54,7 +54,7 @@ public final class SavedLog {
   }
 
   /** Whether it has entries that another log of the same range lacks. */
-  public boolean isNewerThan(SavedLog other) {
+  public boolean isNewerThan(SavedRaftLog other) {
     return newest.compareTo(other.newest) > 0;
   }
 

@@ -15,10 +15,10 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.LogFormat;
-import aitta.server.strong.table.LogTables;
 import aitta.server.strong.table.LogUnderTest;
-import aitta.server.strong.table.LostLogs;
+import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.RaftFormat;
+import aitta.server.strong.table.RaftTables;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log of a range on a real disk, without other owners. */
-class LogReplicaTest {
+class RaftReplicaTest {
   private static final Key KEY = Key.of("barn", "rye");
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(LogUnderTest.RANGE);
@@ -82,7 +82,7 @@ class LogReplicaTest {
   void objectsOfAllBucketsAreCountedForTheStatus() {
     log.write(Key.of("barn", "rye"), "12", 0);
     log.write(Key.of("shed", "oats"), "345", 0);
-    LogTables tables = new LogTables(system.store(), range -> TABLE);
+    RaftTables tables = new RaftTables(system.store(), range -> TABLE);
     await()
         .atMost(PATIENCE)
         .until(() -> tables.size(List.of(TABLE.range())), new RangeStatistics(2, 5)::equals);
@@ -104,7 +104,7 @@ class LogReplicaTest {
     log.write(KEY, "12", 0);
     log.aheadMillis.set(0);
     CompletableFuture<Long> told = new CompletableFuture<>();
-    log.actor.tell(new LogReplica.Apply(told::complete));
+    log.actor.tell(new RaftReplica.Apply(told::complete));
     assertThat(told.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join())
         .isGreaterThanOrEqualTo(written);
   }
@@ -123,17 +123,17 @@ class LogReplicaTest {
   void aLogThatIsAheadOfItsNodeLetsTheOtherOwnersVoteAgain() {
     log.write(KEY, "12", 0);
     List<NodeId> self = List.of(LogUnderTest.SELF);
-    log.actor.tell(new LogReplica.Learn(new Members(2, self, self)));
+    log.actor.tell(new RaftReplica.Learn(new Members(2, self, self)));
     await().atMost(PATIENCE).until(() -> log.states.isSettled(TABLE.range(), 2));
     system.stop(log.actor);
 
-    LostLogs none = new LostLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
     log = new LogUnderTest(system, TABLE, none, new NodeId("other"));
     await().atMost(PATIENCE).until(() -> !log.sent.isEmpty());
-    Message told = LogFormat.decodeMessage(((PeerMessage.OfLog) log.sent.peek()).message());
+    Message told = RaftFormat.decodeMessage(((PeerMessage.OfLog) log.sent.peek()).message());
     assertThat(told.body()).isEqualTo(Message.Signal.NEWER_TERM);
 
-    LogStates other = new LogStates();
+    RaftStates other = new RaftStates();
     other.noteDecided(TABLE.range(), told.epoch());
     assertThat(other.isSettled(TABLE.range(), 1)).isTrue();
     assertThat(other.isSettled(TABLE.range(), 2)).isFalse();
@@ -144,7 +144,7 @@ class LogReplicaTest {
     log.write(KEY, "12", 0);
     await().atMost(PATIENCE).until(() -> !log.rows().isEmpty());
     List<NodeId> others = List.of(new NodeId("other"));
-    log.actor.tell(new LogReplica.Learn(new Members(3, others, others)));
+    log.actor.tell(new RaftReplica.Learn(new Members(3, others, others)));
     await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
   }
 
@@ -153,7 +153,7 @@ class LogReplicaTest {
     log.write(KEY, "12", 0);
     system.stop(log.actor);
     NodeId other = new NodeId("other");
-    LostLogs lost = lostBy(1);
+    LostRaftLogs lost = lostBy(1);
     log = new LogUnderTest(system, TABLE, lost, other);
     Queue<PeerMessage.Reply> replies = new ConcurrentLinkedQueue<>();
     PeerMessage.FetchObjects fetch =
@@ -162,7 +162,7 @@ class LogReplicaTest {
         .atMost(PATIENCE)
         .until(
             () -> {
-              log.actor.tell(new LogReplica.Serve(other, fetch, replies::add));
+              log.actor.tell(new RaftReplica.Serve(other, fetch, replies::add));
               return replies.size() > 5; // the first ones may come before it has read its table
             });
     assertThat(replies).allMatch(PeerMessage.Refused.class::isInstance);
@@ -177,15 +177,16 @@ class LogReplicaTest {
     log.write(KEY, "12", 0);
     system.stop(log.actor);
 
-    LostLogs lost = lostBy(loss);
+    LostRaftLogs lost = lostBy(loss);
     log = new LogUnderTest(system, TABLE, lost, new NodeId("other"));
     await().atMost(PATIENCE).until(() -> lost.ranges().isEmpty());
-    assertThat(new LogTables(system.store(), TableId::log).isWhole(LogUnderTest.RANGE))
+    assertThat(new RaftTables(system.store(), TableId::log).isWhole(LogUnderTest.RANGE))
         .isEqualTo(isWhole);
   }
 
-  private static LostLogs lostBy(long loss) {
-    return new LostLogs(List.of(LogUnderTest.RANGE), loss, (ranges, number) -> {}, TableId::next);
+  private static LostRaftLogs lostBy(long loss) {
+    return new LostRaftLogs(
+        List.of(LogUnderTest.RANGE), loss, (ranges, number) -> {}, TableId::next);
   }
 
   /** A single owner has nobody who could tell it. */

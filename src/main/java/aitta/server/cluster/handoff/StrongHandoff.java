@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Its own logs cannot tell: when {A,B,C} has become {A,B,D}, C gives up its table as soon as A and
  * B have everything, and D may copy for long after that.
  */
-public final class LogHandoff {
-  private static final Logger LOG = LoggerFactory.getLogger(LogHandoff.class);
+public final class StrongHandoff {
+  private static final Logger LOG = LoggerFactory.getLogger(StrongHandoff.class);
   private static final int MAX_ASKED = 500; // in one look
   private static final int ANSWER_MILLIS = 5_000;
 
@@ -42,7 +42,7 @@ public final class LogHandoff {
   private final Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
   private int looksWaited;
 
-  public LogHandoff(Owners owners, Requests peers) {
+  public StrongHandoff(Owners owners, Requests peers) {
     this.owners = owners;
     this.peers = peers;
   }

@@ -15,16 +15,16 @@ import java.util.function.Consumer;
  * @param deadlineNanos on the monotonic clock of this node; after it nobody waits for the reply
  * @param reply called by any thread; must not block
  */
-public record LogRequest(
+public record LeaderRequest(
     long id, NodeId from, Request request, long deadlineNanos, Consumer<PeerMessage.Reply> reply)
-    implements LogReplica.Command {
+    implements RaftReplica.Command {
   public boolean isLate(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
   }
 
   /** Copies this with an id under which it is answered later. */
-  public LogRequest as(long other) {
-    return new LogRequest(other, from, request, deadlineNanos, reply);
+  public LeaderRequest as(long other) {
+    return new LeaderRequest(other, from, request, deadlineNanos, reply);
   }
 
   public void answer(Outcome outcome) {
@@ -33,7 +33,7 @@ public record LogRequest(
 
   /**
    * Tells that it takes longer than others may: up to {@link
-   * aitta.server.strong.execution.Judge#LONGEST} from now on.
+   * aitta.server.strong.execution.RequestExecutor#LONGEST} from now on.
    */
   public void announce() {
     reply.accept(new PeerMessage.Underway(id, 0, ClientContext.NOTHING));

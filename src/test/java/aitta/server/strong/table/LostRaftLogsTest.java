@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class LostLogsTest {
+class LostRaftLogsTest {
   private static final TableId DAMAGED = TableId.log(7);
 
   private final List<String> steps = new ArrayList<>();
-  private final LostLogs lost =
-      new LostLogs(
+  private final LostRaftLogs lost =
+      new LostRaftLogs(
           List.of(),
           1,
           (ranges, loss) -> steps.add("note " + ranges + " as loss " + loss),

@@ -18,8 +18,8 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.execution.Change;
-import aitta.server.strong.table.LogFormat;
-import aitta.server.strong.table.LogTable;
+import aitta.server.strong.table.RaftFormat;
+import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.StoredRows;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.List;
  * is dropped at the end; a salvage that a crash has broken off begins again. Only for the single
  * owner of a range: others would have other objects as of the same entry. Waits for the disk.
  */
-final class LogSalvage {
+final class RaftSalvage {
   // Entries and terms may be lost. Their numbers must not come again, as versions are made of them.
   private static final long ENTRIES_SKIPPED = 1 << 20;
   private static final long TERMS_SKIPPED = 1 << 8;
@@ -49,14 +49,14 @@ final class LogSalvage {
 
   private final TableId table;
   private final TableId damaged;
-  private final LogSetup shared;
+  private final RaftSetup shared;
   private final RowStore store;
   private final StoredRows stored;
   private final Overlay rows; // with the entries that were not applied yet
   private final Salvage objects;
   private Phase phase;
 
-  LogSalvage(TableId table, LogSetup shared) {
+  RaftSalvage(TableId table, RaftSetup shared) {
     this.table = table;
     this.shared = shared;
     damaged = new TableId(table.kind(), table.range(), table.taken() - 1);
@@ -78,7 +78,7 @@ final class LogSalvage {
 
   /** Whether a table is being filled in this way. */
   static boolean isUnfinished(RowStore store, TableId table) {
-    return store.get(table, LogTable.SALVAGED) != null;
+    return store.get(table, RaftTable.SALVAGED) != null;
   }
 
   /** Makes the next event, once the table has the one before; null after the last one. */
@@ -98,33 +98,33 @@ final class LogSalvage {
       if (objects.isOver()) {
         shared.lost().replace(damaged, filled -> {});
         store.flush(); // else a crash brings it back, and nobody drops it again
-        changes.add(RowChange.put(LogTable.STATE, copy.get(LogTable.SALVAGED)));
-        changes.add(RowChange.delete(LogTable.SALVAGED));
+        changes.add(RowChange.put(RaftTable.STATE, copy.get(RaftTable.SALVAGED)));
+        changes.add(RowChange.delete(RaftTable.SALVAGED));
         phase = Phase.OVER;
       } else {
         objects.next(copy).forEach(row -> changes.add(new RowChange(row.name(), row.value())));
       }
-      long applied = LogTable.appliedAt(store.mark(table).orElseThrow());
-      return LogTable.event(changes, applied, applied);
+      long applied = RaftTable.appliedAt(store.mark(table).orElseThrow());
+      return RaftTable.event(changes, applied, applied);
     }
   }
 
   /** A single owner has decided all entries on its disk: those that can be read count. */
   private RowsChanged first() {
     long last = applied(store, damaged);
-    long millis = LogTable.millisIn(readable(LogTable.MILLIS));
-    for (byte[] entry; (entry = readable(LogTable.row(last + 1))) != null; last++) {
-      if (LogFormat.readEntry(new Input(entry)).content() instanceof Change change) {
+    long millis = RaftTable.millisIn(readable(RaftTable.MILLIS));
+    for (byte[] entry; (entry = readable(RaftTable.row(last + 1))) != null; last++) {
+      if (RaftFormat.readEntry(new Input(entry)).content() instanceof Change change) {
         EntryEffects effects = change.takeEffects();
         rows.apply(effects);
         millis = effects.millis();
       }
     }
-    byte[] state = readable(LogTable.STATE);
+    byte[] state = readable(RaftTable.STATE);
     long term =
         state == null
             ? UNKNOWN_TERM + ((long) table.taken() << 16)
-            : LogFormat.readState(new Input(state)).term() + TERMS_SKIPPED;
+            : RaftFormat.readState(new Input(state)).term() + TERMS_SKIPPED;
     int epoch = shared.members().apply(table.range()).epoch();
     Position base = new Position(epoch, term, last + ENTRIES_SKIPPED);
     Row places =
@@ -132,15 +132,15 @@ final class LogSalvage {
     List<RowChange> changes =
         List.of(
             RowChange.put(places.name(), places.value()),
-            RowChange.put(LogTable.STATE, state(base, HardState.Table.COPYING)),
-            RowChange.put(LogTable.SALVAGED, state(base, HardState.Table.WHOLE)),
-            RowChange.put(LogTable.BASE, LogFormat.encode(base)),
-            RowChange.put(LogTable.MILLIS, new Output(10).putVarint(millis).toBytes()));
-    return LogTable.event(changes, base.index(), base.index());
+            RowChange.put(RaftTable.STATE, state(base, HardState.Table.COPYING)),
+            RowChange.put(RaftTable.SALVAGED, state(base, HardState.Table.WHOLE)),
+            RowChange.put(RaftTable.BASE, RaftFormat.encode(base)),
+            RowChange.put(RaftTable.MILLIS, new Output(10).putVarint(millis).toBytes()));
+    return RaftTable.event(changes, base.index(), base.index());
   }
 
   private static byte[] state(Position base, HardState.Table table) {
-    return LogFormat.encode(
+    return RaftFormat.encode(
         new HardState(base.epoch(), base.term(), null, Position.START, table, false));
   }
 
@@ -156,7 +156,7 @@ final class LogSalvage {
   /** Index of the last entry that a table has applied; one behind it if that cannot be read. */
   static long applied(RowStore store, TableId table) {
     try {
-      return LogTable.appliedAt(store.mark(table).orElse(TableMark.NONE));
+      return RaftTable.appliedAt(store.mark(table).orElse(TableMark.NONE));
     } catch (CorruptionException e) {
       return UNKNOWN_INDEX + ((long) table.taken() << 32);
     }

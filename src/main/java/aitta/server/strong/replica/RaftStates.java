@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * What a node and its logs know of each other beside their threads. Safe for use by many threads.
  */
-public final class LogStates {
+public final class RaftStates {
   private final Map<Integer, Integer> settled = new ConcurrentHashMap<>(); // epochs, by range
   private final Map<Integer, Integer> decided = new ConcurrentHashMap<>(); // epochs, by range
   private final Set<Integer> behind = ConcurrentHashMap.newKeySet();

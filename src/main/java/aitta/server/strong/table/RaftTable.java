@@ -30,11 +30,11 @@ import java.util.function.LongFunction;
  * Rows of a range's log, beside those of its objects, in one table:
  *
  * <ul>
- *   <li>0, e, index (8): an entry, see {@link LogFormat}
+ *   <li>0, e, index (8): an entry, see {@link RaftFormat}
  *   <li>0, h: term, vote and what else an owner must not forget
- *   <li>0, l: number of the last loss that row h has taken into account, see {@link LostLogs}
+ *   <li>0, l: number of the last loss that row h has taken into account, see {@link LostRaftLogs}
  *   <li>0, p: what other owners have promised this one
- *   <li>0, s: during a {@link aitta.server.strong.replica.LogSalvage}, what row h is to be
+ *   <li>0, s: during a {@link aitta.server.strong.replica.RaftSalvage}, what row h is to be
  *       afterwards
  *   <li>0, z: position before the first entry
  *   <li>0, S, a: time of the last applied entry that has changed something. It lies among the rows
@@ -44,7 +44,7 @@ import java.util.function.LongFunction;
  * <p>An entry is written once, as a row. The event that notes it as applied has none of its
  * effects: whoever applies that event to the table takes them from the entry's row, or from memory.
  */
-public final class LogTable {
+public final class RaftTable {
   public static final byte[] STATE = {0, 'h'};
   private static final byte[] LOSS = {0, 'l'};
   private static final byte[] PROMISES = {0, 'p'};
@@ -68,7 +68,7 @@ public final class LogTable {
   private Map<NodeId, Promise> promises = Map.of(); // on disk, or being written
   private byte[] loss; // to be noted with the next write; null for none
 
-  public LogTable(TableId table, TableRows store) {
+  public RaftTable(TableId table, TableRows store) {
     this.table = table;
     this.store = store;
   }
@@ -80,15 +80,15 @@ public final class LogTable {
     List<Entry> entries = new ArrayList<>();
     try (RowScan scan = store.scan(table, ENTRIES, endOfEntries())) {
       while (scan.next()) {
-        entries.add(LogFormat.readEntry(new Input(scan.value())));
+        entries.add(RaftFormat.readEntry(new Input(scan.value())));
       }
     }
     byte[] promised = store.get(table, PROMISES);
-    promises = promised == null ? Map.of() : LogFormat.readPromises(new Input(promised));
-    Position before = base == null ? Position.START : LogFormat.readPosition(new Input(base));
+    promises = promised == null ? Map.of() : RaftFormat.readPromises(new Input(promised));
+    Position before = base == null ? Position.START : RaftFormat.readPosition(new Input(base));
     first = before.index() + 1;
     last = before.index() + entries.size();
-    state = saved == null ? null : LogFormat.readState(new Input(saved));
+    state = saved == null ? null : RaftFormat.readState(new Input(saved));
     return new Saved(
         state == null ? HardState.fresh() : state, before, entries, appliedAt(mark), promises);
   }
@@ -112,7 +112,7 @@ public final class LogTable {
    */
   public static void beginLost(TableId table, RowStore store) {
     if (store.mark(table).isEmpty()) {
-      RowChange state = RowChange.put(STATE, LogFormat.encode(HardState.fresh().lost()));
+      RowChange state = RowChange.put(STATE, RaftFormat.encode(HardState.fresh().lost()));
       store.apply(table, 0, List.of(state), TableMark.NONE.note());
     }
   }
@@ -179,7 +179,7 @@ public final class LogTable {
   private void add(Map<NodeId, Promise> known, List<RowChange> rows) {
     if (!known.equals(promises)) {
       promises = known;
-      rows.add(RowChange.put(PROMISES, LogFormat.encode(known)));
+      rows.add(RowChange.put(PROMISES, RaftFormat.encode(known)));
     }
   }
 
@@ -193,14 +193,14 @@ public final class LogTable {
     }
     if (!write.state().equals(state)) {
       state = write.state();
-      rows.add(RowChange.put(STATE, LogFormat.encode(state)));
+      rows.add(RowChange.put(STATE, RaftFormat.encode(state)));
     }
     for (long index = Math.max(first, write.keep() + 1); index <= last; index++) {
       rows.add(RowChange.delete(row(index)));
     }
     last = Math.min(last, write.keep());
     for (Entry entry : write.entries()) {
-      byte[] encoded = LogFormat.encode(entry);
+      byte[] encoded = RaftFormat.encode(entry);
       rows.add(RowChange.put(row(entry.at().index()), encoded));
       last = entry.at().index();
       bytes += encoded.length;
@@ -217,7 +217,7 @@ public final class LogTable {
     for (; first <= last; first++) {
       rows.add(RowChange.delete(row(first)));
     }
-    rows.add(RowChange.put(BASE, LogFormat.encode(whole)));
+    rows.add(RowChange.put(BASE, RaftFormat.encode(whole)));
     first = whole.index() + 1;
     last = whole.index();
   }
@@ -225,7 +225,7 @@ public final class LogTable {
   /** Drops the entries up to a position. */
   private void drop(Position base, List<RowChange> rows) {
     if (base.index() >= first) {
-      rows.add(RowChange.put(BASE, LogFormat.encode(base)));
+      rows.add(RowChange.put(BASE, RaftFormat.encode(base)));
       for (; first <= Math.min(last, base.index()); first++) {
         rows.add(RowChange.delete(row(first)));
       }
@@ -265,7 +265,7 @@ public final class LogTable {
 
   /** Reads what an entry does; null for nothing. */
   private static EntryEffects read(TableId table, RowStore store, long index) {
-    Entry entry = LogFormat.readEntry(new Input(store.get(table, row(index))));
+    Entry entry = RaftFormat.readEntry(new Input(store.get(table, row(index))));
     return entry.content() instanceof Change change ? change.takeEffects() : null;
   }
 

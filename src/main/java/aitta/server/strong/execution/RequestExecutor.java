@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * entry, together with what others change.
  */
 @FunctionalInterface
-public interface Judge {
+public interface RequestExecutor {
   /** Longest time for a request in a thread of its own. */
   Duration LONGEST = Duration.ofSeconds(5);
 

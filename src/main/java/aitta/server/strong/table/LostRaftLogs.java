@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * <p>The disk has a name for some seconds more. So a loss has a number, which the table notes, too:
  * a log that has caught up, and crashes in these seconds, is not lost again.
  */
-public final class LostLogs {
+public final class LostRaftLogs {
   private final Set<Integer> ranges = ConcurrentHashMap.newKeySet();
   private final ObjLongConsumer<Set<Integer>> disk;
   private final UnaryOperator<TableId> tables;
@@ -29,7 +29,7 @@ public final class LostLogs {
    *     {@link UncheckedIOException}
    * @param tables drops a table, and returns the one that takes its place
    */
-  public LostLogs(
+  public LostRaftLogs(
       Collection<Integer> ranges,
       long loss,
       ObjLongConsumer<Set<Integer>> disk,

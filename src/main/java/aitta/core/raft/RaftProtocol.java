@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * <p>After each start it asks the other owners whether it has forgotten something. If the shell
  * knows that the disk may have had a newer state, it begins with {@link Saved#lost}.
  */
-public final class RangeLog {
+public final class RaftProtocol {
   /** Time at which nothing happens. */
   public static final long NEVER = Long.MAX_VALUE;
 
@@ -68,7 +68,7 @@ public final class RangeLog {
    * @param members of the newest epoch that the shell knows
    * @param random for the time until an election
    */
-  public RangeLog(NodeId self, Members members, Saved saved, RandomGenerator random) {
+  public RaftProtocol(NodeId self, Members members, Saved saved, RandomGenerator random) {
     if (members.epoch() < saved.state().epoch()) {
       throw new IllegalArgumentException(saved.state() + " is newer than " + members);
     }

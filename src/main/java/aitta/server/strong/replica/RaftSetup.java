@@ -8,8 +8,8 @@ import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.persistence.state.table.RowStore;
-import aitta.server.strong.execution.Judge;
-import aitta.server.strong.table.LostLogs;
+import aitta.server.strong.execution.RequestExecutor;
+import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.support.clock.NodeClock;
 import java.time.Duration;
 import java.util.HashSet;
@@ -30,20 +30,20 @@ import java.util.random.RandomGenerator;
  * @param statistics told what the logs do
  * @param signals told of each change
  */
-public record LogSetup(
+public record RaftSetup(
     NodeId self,
     RowStore store,
     NodeClock clock,
     Peers peers,
     RandomGenerator random,
     IntFunction<Members> members,
-    Judge judge,
-    LostLogs lost,
-    LogStates states,
-    LogRoom room,
+    RequestExecutor judge,
+    LostRaftLogs lost,
+    RaftStates states,
+    RaftCapacity room,
     Duration grace,
     LogStarts starts,
-    LogStatistics statistics,
+    RaftStatistics statistics,
     ChangeSignals signals) {
 
   /** Who votes in the newest epoch of a range that this node knows. */

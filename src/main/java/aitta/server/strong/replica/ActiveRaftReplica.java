@@ -8,7 +8,7 @@ import aitta.core.raft.Fact;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
 import aitta.core.raft.Position;
-import aitta.core.raft.RangeLog;
+import aitta.core.raft.RaftProtocol;
 import aitta.core.raft.Saved;
 import aitta.core.strong.NewestChanges;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -18,11 +18,11 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.execution.Change;
 import aitta.server.strong.execution.Cleaning;
 import aitta.server.strong.execution.EntryClock;
-import aitta.server.strong.execution.Judging;
+import aitta.server.strong.execution.LeaderExecution;
 import aitta.server.strong.execution.PendingAnswers;
 import aitta.server.strong.table.DecidedRows;
-import aitta.server.strong.table.LogFormat;
-import aitta.server.strong.table.LogTable;
+import aitta.server.strong.table.RaftFormat;
+import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.StoredRows;
 import java.time.Duration;
 import java.util.Objects;
@@ -34,10 +34,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * A log whose table has all events: does what {@link RangeLog} wants, and where it leads, has
- * {@link Judging} run what waits. For the thread of its {@link LogReplica}.
+ * A log whose table has all events: does what {@link RaftProtocol} wants, and where it leads, has
+ * {@link LeaderExecution} run what waits. For the thread of its {@link RaftReplica}.
  */
-final class OpenLog {
+final class ActiveRaftReplica {
   /** Time in which decided entries find company on their way to the table. */
   private static final Duration APPLY_DELAY = Duration.ofMillis(200);
 
@@ -49,16 +49,16 @@ final class OpenLog {
   private static final long HAND_OVER_MILLIS = 2_000;
 
   private final TableId table;
-  private final LogSetup shared;
-  private final ActorContext<LogReplica.Command> context;
-  private final TimerScheduler<LogReplica.Command> timers;
+  private final RaftSetup shared;
+  private final ActorContext<RaftReplica.Command> context;
+  private final TimerScheduler<RaftReplica.Command> timers;
   private final RowLog events;
-  private final RangeLog log;
-  private final LogTable rows;
+  private final RaftProtocol log;
+  private final RaftTable rows;
   private final TableEvents writes;
   private final EntryClock clock;
   private final PendingAnswers pending;
-  private final Judging judging;
+  private final LeaderExecution judging;
   private final CopiedObjects copied;
   private final ServedCopies served;
   private final AppliedEntries applied;
@@ -67,20 +67,20 @@ final class OpenLog {
   private NodeId lastLeader; // null for none
   private boolean isDiskFull;
   private long handOverAtMillis = Long.MIN_VALUE;
-  private long tickAtMillis = RangeLog.NEVER;
+  private long tickAtMillis = RaftProtocol.NEVER;
 
   /**
    * @param members of the range's newest epoch
    * @param saved what {@code rows} have read
    */
-  OpenLog(
+  ActiveRaftReplica(
       TableId table,
-      LogSetup shared,
-      ActorContext<LogReplica.Command> context,
-      TimerScheduler<LogReplica.Command> timers,
+      RaftSetup shared,
+      ActorContext<RaftReplica.Command> context,
+      TimerScheduler<RaftReplica.Command> timers,
       RowLog events,
       Members members,
-      LogTable rows,
+      RaftTable rows,
       Saved saved) {
     this.table = table;
     this.shared = shared;
@@ -88,32 +88,33 @@ final class OpenLog {
     this.timers = timers;
     this.events = events;
     this.rows = rows;
-    log = new RangeLog(shared.self(), members, saved, shared.random());
+    log = new RaftProtocol(shared.self(), members, saved, shared.random());
     writes = new TableEvents(table, shared.store(), rows, saved.applied());
     decided = new DecidedRows(new StoredRows(table, shared.store()), saved.applied());
     clock = new EntryClock(shared.clock());
     clock.decided(rows.lastMillis());
     Cleaning cleaning =
-        new Cleaning(shared.grace().toMillis(), millis -> startTimer(LogReplica.Due.CLEAN, millis));
+        new Cleaning(
+            shared.grace().toMillis(), millis -> startTimer(RaftReplica.Due.CLEAN, millis));
     pending = new PendingAnswers(shared.judge(), members.owners().size());
     judging =
-        new Judging(
+        new LeaderExecution(
             shared,
             members.owners().size(),
             pending,
             cleaning,
             () -> shared.starts().next(table.range()),
-            millis -> startTimer(LogReplica.Due.SILENT, millis),
+            millis -> startTimer(RaftReplica.Due.SILENT, millis),
             context.getSelf()::tell);
     served = new ServedCopies(table, shared.store());
     applied = new AppliedEntries(saved.applied());
-    ActorRef<LogReplica.Command> self = context.getSelf();
+    ActorRef<RaftReplica.Command> self = context.getSelf();
     copied =
         new CopiedObjects(
             table.range(),
             shared.peers(),
-            (from, reply) -> self.tell(new LogReplica.Given(from, reply)),
-            () -> startTimer(LogReplica.Due.COPY, CopiedObjects.PART_MILLIS));
+            (from, reply) -> self.tell(new RaftReplica.Given(from, reply)),
+            () -> startTimer(RaftReplica.Due.COPY, CopiedObjects.PART_MILLIS));
   }
 
   /** Begins to vote, and perhaps to lead. */
@@ -139,49 +140,49 @@ final class OpenLog {
     judging.reach(before, nodes);
   }
 
-  void take(LogReplica.Command message) {
-    if (message instanceof LogRequest request) {
+  void take(RaftReplica.Command message) {
+    if (message instanceof LeaderRequest request) {
       judging.add(request);
-    } else if (message instanceof LogReplica.Hear hear) {
+    } else if (message instanceof RaftReplica.Hear hear) {
       doubted = hear.from().equals(doubted) ? null : doubted;
       tell(new Fact.Received(hear.from(), hear.message()));
-    } else if (message instanceof LogReplica.Doubt doubt) {
+    } else if (message instanceof RaftReplica.Doubt doubt) {
       if (log.leader().filter(doubt.leader()::equals).isPresent()) {
         doubted = doubt.leader();
         tell(Fact.Signal.LEADER_SILENT);
       }
-    } else if (message == LogReplica.Order.HAND_OVER) {
+    } else if (message == RaftReplica.Order.HAND_OVER) {
       tell(Fact.Signal.HAND_OVER);
-    } else if (message == LogReplica.Order.ACCEPT_LOSS) {
+    } else if (message == RaftReplica.Order.ACCEPT_LOSS) {
       tell(Fact.Signal.LOSS_ACCEPTED);
-    } else if (message == LogReplica.Due.TICK) {
-      tickAtMillis = RangeLog.NEVER;
+    } else if (message == RaftReplica.Due.TICK) {
+      tickAtMillis = RaftProtocol.NEVER;
       tell(Fact.Signal.TICK);
-    } else if (message == LogReplica.Due.APPLY) {
+    } else if (message == RaftReplica.Due.APPLY) {
       writes.apply();
-    } else if (message instanceof LogReplica.Learn learn) {
+    } else if (message instanceof RaftReplica.Learn learn) {
       tell(new Fact.Reconfigured(learn.members()));
-    } else if (message instanceof LogReplica.Serve serve) {
+    } else if (message instanceof RaftReplica.Serve serve) {
       served.add(serve);
       writes.apply();
-    } else if (message instanceof LogReplica.Apply apply) {
+    } else if (message instanceof RaftReplica.Apply apply) {
       applied.await(decided.decided(), clock.millis(), apply.then());
       writes.apply();
-    } else if (message instanceof LogReplica.Follow follow) {
+    } else if (message instanceof RaftReplica.Follow follow) {
       serveFeed(follow);
-    } else if (message instanceof LogReplica.Given given) {
+    } else if (message instanceof RaftReplica.Given given) {
       copied.take(given.from(), given.reply());
-    } else if (message == LogReplica.Due.COPY) {
+    } else if (message == RaftReplica.Due.COPY) {
       copied.retry();
-    } else if (message == LogReplica.Due.CLEAN) {
+    } else if (message == RaftReplica.Due.CLEAN) {
       judging.clean();
-    } else if (message == LogReplica.Due.SILENT) {
+    } else if (message == RaftReplica.Due.SILENT) {
       judging.silent();
-    } else if (message instanceof LogReplica.Ran ran) {
+    } else if (message instanceof RaftReplica.Ran ran) {
       judging.ran(ran.run(), ran.outcome());
-    } else if (message == LogReplica.Due.BUSY) {
+    } else if (message == RaftReplica.Due.BUSY) {
       follow(judging.refuseLate(decided));
-    } else if (message == LogReplica.Due.REST) {
+    } else if (message == RaftReplica.Due.REST) {
       served.close();
     }
   }
@@ -190,15 +191,15 @@ final class OpenLog {
    * Serves a feed once a majority has confirmed this node as the leader. Any other owner refuses
    * immediately rather than wait for a leader, because the feed tries all owners anyway.
    */
-  private void serveFeed(LogReplica.Follow follow) {
+  private void serveFeed(RaftReplica.Follow follow) {
     if (log.leader().filter(shared.self()::equals).isEmpty()) {
       follow.refuse();
     } else if (follow.isConfirmed()) {
       follow.reply().accept(FollowedObjects.answer(follow.fetch(), decided));
     } else {
-      ActorRef<LogReplica.Command> self = context.getSelf();
+      ActorRef<RaftReplica.Command> self = context.getSelf();
       judging.add(
-          RangeLogs.confirmation(
+          RaftRouter.confirmation(
               follow.deadlineNanos(), () -> self.tell(follow.confirmed()), follow::refuse));
     }
   }
@@ -227,7 +228,7 @@ final class OpenLog {
     for (Effects.Sending one : effects.messages()) {
       if (!one.message().equals(last)) { // followers mostly get the same
         last = one.message();
-        encoded = LogFormat.encode(last);
+        encoded = RaftFormat.encode(last);
       }
       shared.peers().ask(one.to(), new PeerMessage.OfLog(0, table.range(), encoded), 0);
     }
@@ -247,7 +248,7 @@ final class OpenLog {
     long wakeAt = effects.wakeAtMillis();
     if (wakeAt < tickAtMillis) { // a tick that comes too early does no harm
       tickAtMillis = wakeAt;
-      startTimer(LogReplica.Due.TICK, Math.max(0, wakeAt - nowMillis()));
+      startTimer(RaftReplica.Due.TICK, Math.max(0, wakeAt - nowMillis()));
     }
   }
 
@@ -259,7 +260,7 @@ final class OpenLog {
     }
   }
 
-  private void startTimer(LogReplica.Due due, long millis) {
+  private void startTimer(RaftReplica.Due due, long millis) {
     timers.startSingleTimer(due, Duration.ofMillis(millis));
   }
 
@@ -302,8 +303,8 @@ final class OpenLog {
     if (leader != null && !leader.equals(shared.self()) && !leader.equals(doubted)) {
       judging.refer(leader); // else they wait until there is one
     }
-    if (judging.isHeldUp() && !timers.isTimerActive(LogReplica.Due.BUSY)) {
-      startTimer(LogReplica.Due.BUSY, REFUSE_MILLIS);
+    if (judging.isHeldUp() && !timers.isTimerActive(RaftReplica.Due.BUSY)) {
+      startTimer(RaftReplica.Due.BUSY, REFUSE_MILLIS);
     }
     write();
     serve();
@@ -332,10 +333,10 @@ final class OpenLog {
   /**
    * @param step null for none
    */
-  private void follow(Judging.Step step) {
-    if (step instanceof Judging.Decide decide) {
+  private void follow(LeaderExecution.Step step) {
+    if (step instanceof LeaderExecution.Decide decide) {
       tell(new Fact.Propose(decide.at(), new Change(decide.effects())));
-    } else if (step instanceof Judging.Confirm confirm) {
+    } else if (step instanceof LeaderExecution.Confirm confirm) {
       tell(new Fact.Read(confirm.read()));
     }
   }
@@ -350,11 +351,11 @@ final class OpenLog {
     }
     RowsChanged event = writes.next(decided.decided(), copied.part(), log.promises());
     if (event != null) {
-      timers.cancel(LogReplica.Due.APPLY);
+      timers.cancel(RaftReplica.Due.APPLY);
       events.append(event);
     } else if (decided.decided() > writes.applied()
-        && !timers.isTimerActive(LogReplica.Due.APPLY)) {
-      timers.startSingleTimer(LogReplica.Due.APPLY, APPLY_DELAY);
+        && !timers.isTimerActive(RaftReplica.Due.APPLY)) {
+      timers.startSingleTimer(RaftReplica.Due.APPLY, APPLY_DELAY);
     }
     decided.rest();
   }
@@ -369,11 +370,11 @@ final class OpenLog {
       served.refuse();
     } else if (served.isAsked() && !writes.isWriting() && writes.applied() == decided.decided()) {
       served.answer(log.applied());
-      timers.startSingleTimer(LogReplica.Due.REST, COPY_LIFE);
+      timers.startSingleTimer(RaftReplica.Due.REST, COPY_LIFE);
     }
   }
 
-  /** See {@link RangeLog#isReplicated}. */
+  /** See {@link RaftProtocol#isReplicated}. */
   boolean isReplicated() {
     return log.isReplicated();
   }

@@ -28,7 +28,7 @@ import java.util.Locale;
  *
  * @param n owners of the range: outcomes say that a majority of them has answered
  */
-public record RequestJudge(ObjectStore objects, int n) {
+public record ObjectRequestExecutor(ObjectStore objects, int n) {
   /** Most bytes of the values that several requests read together. */
   static final long MAX_READ_BYTES = 12L << 20;
 

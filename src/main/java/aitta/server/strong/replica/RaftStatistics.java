@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What the logs of a node do. Safe for use by many threads. */
-public final class LogStatistics {
+public final class RaftStatistics {
   private final Map<Integer, Integer> led = new ConcurrentHashMap<>(); // with their open requests
   private final LongAdder decided = new LongAdder();
   private final LongAdder judged = new LongAdder();

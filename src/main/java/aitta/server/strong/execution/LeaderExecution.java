@@ -10,10 +10,10 @@ import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.Transaction;
 import aitta.server.strong.execution.PendingAnswers.Answer;
-import aitta.server.strong.replica.LogReplica;
-import aitta.server.strong.replica.LogRequest;
-import aitta.server.strong.replica.LogSetup;
-import aitta.server.strong.replica.LogStatistics;
+import aitta.server.strong.replica.LeaderRequest;
+import aitta.server.strong.replica.RaftReplica;
+import aitta.server.strong.replica.RaftSetup;
+import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.table.DecidedRows;
 import aitta.server.support.clock.NodeClock;
 import java.util.ArrayDeque;
@@ -33,7 +33,7 @@ import java.util.function.LongSupplier;
  *
  * <p>One that takes long runs in a thread of its own; those behind it wait, as long as they may.
  */
-public final class Judging {
+public final class LeaderExecution {
   /** Most requests that run before any of them is answered. */
   private static final int MAX_TOGETHER = 4_096;
 
@@ -56,20 +56,20 @@ public final class Judging {
   public record Confirm(long read) implements Step {}
 
   private final NodeId self;
-  private final Judge judge;
+  private final RequestExecutor judge;
   private final PendingAnswers pending;
   private final AllOrNothing whole;
   private final AtMostOnce once;
   private final Cleaning cleaning;
   private final Waiters waiters;
-  private final LogStatistics statistics;
+  private final RaftStatistics statistics;
   private final NodeClock clock;
   private final LongSupplier terms;
   private final LongSupplier writers;
-  private final Consumer<LogReplica.Command> log;
-  private final Deque<LogRequest> waiting = new ArrayDeque<>();
-  private final Deque<LogRequest> held = new ArrayDeque<>(); // behind those who came before
-  private LogRequest slow; // which takes too long for this thread; null for none
+  private final Consumer<RaftReplica.Command> log;
+  private final Deque<LeaderRequest> waiting = new ArrayDeque<>();
+  private final Deque<LeaderRequest> held = new ArrayDeque<>(); // behind those who came before
+  private LeaderRequest slow; // which takes too long for this thread; null for none
   private LongRun aside; // null for none
   private long termOfChanges; // the last in which this node has changed something
   private long termOfWriter = -1;
@@ -82,15 +82,16 @@ public final class Judging {
    * @param silence sets the time in ms until {@link #silent}
    * @param log told by other threads
    */
-  public Judging(
-      LogSetup shared,
+  public LeaderExecution(
+      RaftSetup shared,
       int n,
       PendingAnswers pending,
       Cleaning cleaning,
       LongSupplier terms,
       LongConsumer silence,
-      Consumer<LogReplica.Command> log) {
-    this.whole = new AllOrNothing(n, shared.room(), why -> log.accept(new LogReplica.Damaged(why)));
+      Consumer<RaftReplica.Command> log) {
+    this.whole =
+        new AllOrNothing(n, shared.room(), why -> log.accept(new RaftReplica.Damaged(why)));
     this.once = new AtMostOnce(shared.judge(), n, whole);
     this.self = shared.self();
     this.log = log;
@@ -110,7 +111,7 @@ public final class Judging {
             silence);
   }
 
-  public void add(LogRequest request) {
+  public void add(LeaderRequest request) {
     if (aside == null || !aside.answers(request)) {
       waiting.add(request);
     }
@@ -135,7 +136,7 @@ public final class Judging {
    * Keeps a request until a node has shown that it is alive. That node's own ones are sent again:
    * while they are open it would send nothing, and pass for dead.
    */
-  private void hold(LogRequest request) {
+  private void hold(LeaderRequest request) {
     if (request.id() != 0 && waiters.isAsked(request.from())) { // one without is never sent again
       request.refer(self);
     } else {
@@ -171,7 +172,7 @@ public final class Judging {
       return null;
     }
     long soonNanos = clock.nanos() + ANSWER_NANOS;
-    List<LogRequest> late = new ArrayList<>();
+    List<LeaderRequest> late = new ArrayList<>();
     waiting.removeIf(request -> request.isLate(soonNanos) && late.add(request));
     if (aside.hasBegun()) {
       aside.announce();
@@ -182,7 +183,7 @@ public final class Judging {
     }
     ObjectStore objects = new ObjectStore(new Transaction(rows, 0, 0)); // only read
     List<Answer> answers = new ArrayList<>();
-    for (LogRequest request : late) {
+    for (LeaderRequest request : late) {
       Outcome known = once.known(request.request(), objects);
       answers.add(answer(request, known == null ? BUSY : known, objects));
     }
@@ -224,7 +225,7 @@ public final class Judging {
    * still, a request can seem late that has just been sent, and is asked again.
    */
   public void forget(long nowNanos) {
-    for (Deque<LogRequest> requests : List.of(waiting, held)) {
+    for (Deque<LeaderRequest> requests : List.of(waiting, held)) {
       requests.removeIf(
           request -> {
             boolean isLate = request.isLate(nowNanos);
@@ -307,7 +308,7 @@ public final class Judging {
     return new Decide(turn, entry.effects());
   }
 
-  private static Answer answer(LogRequest request, Outcome outcome, ObjectStore objects) {
+  private static Answer answer(LeaderRequest request, Outcome outcome, ObjectStore objects) {
     return new Answer(request, outcome, objects.takeNotices());
   }
 
@@ -317,7 +318,7 @@ public final class Judging {
         && answers.size() < MAX_TOGETHER
         && waiting.peek() != slow
         && clock.nanos() - begunNanos <= MAX_NANOS) {
-      LogRequest request = waiting.peek();
+      LeaderRequest request = waiting.peek();
       boolean mayWait =
           request.request() instanceof Request.RunCommands run && run.waiter() != null;
       if (mayWait && waiters.isHeld()) {

@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * Starts the logs of this node's ranges, each when somebody needs it, and tells all of them which
  * nodes can be reached. Ranges without strong objects have no log, and cost nothing.
  */
-public final class LogSupervisor extends AbstractBehavior<LogSupervisor.Command> {
+public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Command> {
   public sealed interface Command {}
 
   /**
@@ -25,20 +25,20 @@ public final class LogSupervisor extends AbstractBehavior<LogSupervisor.Command>
    *
    * @param message null for none
    */
-  public record Begin(int range, LogReplica.Command message) implements Command {}
+  public record Begin(int range, RaftReplica.Command message) implements Command {}
 
   /** Reports that the view of the cluster has changed, and which nodes can be reached now. */
   public record Reach(Set<NodeId> nodes) implements Command {}
 
   private record Ended(int range) implements Command {}
 
-  private final Map<Integer, Inbox<LogReplica.Command>> logs;
-  private final IntFunction<Behavior<LogReplica.Command>> replica;
+  private final Map<Integer, Inbox<RaftReplica.Command>> logs;
+  private final IntFunction<Behavior<RaftReplica.Command>> replica;
 
-  private LogSupervisor(
+  private RaftSupervisor(
       ActorContext<Command> context,
-      Map<Integer, Inbox<LogReplica.Command>> logs,
-      IntFunction<Behavior<LogReplica.Command>> replica) {
+      Map<Integer, Inbox<RaftReplica.Command>> logs,
+      IntFunction<Behavior<RaftReplica.Command>> replica) {
     super(context);
     this.logs = logs;
     this.replica = replica;
@@ -49,9 +49,9 @@ public final class LogSupervisor extends AbstractBehavior<LogSupervisor.Command>
    * @param replica behavior of a range's log
    */
   public static Behavior<Command> create(
-      ConcurrentHashMap<Integer, Inbox<LogReplica.Command>> logs,
-      IntFunction<Behavior<LogReplica.Command>> replica) {
-    return Behaviors.setup(context -> new LogSupervisor(context, logs, replica));
+      ConcurrentHashMap<Integer, Inbox<RaftReplica.Command>> logs,
+      IntFunction<Behavior<RaftReplica.Command>> replica) {
+    return Behaviors.setup(context -> new RaftSupervisor(context, logs, replica));
   }
 
   @Override
@@ -64,7 +64,7 @@ public final class LogSupervisor extends AbstractBehavior<LogSupervisor.Command>
   }
 
   private Behavior<Command> onBegin(Begin message) {
-    Inbox<LogReplica.Command> log = logs.get(message.range());
+    Inbox<RaftReplica.Command> log = logs.get(message.range());
     if (log == null) {
       log =
           new Inbox<>(
@@ -73,7 +73,7 @@ public final class LogSupervisor extends AbstractBehavior<LogSupervisor.Command>
                       replica.apply(message.range()),
                       "log-" + message.range(),
                       DispatcherSelector.sameAsParent()),
-              LogReplica.Arrived::new);
+              RaftReplica.Arrived::new);
       getContext().watchWith(log.actor(), new Ended(message.range()));
       logs.put(message.range(), log);
     }
@@ -90,7 +90,7 @@ public final class LogSupervisor extends AbstractBehavior<LogSupervisor.Command>
   }
 
   private Behavior<Command> onReach(Reach message) {
-    logs.values().forEach(log -> log.tell(new LogReplica.Reach(message.nodes())));
+    logs.values().forEach(log -> log.tell(new RaftReplica.Reach(message.nodes())));
     return this;
   }
 }
