@@ -1,6 +1,7 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.RespReader;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -17,9 +18,6 @@ import java.util.concurrent.atomic.AtomicLong;
 final class HeldMemory {
   /** Bytes that each connection may hold, however many all of them do. */
   static final int SMALL = 16 << 10;
-
-  /** Bytes for an argument beside its own: its array, and the reference to it. */
-  static final int ARGUMENT = 32;
 
   /** Further bytes for an argument that is carried out: its key with a token, and what is found. */
   private static final int CARRIED_OUT = 128;
@@ -49,7 +47,7 @@ final class HeldMemory {
 
   /** Bytes of arguments that wait, or of names. */
   static long sizeOf(List<byte[]> arguments) {
-    long sum = (long) ARGUMENT * arguments.size();
+    long sum = (long) RespReader.ARGUMENT_BYTES * arguments.size();
     for (byte[] argument : arguments) {
       sum += argument.length;
     }

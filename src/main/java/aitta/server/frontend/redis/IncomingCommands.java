@@ -1,6 +1,7 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.protocol.RespReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -49,7 +49,7 @@ public final class RespClient implements AutoCloseable {
   }
 
   /** Bytes of a command; one character is one byte. */
-  static byte[] command(String... words) {
+  public static byte[] command(String... words) {
     StringBuilder text = new StringBuilder("*").append(words.length).append("\r\n");
     for (String word : words) {
       text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");

@@ -10,7 +10,6 @@ import aitta.core.strong.Ranking;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.row.Notice;
-import aitta.server.frontend.redis.execution.RedisCommandExecutor.SeldomEvents;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.math.BigDecimal;
@@ -237,7 +236,7 @@ public final class Call extends Arguments {
     objects.note(new Notice.Changed(key, kind, event));
   }
 
-  /** Whether somebody wants events that {@link SeldomEvents} makes. */
+  /** Whether the keyspace events {@code keymiss} and {@code new} are enabled. */
   public boolean hasSeldomEvents() {
     return request.hasSeldomEvents();
   }

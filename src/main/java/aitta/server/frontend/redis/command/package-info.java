@@ -1,7 +1,6 @@
 /**
  * The commands of Redis on data, each a function of its arguments and of decided objects. The
- * leader of a range runs them one after the other, see {@link
- * aitta.server.frontend.redis.execution.RedisCommandExecutor}.
+ * leader of a range runs them one after the other, see {@code RedisCommandExecutor}.
  *
  * <pre>{@code
  * table.write("GETDEL", 2, call -> {

@@ -1,10 +1,16 @@
 package aitta.server.frontend.redis.datatype;
 
+import aitta.core.strong.WrongKindException;
+import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.command.DataCommand;
 import aitta.server.frontend.redis.command.DataCommand.Work;
 import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.NothingYetException;
 import aitta.server.frontend.redis.command.Patience;
+import aitta.server.frontend.redis.command.RunningScripts;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -60,6 +66,34 @@ public final class DataCommands {
   /** Finds a command by its name in upper case; null for none. */
   public static DataCommand find(String name) {
     return ALL.byName.get(name);
+  }
+
+  /** Runs a command; if it fails, the reply says why. */
+  public static Reply run(Call call) {
+    DataCommand command = find(call.word(0));
+    if (RunningScripts.isKill(call.arguments())) { // else the running one would have answered it
+      return Reply.error(RunningScripts.NOT_BUSY);
+    }
+    if (command == null) { // of a newer node
+      return Reply.error("ERR unknown command '" + call.word(0) + "' at the leader of its keys");
+    }
+    try {
+      return call.objects()
+          .atomically(
+              () ->
+                  call.hasSeldomEvents()
+                      ? SeldomEvents.run(command, call)
+                      : command.work().run(call));
+    } catch (NothingYetException e) {
+      if (call.isOfTransaction()) {
+        return e.nothing();
+      }
+      throw e;
+    } catch (WrongKindException e) {
+      return Reply.error(RedisError.WRONG_TYPE);
+    } catch (RedisError e) {
+      return Reply.error(e.getMessage());
+    }
   }
 
   /** Adds a command that reads one key. */

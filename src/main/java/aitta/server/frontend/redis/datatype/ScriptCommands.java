@@ -5,7 +5,6 @@ import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.DataCommand;
 import aitta.server.frontend.redis.command.Keys;
-import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespWriter;
@@ -89,7 +88,7 @@ final class ScriptCommands {
         }
       }
     }
-    return RedisCommandExecutor.run(script.within(arguments));
+    return DataCommands.run(script.within(arguments));
   }
 
   private static byte[] ascii(long number) {

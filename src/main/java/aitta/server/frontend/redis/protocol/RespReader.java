@@ -1,6 +1,5 @@
-package aitta.server.frontend.redis;
+package aitta.server.frontend.redis.protocol;
 
-import aitta.server.frontend.redis.protocol.TypedLine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,9 +11,9 @@ import java.util.List;
  * words, as people type them. Memory grows with the bytes that have come, never with a length that
  * was only announced. For one thread.
  */
-final class RespReader {
+public final class RespReader {
   /** Bytes that are no command. Nothing behind them can be understood. */
-  static final class MalformedException extends Exception {
+  public static final class MalformedException extends Exception {
 
     private MalformedException(String message) {
       super(message, null, false, false);
@@ -22,12 +21,15 @@ final class RespReader {
   }
 
   /** A command that was too long to be kept. It has been read to its end; others may follow. */
-  static final class TooLongException extends Exception {
+  public static final class TooLongException extends Exception {
 
     private TooLongException() {
       super("too long", null, false, false);
     }
   }
+
+  /** Heap bytes that an argument takes in addition to its content: array header and reference. */
+  public static final int ARGUMENT_BYTES = 32;
 
   static final int MAX_ARGUMENTS = 1 << 20;
   static final int MAX_LINE = 64 << 10;
@@ -58,7 +60,7 @@ final class RespReader {
   /**
    * @param maxBytes longest command, in bytes; a longer one is malformed
    */
-  RespReader(int maxBytes) {
+  public RespReader(int maxBytes) {
     this.maxBytes = maxBytes;
   }
 
@@ -67,7 +69,7 @@ final class RespReader {
    *
    * @param reads whether longer ones are read to their end
    */
-  void limit(int bytes, boolean reads) {
+  public void limit(int bytes, boolean reads) {
     maxBytes = bytes;
     readsLonger = reads;
   }
@@ -77,7 +79,7 @@ final class RespReader {
    *
    * @return false if there is none, or nothing of it was kept
    */
-  boolean passOver() {
+  public boolean passOver() {
     boolean holds = missing > 0 && !passesOver;
     passesOver |= holds;
     if (holds) {
@@ -88,12 +90,12 @@ final class RespReader {
   }
 
   /** Bytes in memory. */
-  int bytes() {
+  public int bytes() {
     return buffer.length + argumentBytes;
   }
 
   /** Takes bytes that have come. */
-  void add(ByteBuffer more) {
+  public void add(ByteBuffer more) {
     int size = to - from;
     int count = more.remaining();
     if (count > buffer.length - to) {
@@ -117,7 +119,7 @@ final class RespReader {
   }
 
   /** Returns the next command with its name and arguments; null if it is not complete. */
-  List<byte[]> next() throws MalformedException, TooLongException {
+  public List<byte[]> next() throws MalformedException, TooLongException {
     try {
       return read();
     } finally {
@@ -196,7 +198,7 @@ final class RespReader {
       return false;
     }
     arguments.add(Arrays.copyOfRange(buffer, from, from + length));
-    argumentBytes += length + HeldMemory.ARGUMENT;
+    argumentBytes += length + ARGUMENT_BYTES;
     from += length + 2;
     length = -1;
     missing--;

@@ -1,9 +1,10 @@
-package aitta.server.frontend.redis;
+package aitta.server.frontend.redis.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.server.frontend.redis.RespReader.MalformedException;
+import aitta.server.frontend.redis.RespClient;
+import aitta.server.frontend.redis.protocol.RespReader.MalformedException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,0 +1,78 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.core.strong.StoredObject;
+import aitta.core.strong.row.Notice;
+import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.DataCommand;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Events that take a look at the keys before and after a command, and are made only where somebody
+ * wants them: {@code keymiss} for a key that is read and is not there, and {@code new}.
+ */
+final class SeldomEvents {
+  /** Commands that change something and read their first key. */
+  private static final Set<String> READ_FIRST = Set.of("GETEX", "GETDEL", "GETSET", "SORT", "COPY");
+
+  /** Commands that make their second key anew, whatever had that name. */
+  private static final Set<String> REPLACING = Set.of("RENAME", "RENAMENX", "COPY");
+
+  private SeldomEvents() {}
+
+  /** Runs a command with these events. */
+  static Reply run(DataCommand command, Call call) {
+    if (command.name().startsWith("EVAL")) {
+      return command.work().run(call); // each of its commands has its own
+    }
+    Map<Key, Long> before = new LinkedHashMap<>();
+    for (byte[] name : command.keysOf(call.arguments())) {
+      Key key = call.key(name);
+      before.put(key, changeOf(call, key));
+    }
+    List<Key> keys = List.copyOf(before.keySet());
+    for (int i = 0; i < keys.size(); i++) {
+      if (before.get(keys.get(i)) == 0 && reads(command, call, i)) {
+        call.tell(keys.get(i), 'm', "keymiss");
+      }
+    }
+    int place = call.objects().noted();
+    Reply reply = command.work().run(call);
+    for (Key key : keys) {
+      boolean isReplaced = REPLACING.contains(command.name()) && keys.indexOf(key) == 1;
+      long change = changeOf(call, key);
+      if (change != 0 && change != before.get(key) && (before.get(key) == 0 || isReplaced)) {
+        call.objects().note(place++, new Notice.Changed(key, 'n', "new"));
+      }
+    }
+    return reply;
+  }
+
+  private static long changeOf(Call call, Key key) {
+    StoredObject found = call.objects().find(key);
+    return found == null ? 0 : found.change();
+  }
+
+  private static boolean hasWord(Call call, int from, String word) {
+    return call.from(from).stream().map(Arguments::word).anyMatch(word::equals);
+  }
+
+  private static boolean reads(DataCommand command, Call call, int place) {
+    String name = command.name();
+    return switch (name) {
+      case "OBJECT" -> false;
+      case "SET" -> hasWord(call, 3, "GET");
+      case "BITFIELD" -> !hasWord(call, 2, "SET") && !hasWord(call, 2, "INCRBY");
+      case "BITOP" -> place > 0;
+      default ->
+          command.isRead()
+              || name.endsWith("STORE") && place > 0
+              || READ_FIRST.contains(name) && place == 0;
+    };
+  }
+}
