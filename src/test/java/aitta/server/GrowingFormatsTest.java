@@ -58,12 +58,13 @@ class GrowingFormatsTest {
       Map.ofEntries(
           Map.entry("core.feed.FeedCursors", "has a checksum: FeedCursorsTest"),
           Map.entry("core.ring.RingFormat", "has a checksum: RingFormatTest"),
-          Map.entry("core.strong.AnsweredWrites", "ends with a StoredValue"),
+          Map.entry("core.strong.IdempotentWrites", "ends with a StoredValue"),
           Map.entry("core.strong.StreamEntries", "reads the beginning: its fields"),
-          Map.entry("core.strong.LastAnswers", "reads the beginning: a time, a number, an answer"),
-          Map.entry("core.strong.NewestChanges", "reads the beginning: a time or numbers, a key"),
-          Map.entry("core.strong.RankCounts", "reads the beginning: a count"),
-          Map.entry("core.strong.RecentAnswers", "GrowingMessagesTest: as many as there are"),
+          Map.entry(
+              "core.strong.BlockingReplies", "reads the beginning: a time, a number, an answer"),
+          Map.entry("core.strong.ChangeIndex", "reads the beginning: a time or numbers, a key"),
+          Map.entry("core.strong.RankIndex", "reads the beginning: a count"),
+          Map.entry("core.strong.RetryReplies", "GrowingMessagesTest: as many as there are"),
           Map.entry("core.strong.StoredObject", "needs its key; ends with a StoredValue"),
           Map.entry("core.version.ContextTokens", "has a checksum: ContextTokensTest"),
           Map.entry("server.backup.ChecksummedBytes", "has a checksum: FormatsTest"),

@@ -3,8 +3,8 @@ package aitta.simulation;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.strong.Elements;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.StoredList;
 import aitta.core.strong.row.Transaction;
 import aitta.server.frontend.redis.command.CommandRequest;
 import java.nio.charset.StandardCharsets;
@@ -227,7 +227,7 @@ final class JobClients {
   private Set<String> left() {
     SimulatedNode owner = cluster.ownersOf(StrongScenarios.rangeOf(list)).get(0);
     LogRows rows = new LogRows(owner.process().state().disk(), StrongScenarios.rangeOf(list));
-    Elements jobs = new ObjectStore(new Transaction(rows, 1L << 40, 0)).list(list);
+    StoredList jobs = new ObjectStore(new Transaction(rows, 1L << 40, 0)).list(list);
     Set<String> left = new LinkedHashSet<>();
     for (long i = 0; i < jobs.count(); i++) {
       left.add(new String(jobs.get(i), StandardCharsets.US_ASCII));

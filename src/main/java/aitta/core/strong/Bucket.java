@@ -48,7 +48,7 @@ public final class Bucket {
   /** Draws an object, each about as likely as any other; null if there are none. */
   public StoredObject draw(RandomGenerator random) {
     while (size().keys() > 0) {
-      Rows.Row row = Draw.from(store.rows(), Layout.objects(name), size().keys(), random);
+      Rows.Row row = RandomRow.from(store.rows(), Layout.objects(name), size().keys(), random);
       StoredObject drawn = store.live(Layout.keyOf(row.name()), row.value());
       if (drawn != null) {
         return drawn;

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Fields of a map, members of a set, or of a {@link Ranking}: each has a name, and all are in the
- * order of these. The object begins with its first field and ends with its last. Unless said
+ * Fields of a map, members of a set, or of a {@link StoredSortedSet}: each has a name, and all are
+ * in the order of these. The object begins with its first field and ends with its last. Unless said
  * otherwise, a call costs a few rows, however many fields there are.
  */
 public class Fields {
@@ -22,7 +22,7 @@ public class Fields {
 
   final ObjectStore store;
   private final Key key;
-  private final Kind kind;
+  private final ObjectType kind;
 
   /** A field with its value, which is empty in a set. */
   public record Field(byte[] name, StoredValue value) {
@@ -31,7 +31,7 @@ public class Fields {
     }
   }
 
-  Fields(ObjectStore store, Key key, Kind kind) {
+  Fields(ObjectStore store, Key key, ObjectType kind) {
     this.store = store;
     this.key = key;
     this.kind = kind;
@@ -162,7 +162,7 @@ public class Fields {
   }
 
   /** Rows that a {@link #draw} reads, about. */
-  public static final int ROWS_A_DRAW = Draw.COUNTED / 2;
+  public static final int ROWS_A_DRAW = RandomRow.COUNTED / 2;
 
   /** Draws a field, each about as likely as any other; null if there are none. */
   public Field draw(RandomGenerator random) {
@@ -170,7 +170,7 @@ public class Fields {
     return object == null
         ? null
         : Field.of(
-            Draw.from(
+            RandomRow.from(
                 store.rows(),
                 Layout.numbered(Layout.FIELDS, object.generation()),
                 object.count(),

@@ -70,17 +70,17 @@ public final class ObjectStore {
   /** Number of the last change of an object, which may be its delete; 0 if none is known. */
   public long lastChange(Key key) {
     StoredObject found = find(key);
-    return found == null ? NewestChanges.deletion(rows, key) : found.change();
+    return found == null ? ChangeIndex.deletion(rows, key) : found.change();
   }
 
   /** Last answers to clients that wait. */
-  public LastAnswers answers() {
-    return new LastAnswers(rows);
+  public BlockingReplies answers() {
+    return new BlockingReplies(rows);
   }
 
   /** Last answers to changes that may come again. */
-  public RecentAnswers recent() {
-    return new RecentAnswers(rows);
+  public RetryReplies recent() {
+    return new RetryReplies(rows);
   }
 
   /** Time of the entry, ms since 1970: what "now" means for all that is done here. */
@@ -156,12 +156,12 @@ public final class ObjectStore {
   /**
    * Finds an object of one kind; null for none.
    *
-   * @throws WrongKindException if it is of another kind
+   * @throws WrongTypeException if it is of another kind
    */
-  public StoredObject find(Key key, Kind kind) {
+  public StoredObject find(Key key, ObjectType kind) {
     StoredObject found = find(key);
     if (found != null && found.kind() != kind) {
-      throw new WrongKindException(found.kind());
+      throw new WrongTypeException(found.kind());
     }
     return found;
   }
@@ -169,10 +169,10 @@ public final class ObjectStore {
   /**
    * Returns the bytes of a value; null if there is no object.
    *
-   * @throws WrongKindException if the object is no value
+   * @throws WrongTypeException if the object is no value
    */
   public byte[] value(Key key) {
-    StoredObject found = find(key, Kind.VALUE);
+    StoredObject found = find(key, ObjectType.VALUE);
     return found == null ? null : found.value().bytes();
   }
 
@@ -190,16 +190,17 @@ public final class ObjectStore {
   public void setValue(Key key, byte[] bytes, String type, String encoding, long expiresAtMillis) {
     StoredValue value = changed(bytes, type, encoding);
     replace(
-        find(key), new StoredObject(key, Kind.VALUE, value, expiresAtMillis, 0, 0, bytes.length));
+        find(key),
+        new StoredObject(key, ObjectType.VALUE, value, expiresAtMillis, 0, 0, bytes.length));
   }
 
   /**
    * Changes the bytes of a value, and keeps its expiry and type. Without an object makes one.
    *
-   * @throws WrongKindException if the object is no value
+   * @throws WrongTypeException if the object is no value
    */
   public void changeValue(Key key, byte[] bytes) {
-    StoredObject found = find(key, Kind.VALUE);
+    StoredObject found = find(key, ObjectType.VALUE);
     if (found == null) {
       setValue(key, bytes, NEVER);
     } else {
@@ -256,7 +257,7 @@ public final class ObjectStore {
     if (found == null || from.equals(to)) {
       return found != null;
     }
-    long generation = found.kind() == Kind.VALUE ? 0 : rows.nextChange();
+    long generation = found.kind() == ObjectType.VALUE ? 0 : rows.nextChange();
     for (byte[] prefix : generation == 0 ? NO_ROWS : Layout.OF_GENERATIONS) {
       for (Rows.Row row : Scan.of(rows, Layout.numbered(prefix, found.generation()))) {
         rows.put(Layout.numbered(prefix, generation, Layout.restOf(row.name())), row.value());
@@ -269,27 +270,29 @@ public final class ObjectStore {
   /**
    * Opens the fields of an object, which need not exist yet.
    *
-   * @throws WrongKindException if it is of another kind
+   * @throws WrongTypeException if it is of another kind
    */
-  public Fields fields(Key key, Kind kind) {
+  public Fields fields(Key key, ObjectType kind) {
     find(key, kind);
-    return kind == Kind.RANKING ? new Ranking(this, key) : new Fields(this, key, kind);
+    return kind == ObjectType.SORTED_SET
+        ? new StoredSortedSet(this, key)
+        : new Fields(this, key, kind);
   }
 
   /** Opens a ranking, as {@link #fields}. */
-  public Ranking ranking(Key key) {
-    return (Ranking) fields(key, Kind.RANKING);
+  public StoredSortedSet sortedSet(Key key) {
+    return (StoredSortedSet) fields(key, ObjectType.SORTED_SET);
   }
 
   /** Opens a list, as {@link #fields}. */
-  public Elements list(Key key) {
-    find(key, Kind.LIST);
-    return new Elements(this, key);
+  public StoredList list(Key key) {
+    find(key, ObjectType.LIST);
+    return new StoredList(this, key);
   }
 
   /** Opens a stream, as {@link #fields}. */
   public StreamEntries stream(Key key) {
-    find(key, Kind.STREAM);
+    find(key, ObjectType.STREAM);
     return new StreamEntries(this, key);
   }
 
@@ -317,12 +320,12 @@ public final class ObjectStore {
     if (!key.isPart()) {
       StoredValue value = object.value().restoredAs(dot, millis);
       long expires = object.expiresAtMillis();
-      put(object, new StoredObject(key, Kind.VALUE, value, expires, 0, 0, object.bytes()));
+      put(object, new StoredObject(key, ObjectType.VALUE, value, expires, 0, 0, object.bytes()));
       return;
     }
     byte[] row =
-        object.kind() == Kind.LIST
-            ? Elements.row(object, ByteBuffer.wrap(key.part()).getLong())
+        object.kind() == ObjectType.LIST
+            ? StoredList.row(object, ByteBuffer.wrap(key.part()).getLong())
             : Layout.numbered(Layout.FIELDS, object.generation(), key.part());
     byte[] part = rows.get(row);
     if (part != null) { // the head of a stream has no row of its own
@@ -390,7 +393,7 @@ public final class ObjectStore {
     if (after != null) {
       changed.add(after.key());
     }
-    NewestChanges.note(rows, key, before, after);
+    ChangeIndex.note(rows, key, before, after);
     lastRow = after == null ? null : after.encode();
     last = after;
     rows.put(row, lastRow);

@@ -48,7 +48,7 @@ public final class RangeListing {
   }
 
   public static ListEntry of(String name, StoredObject object, Show show) {
-    if (show == Show.KEYS || object.kind() == Kind.VALUE) {
+    if (show == Show.KEYS || object.kind() == ObjectType.VALUE) {
       Version version = Versions.version(object.value(), object.expiresAtMillis());
       return ListEntry.of(name, List.of(version), show);
     }

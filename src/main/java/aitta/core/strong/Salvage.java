@@ -118,9 +118,10 @@ public final class Salvage {
 
   private void copyField(Transaction step, Row row) {
     copied++;
-    if (object.kind() == Kind.RANKING && step.get(row.name()) == null) { // else counted before
+    if (object.kind() == ObjectType.SORTED_SET
+        && step.get(row.name()) == null) { // else counted before
       Fields.Field member = Fields.Field.of(row);
-      new Ranking(new ObjectStore(step), object.key())
+      new StoredSortedSet(new ObjectStore(step), object.key())
           .index(object.generation(), member.name(), null, member.value(), copied);
     }
     step.put(row.name(), row.value());

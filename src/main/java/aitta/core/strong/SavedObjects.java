@@ -57,18 +57,18 @@ public final class SavedObjects {
   private static <E extends Exception> void visit(
       Rows rows, StoredObject object, Visitor<E> visitor) throws E {
     long expires = object.expiresAtMillis();
-    if (object.kind() == Kind.VALUE) {
+    if (object.kind() == ObjectType.VALUE) {
       visitor.visit(object.key(), Versions.of(object.value(), expires));
       return;
     }
-    if (object.kind() == Kind.STREAM) {
+    if (object.kind() == ObjectType.STREAM) {
       visitor.visit(
           object.key().part(PartKind.STREAM, new byte[0]), Versions.of(object.value(), expires));
     }
     for (Row one : Scan.of(rows, Layout.numbered(Layout.FIELDS, object.generation()))) {
       Field field = Field.of(one);
-      boolean isElement = object.kind() == Kind.LIST;
-      byte[] name = isElement ? Elements.placeOf(object, field.name()) : field.name();
+      boolean isElement = object.kind() == ObjectType.LIST;
+      byte[] name = isElement ? StoredList.placeOf(object, field.name()) : field.name();
       Key key = object.key().part(object.kind().part(), name);
       visitor.visit(key, Versions.of(field.value(), expires));
     }
@@ -79,7 +79,7 @@ public final class SavedObjects {
    * itself, with a context that names its last change, also if it has fields or is deleted. The
    * contexts of its fields name the same change: whatever has another one was deleted meanwhile.
    *
-   * @param object that has changed, see {@link NewestChanges}
+   * @param object that has changed, see {@link ChangeIndex}
    */
   public static <E extends Exception> void visitForJoin(Rows rows, Key object, Visitor<E> visitor)
       throws E {
@@ -93,7 +93,7 @@ public final class SavedObjects {
     }
     StoredObject found = StoredObject.decode(object, row);
     Siblings whole = marker(found.change());
-    if (found.kind() != Kind.VALUE) {
+    if (found.kind() != ObjectType.VALUE) {
       visitor.visit(object, whole);
     }
     visit(

@@ -17,7 +17,7 @@ import aitta.core.model.Key;
  */
 public record StoredObject(
     Key key,
-    Kind kind,
+    ObjectType kind,
     StoredValue value,
     long expiresAtMillis,
     long generation,
@@ -36,7 +36,7 @@ public record StoredObject(
   byte[] encode() {
     Output out = new Output(value.bytes().length + 80 + 3 * value.contentType().length());
     out.putByte(kind.code()).putVarint(expiresAtMillis);
-    if (kind != Kind.VALUE) {
+    if (kind != ObjectType.VALUE) {
       out.putVarint(generation).putVarint(count).putVarint(bytes);
     }
     value.writeTo(out);
@@ -46,9 +46,9 @@ public record StoredObject(
   /** Decodes an object's row. */
   static StoredObject decode(Key key, byte[] row) {
     Input in = new Input(row);
-    Kind kind = Kind.of(in.getByte());
+    ObjectType kind = ObjectType.of(in.getByte());
     long expires = in.getVarint();
-    if (kind == Kind.VALUE) {
+    if (kind == ObjectType.VALUE) {
       StoredValue value = StoredValue.readFrom(in);
       return new StoredObject(key, kind, value, expires, 0, 0, value.bytes().length);
     }

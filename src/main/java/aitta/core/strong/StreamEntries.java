@@ -67,7 +67,7 @@ public final class StreamEntries {
 
   /** The object as it is now; null if there is none. */
   public StoredObject object() {
-    return store.find(key, Kind.STREAM);
+    return store.find(key, ObjectType.STREAM);
   }
 
   public long count() {
@@ -102,7 +102,7 @@ public final class StreamEntries {
   }
 
   private StoredObject begun(StoredValue first) {
-    return new StoredObject(key, Kind.STREAM, first, ObjectStore.NEVER, first.change(), 0, 0);
+    return new StoredObject(key, ObjectType.STREAM, first, ObjectStore.NEVER, first.change(), 0, 0);
   }
 
   /** Changes what is known beside the entries; the first id stays. Begins a stream without any. */
@@ -260,7 +260,7 @@ public final class StreamEntries {
         before,
         new StoredObject(
             key,
-            Kind.STREAM,
+            ObjectType.STREAM,
             store.changed(head.encode(), Version.DEFAULT_TYPE, ""),
             owner.expiresAtMillis(),
             owner.generation(),

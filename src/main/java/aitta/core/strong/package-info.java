@@ -7,13 +7,13 @@
  * Transaction entry = new Transaction(decidedRows, entryNumber, timeOfTheEntry, writerId);
  * ObjectStore objects = new ObjectStore(entry);
  *
- * byte[] old = objects.value(key);                        // GET; throws WrongKindException
+ * byte[] old = objects.value(key);                        // GET; throws WrongTypeException
  * objects.setValue(key, bytes, ObjectStore.NEVER);        // SET
  * objects.changeValue(key, more);                         // APPEND: keeps the expiry
  * objects.expireAt(key, objects.millis() + 10_000);       // EXPIRE
- * objects.fields(cart, Kind.MAP).put(name, value);        // HSET; true if the field is new
- * for (Fields.Field one : objects.fields(cart, Kind.MAP).all()) { ... }              // HGETALL
- * objects.ranking(best).byScore(Ranking.before(10), Ranking.behind(20), false);      // ZRANGE
+ * objects.fields(cart, ObjectType.MAP).put(name, value);        // HSET; true if the field is new
+ * for (Fields.Field one : objects.fields(cart, ObjectType.MAP).all()) { ... }              // HGETALL
+ * objects.sortedSet(best).byScore(StoredSortedSet.before(10), StoredSortedSet.behind(20), false);      // ZRANGE
  *
  * objects.list(jobs).addLast(job);                                                    // RPUSH
  *

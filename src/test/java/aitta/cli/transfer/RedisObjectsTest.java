@@ -54,8 +54,8 @@ class RedisObjectsTest {
       events.add(new StreamId(1_700_000_000_000L, i), List.of(bytes("a=b"), bytes("\u00e4&" + i)));
     }
     events.remove(new StreamId(1_700_000_000_000L, 1_199));
-    objects.ranking(RANKS).put(bytes("last"), Double.POSITIVE_INFINITY);
-    objects.ranking(RANKS).put(bytes("tiny"), 1e-50);
+    objects.sortedSet(RANKS).put(bytes("last"), Double.POSITIVE_INFINITY);
+    objects.sortedSet(RANKS).put(bytes("tiny"), 1e-50);
     objects.expireAt(RANKS, objects.millis() + 1000L * Integer.MAX_VALUE);
     objects.stream(Key.of("old", "none")).set(new StreamId(7, 0), StreamId.ZERO, 3);
   }
@@ -116,7 +116,7 @@ class RedisObjectsTest {
             assertThat(objects.list(jobs).get(i)).isEqualTo(bytes("job " + i));
           }
           assertThat(objects.find(jobs).expiresAtMillis()).isGreaterThan(objects.millis());
-          assertThat(objects.ranking(Key.of("new", "ranks")).byScore(false))
+          assertThat(objects.sortedSet(Key.of("new", "ranks")).byScore(false))
               .extracting(member -> new String(member.value().bytes(), StandardCharsets.UTF_8))
               .containsExactly("1.0E-50", "inf");
           assertThat(objects.find(Key.of("new", "ranks")).expiresAtMillis()).isPositive();

@@ -49,7 +49,7 @@ public class ObjectStoreBenchmark {
       decided.run(
           objects -> {
             objects.setValue(values[key], value, ObjectStore.NEVER);
-            objects.fields(others[key], Kind.MAP).put(field, value);
+            objects.fields(others[key], ObjectType.MAP).put(field, value);
           });
     }
   }
@@ -94,6 +94,6 @@ public class ObjectStoreBenchmark {
   @Benchmark
   @OperationsPerInvocation(IN_ENTRY)
   public Object putField() {
-    return entry((objects, key) -> objects.fields(others[key], Kind.MAP).put(field, value));
+    return entry((objects, key) -> objects.fields(others[key], ObjectType.MAP).put(field, value));
   }
 }

@@ -24,7 +24,7 @@ class ObjectStoreModelTest {
   };
 
   /** An object of the model; a value is a field without a name. */
-  private record Model(Kind kind, TreeMap<String, String> fields, long expires) {
+  private record Model(ObjectType kind, TreeMap<String, String> fields, long expires) {
     Model copy() {
       return new Model(kind, new TreeMap<>(fields), expires);
     }
@@ -103,7 +103,7 @@ class ObjectStoreModelTest {
       case 0 -> {
         String value = "v".repeat(random.nextInt(5));
         store.setValue(key(name), bytes(value), expires);
-        model.put(name, new Model(Kind.VALUE, new TreeMap<>(Map.of("", value)), expires));
+        model.put(name, new Model(ObjectType.VALUE, new TreeMap<>(Map.of("", value)), expires));
       }
       case 1 -> {
         assertThat(store.delete(key(name))).isEqualTo(now != null);
@@ -133,11 +133,11 @@ class ObjectStoreModelTest {
   }
 
   private void changeField(ObjectStore store, String name, Model now) {
-    Kind kind = Kind.values()[1 + random.nextInt(3)];
+    ObjectType kind = ObjectType.values()[1 + random.nextInt(3)];
     if (now != null && now.kind() != kind) {
       assertThatThrownBy(() -> store.fields(key(name), kind))
           .isInstanceOfSatisfying(
-              WrongKindException.class, e -> assertThat(e.kind()).isEqualTo(now.kind()));
+              WrongTypeException.class, e -> assertThat(e.kind()).isEqualTo(now.kind()));
       return;
     }
     Fields fields = store.fields(key(name), kind);
@@ -145,12 +145,12 @@ class ObjectStoreModelTest {
     Model object = now != null ? now : new Model(kind, new TreeMap<>(), 0);
     if (random.nextInt(3) == 0) {
       assertThat(fields.remove(bytes(field))).isEqualTo(object.fields().remove(field) != null);
-    } else if (fields instanceof Ranking ranking) {
+    } else if (fields instanceof StoredSortedSet ranking) {
       double score = SCORES[random.nextInt(SCORES.length)];
       boolean isNew = object.fields().put(field, Double.toString(score)) == null;
       assertThat(ranking.put(bytes(field), score)).isEqualTo(isNew);
     } else {
-      String value = kind == Kind.SET ? "" : "w".repeat(random.nextInt(5));
+      String value = kind == ObjectType.SET ? "" : "w".repeat(random.nextInt(5));
       boolean isNew = object.fields().put(field, value) == null;
       assertThat(fields.put(bytes(field), bytes(value))).isEqualTo(isNew);
     }
@@ -177,7 +177,7 @@ class ObjectStoreModelTest {
       bytes += object.bytes();
       assertThat(object.kind()).isEqualTo(expected.kind());
       assertThat(object.expiresAtMillis()).isEqualTo(expected.expires());
-      if (object.kind() == Kind.VALUE) {
+      if (object.kind() == ObjectType.VALUE) {
         assertThat(text(store.value(object.key()))).isEqualTo(expected.fields().get(""));
       } else {
         compareFields(store.fields(object.key(), object.kind()), expected);
@@ -193,7 +193,7 @@ class ObjectStoreModelTest {
     fields.range(new byte[0], null, true).forEach(field -> shown.add(text(field.name())));
     assertThat(shown).containsExactlyElementsOf(expected.fields().descendingKeySet());
     assertThat(shown).contains(text(fields.draw(random).name()));
-    if (fields instanceof Ranking ranking) {
+    if (fields instanceof StoredSortedSet ranking) {
       List<String> byScore = new ArrayList<>();
       ranking.byScore(false).forEach(member -> byScore.add(text(member.name())));
       Comparator<String> order =

@@ -28,11 +28,12 @@ class ObjectStoreTest {
         objects -> {
           objects.setValue(KEY, bytes("1"), ObjectStore.NEVER);
           objects.changeValue(KEY, bytes(text(objects.value(KEY)) + "2"));
-          objects.fields(OTHER, Kind.MAP).put(bytes("field"), objects.value(KEY));
+          objects.fields(OTHER, ObjectType.MAP).put(bytes("field"), objects.value(KEY));
         });
     decided.run(
         objects ->
-            assertThat(objects.fields(OTHER, Kind.MAP).get(bytes("field"))).isEqualTo(bytes("12")));
+            assertThat(objects.fields(OTHER, ObjectType.MAP).get(bytes("field")))
+                .isEqualTo(bytes("12")));
   }
 
   @Test
@@ -48,7 +49,7 @@ class ObjectStoreTest {
     decided.run(
         objects -> {
           for (int i = 0; i < 1000; i++) {
-            objects.fields(KEY, Kind.MAP).put(bytes("f" + i), bytes("value"));
+            objects.fields(KEY, ObjectType.MAP).put(bytes("f" + i), bytes("value"));
           }
         });
     Transaction entry = new Transaction(decided, ++decided.entry, decided.millis);
@@ -56,20 +57,20 @@ class ObjectStoreTest {
     assertThat(entry.effects().rows()).hasSizeLessThan(9);
     decided.apply(entry.effects());
 
-    decided.run(objects -> objects.fields(KEY, Kind.MAP).put(bytes("new"), bytes("value")));
+    decided.run(objects -> objects.fields(KEY, ObjectType.MAP).put(bytes("new"), bytes("value")));
     int steps = 1;
     while (decided.decide(objects -> new Cleaner(objects).clear(300))) {
       steps++;
     }
     assertThat(steps).isEqualTo(4);
-    decided.run(objects -> assertThat(objects.fields(KEY, Kind.MAP).all()).hasSize(1));
+    decided.run(objects -> assertThat(objects.fields(KEY, ObjectType.MAP).all()).hasSize(1));
     assertThat(decided.ofObjects()).hasSize(3); // object, field, size of the bucket
   }
 
   @Test
   void anObjectEndsWithItsLastField() {
-    decided.run(objects -> objects.fields(KEY, Kind.SET).add(bytes("member")));
-    decided.run(objects -> objects.fields(KEY, Kind.SET).remove(bytes("member")));
+    decided.run(objects -> objects.fields(KEY, ObjectType.SET).add(bytes("member")));
+    decided.run(objects -> objects.fields(KEY, ObjectType.SET).remove(bytes("member")));
     assertThat(decided.ofObjects()).isEmpty(); // nothing to clear either
   }
 
@@ -142,14 +143,14 @@ class ObjectStoreTest {
     decided.run(
         objects -> {
           for (int i = 0; i < members; i++) {
-            objects.ranking(KEY).put(bytes("m" + i), i);
+            objects.sortedSet(KEY).put(bytes("m" + i), i);
           }
         });
     decided.sought = 0;
     decided.run(
         objects -> {
           for (int i = 0; i < members; i++) {
-            Ranking ranking = objects.ranking(KEY);
+            StoredSortedSet ranking = objects.sortedSet(KEY);
             Fields.Field end = ranking.byScore(i % 2 == 0).iterator().next();
             assertThat(ranking.remove(end.name())).isTrue();
           }
@@ -164,7 +165,7 @@ class ObjectStoreTest {
         objects -> {
           for (int i = 0; i < 1000; i++) {
             String name = String.format("user:%03d", i);
-            objects.fields(KEY, Kind.SET).add(bytes(name));
+            objects.fields(KEY, ObjectType.SET).add(bytes(name));
             objects.setValue(Key.of("c", name), bytes("1"), ObjectStore.NEVER);
           }
         });
@@ -173,7 +174,7 @@ class ObjectStoreTest {
     decided.run(
         objects -> {
           for (int i = 0; i < 50_000; i++) {
-            Fields.Field member = objects.fields(KEY, Kind.SET).draw(random);
+            Fields.Field member = objects.fields(KEY, ObjectType.SET).draw(random);
             members.merge(text(member.name()), 1, Integer::sum);
             keys.merge(text(objects.bucket("c").draw(random).key().name()), 1, Integer::sum);
           }
@@ -188,7 +189,7 @@ class ObjectStoreTest {
     Random random = new Random(5);
     decided.run(
         objects -> {
-          Fields members = objects.fields(KEY, Kind.SET);
+          Fields members = objects.fields(KEY, ObjectType.SET);
           members.add(bytes("alice"));
           IntStream.range(0, 1000).forEach(i -> members.add(bytes("user:" + i)));
           assertThat(IntStream.range(0, 2000).mapToObj(i -> text(members.draw(random).name())))

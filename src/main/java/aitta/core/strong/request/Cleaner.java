@@ -1,6 +1,6 @@
 package aitta.core.strong.request;
 
-import aitta.core.strong.NewestChanges;
+import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
@@ -49,7 +49,7 @@ public final class Cleaner {
    * @return whether there may be more
    */
   public boolean forget(long graceMillis, int max) {
-    return NewestChanges.forget(rows, graceMillis, max);
+    return ChangeIndex.forget(rows, graceMillis, max);
   }
 
   /**
@@ -62,7 +62,7 @@ public final class Cleaner {
     Row first = rows.ceiling(Layout.TIMES);
     boolean isThere = first != null && first.startsWith(Layout.TIMES);
     long ends = isThere ? Layout.numberOf(first.name()) : ObjectStore.NEVER;
-    long forgets = NewestChanges.nextEnd(rows, graceMillis);
+    long forgets = ChangeIndex.nextEnd(rows, graceMillis);
     return ends == ObjectStore.NEVER || forgets != ObjectStore.NEVER && forgets < ends
         ? forgets
         : ends;

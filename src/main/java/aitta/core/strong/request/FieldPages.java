@@ -7,8 +7,8 @@ import aitta.core.quorum.PartRange;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.Ranking;
 import aitta.core.strong.StoredObject;
+import aitta.core.strong.StoredSortedSet;
 import aitta.core.strong.Versions;
 import aitta.core.strong.row.Layout;
 import java.util.ArrayList;
@@ -51,8 +51,9 @@ final class FieldPages {
   private static byte[] position(PartOrder order, Key part, Field field) {
     return switch (order) {
       case NAME -> PartOrder.ofName(part);
-      case LOWEST -> PartOrder.ofMember(Ranking.scoreOf(field.value()), field.name());
-      case HIGHEST -> Layout.joined(order.from(Ranking.scoreOf(field.value())), field.name());
+      case LOWEST -> PartOrder.ofMember(StoredSortedSet.scoreOf(field.value()), field.name());
+      case HIGHEST ->
+          Layout.joined(order.from(StoredSortedSet.scoreOf(field.value())), field.name());
     };
   }
 
@@ -74,7 +75,7 @@ final class FieldPages {
       return List.of();
     }
     Fields fields = objects.fields(object.key(), object.kind());
-    if (!(fields instanceof Ranking ranking)) {
+    if (!(fields instanceof StoredSortedSet ranking)) {
       return List.of();
     }
     return range.order() == PartOrder.LOWEST

@@ -6,9 +6,9 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
-import aitta.core.strong.Kind;
-import aitta.core.strong.Numbers;
+import aitta.core.strong.DecimalText;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.StoredValue;
 import aitta.core.strong.Versions;
@@ -20,7 +20,6 @@ import aitta.core.version.Siblings;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Carries out the requests of the HTTP API, each against what all before it have left. A key has
@@ -91,7 +90,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
 
   /**
    * Carries out a request. A write with an id that was done within {@link
-   * AnsweredWrites#KEPT_MILLIS} is not done again, and has the first answer.
+   * IdempotentWrites#KEPT_MILLIS} is not done again, and has the first answer.
    */
   public Outcome run(Request request) {
     if (request instanceof Request.Several several) {
@@ -116,7 +115,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
           if (write.id().isEmpty()) {
             return write(write);
           }
-          AnsweredWrites answers = new AnsweredWrites(this);
+          IdempotentWrites answers = new IdempotentWrites(this);
           Outcome.WriteDone first = answers.find(write);
           if (first != null) {
             return first;
@@ -135,7 +134,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
 
   private Outcome read(Key key) {
     StoredObject object = objects.find(key.object());
-    boolean hasFields = !key.isPart() && object != null && object.kind() != Kind.VALUE;
+    boolean hasFields = !key.isPart() && object != null && object.kind() != ObjectType.VALUE;
     Siblings shown = hasFields ? Versions.without(object.value().dot()) : present(key, object);
     return new Outcome.ReadDone(shown, majority(), n, hasFields);
   }
@@ -146,7 +145,8 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
       return Siblings.EMPTY;
     }
     if (!key.isPart()) {
-      StoredValue shown = object.kind() == Kind.VALUE ? object.value() : object.value().without();
+      StoredValue shown =
+          object.kind() == ObjectType.VALUE ? object.value() : object.value().without();
       return Versions.of(shown, object.expiresAtMillis());
     }
     StoredValue field = object.kind().part() == key.kind() ? part(key, object) : null;
@@ -185,7 +185,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     if (write.adds()) {
       content = sum(key, content, object, view);
       if (content == null) {
-        return key.isPart() || object.kind() == Kind.VALUE
+        return key.isPart() || object.kind() == ObjectType.VALUE
             ? new Outcome.WrongKind("no number")
             : wrongKind(object);
       }
@@ -223,7 +223,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   }
 
   private static Outcome wrongKind(StoredObject object) {
-    return new Outcome.WrongKind("a " + object.kind().name().toLowerCase(Locale.ROOT));
+    return new Outcome.WrongKind("a " + object.kind().apiName());
   }
 
   Outcome.WriteDone done(Siblings shown, Dot dot, ClientContext seen) {
@@ -232,7 +232,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
 
   private void put(Key key, Request.Content content, StoredObject object) {
     if (content == null && key.isPart()) {
-      objects.fields(key.object(), Kind.of(key.kind())).remove(key.part());
+      objects.fields(key.object(), ObjectType.of(key.kind())).remove(key.part());
     } else if (content == null) {
       objects.delete(key);
     } else if (content.isPresent()) {
@@ -260,7 +260,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
       objects.stream(key.object()).restore(key.part(), content.value());
     } else {
       objects
-          .fields(key.object(), Kind.of(key.kind()))
+          .fields(key.object(), ObjectType.of(key.kind()))
           .put(key.part(), content.value(), content.contentType(), content.contentEncoding());
     }
   }
@@ -289,14 +289,16 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
    */
   private static Request.Content sum(
       Key key, Request.Content added, StoredObject object, ClientView present) {
-    BigDecimal number = Numbers.parse(added.value());
+    BigDecimal number = DecimalText.parse(added.value());
     if (!(present instanceof ClientView.One one)) {
-      return new Request.Content(Numbers.format(number), Numbers.TYPE, "", added.expiresAtMillis());
+      return new Request.Content(
+          DecimalText.format(number), DecimalText.TYPE, "", added.expiresAtMillis());
     }
-    BigDecimal before = Numbers.parse(one.version().value());
+    BigDecimal before = DecimalText.parse(one.version().value());
     long expires = key.isPart() ? added.expiresAtMillis() : object.expiresAtMillis();
     return before == null
         ? null
-        : new Request.Content(Numbers.format(before.add(number)), Numbers.TYPE, "", expires);
+        : new Request.Content(
+            DecimalText.format(before.add(number)), DecimalText.TYPE, "", expires);
   }
 }

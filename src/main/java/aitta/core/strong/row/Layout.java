@@ -14,9 +14,9 @@ import java.util.List;
  * <ul>
  *   <li>b, bucket, a zero byte: number and size of its objects
  *   <li>c, generation (8), position: number of members of a ranking from there on, see {@link
- *       aitta.core.strong.RankCounts}
+ *       aitta.core.strong.RankIndex}
  *   <li>d, bucket, a zero byte, name: a deleted object, with the number of its last change; see
- *       {@link aitta.core.strong.NewestChanges}
+ *       {@link aitta.core.strong.ChangeIndex}
  *   <li>e, number of a change (8): the object that was deleted by it, and when
  *   <li>f, generation (8), name: a field; of a list the position (8) of an element, of a stream the
  *       id (16) of an entry
@@ -26,14 +26,14 @@ import java.util.List;
  *       aitta.core.quorum.PartOrder#LOWEST}
  *   <li>o, bucket, a zero byte, name: an object
  *   <li>p, id of a node (8), places: its last changes there, see {@link
- *       aitta.core.strong.RecentAnswers}
+ *       aitta.core.strong.RetryReplies}
  *   <li>q, id of a request, key: the answer to it
  *   <li>t, time (8), the rest of another row's name: that row ends then
  *   <li>w, id of a client (8): the last answer to one that waits, see {@link
- *       aitta.core.strong.LastAnswers}
+ *       aitta.core.strong.BlockingReplies}
  *   <li>x: number of deleted objects in rows d
  *   <li>y: what is known of readers' places
- *   <li>z: number after the last change, see {@link aitta.core.strong.NewestChanges#next}
+ *   <li>z: number after the last change, see {@link aitta.core.strong.ChangeIndex#next}
  * </ul>
  *
  * <p>What earlier versions of Aitta could not read gets another letter.

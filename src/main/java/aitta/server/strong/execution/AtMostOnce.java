@@ -3,11 +3,11 @@ package aitta.server.strong.execution;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.RecentAnswers;
+import aitta.core.strong.RetryReplies;
 
 /**
  * Runs no request twice. Say leader A has a change decided, and dies before it answers. The
- * client's node asks the next leader, B, which finds the answer in the {@link RecentAnswers} and
+ * client's node asks the next leader, B, which finds the answer in the {@link RetryReplies} and
  * repeats it.
  *
  * <p>The answer to a repeated question is kept also if nothing has changed. Else the first question
@@ -44,7 +44,7 @@ record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
     } else if (request instanceof Request.RunCommands run && run.waiter() != null) {
       reply = objects.answers().find(run.waiter().id(), run.waiter().number());
     }
-    if (reply == RecentAnswers.FORGOTTEN) {
+    if (reply == RetryReplies.FORGOTTEN) {
       return new Outcome.QuorumNotMet(
           n / 2 + 1, n / 2 + 1, "it was done, but its answer was lost with the leader");
     }

@@ -4,7 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Position;
-import aitta.core.strong.NewestChanges;
+import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.EntryFullException;
@@ -301,9 +301,9 @@ public final class LeaderExecution {
     }
     if (turn.term() != termOfChanges) {
       termOfChanges = turn.term();
-      NewestChanges.begin(entry, terms.getAsLong());
+      ChangeIndex.begin(entry, terms.getAsLong());
     }
-    NewestChanges.end(entry);
+    ChangeIndex.end(entry);
     pending.decide(turn, answers, objects.takeNotices());
     return new Decide(turn, entry.effects());
   }

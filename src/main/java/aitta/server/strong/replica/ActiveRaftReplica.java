@@ -10,7 +10,7 @@ import aitta.core.raft.Message;
 import aitta.core.raft.Position;
 import aitta.core.raft.RaftProtocol;
 import aitta.core.raft.Saved;
-import aitta.core.strong.NewestChanges;
+import aitta.core.strong.ChangeIndex;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.RowLog;
 import aitta.server.persistence.RowsChanged;
@@ -254,7 +254,7 @@ final class ActiveRaftReplica {
 
   private void tell(aitta.core.strong.row.EntryEffects changes) {
     if (shared.signals().isListenedTo()) {
-      for (Key key : NewestChanges.in(changes)) {
+      for (Key key : ChangeIndex.in(changes)) {
         shared.signals().changed(table.range(), key);
       }
     }

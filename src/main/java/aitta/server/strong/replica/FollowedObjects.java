@@ -4,7 +4,7 @@ import aitta.core.feed.KnownPlaces;
 import aitta.core.feed.Place;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
-import aitta.core.strong.NewestChanges;
+import aitta.core.strong.ChangeIndex;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -28,8 +28,8 @@ final class FollowedObjects {
    * @param rows as the decided entries left them
    */
   static PeerMessage.Reply answer(RangeMessage.FetchChanges fetch, DecidedRows rows) {
-    long next = NewestChanges.next(rows, Place.behind(rows.decided()));
-    KnownPlaces places = NewestChanges.places(rows);
+    long next = ChangeIndex.next(rows, Place.behind(rows.decided()));
+    KnownPlaces places = ChangeIndex.places(rows);
     Place given = fetch.after();
     if (given.start() != 0 && !places.contains(given, next)) {
       return new PeerMessage.Refused(
@@ -46,7 +46,7 @@ final class FollowedObjects {
     List<Changed> changes = new ArrayList<>();
     int looked = 0;
     long bytes = 0;
-    for (NewestChanges.Changed one : NewestChanges.of(rows, fetch.bucket(), from.number(), show)) {
+    for (ChangeIndex.Changed one : ChangeIndex.of(rows, fetch.bucket(), from.number(), show)) {
       if (looked++ == MAX_LOOKED
           || changes.size() >= fetch.max()
           || bytes >= RangeMessage.MAX_CHANGES_BYTES) {
@@ -67,7 +67,7 @@ final class FollowedObjects {
     return new RangeMessage.Changes(fetch.id(), changes, from.movedTo(next), false);
   }
 
-  private static ListEntry deleted(NewestChanges.Changed one) {
+  private static ListEntry deleted(ChangeIndex.Changed one) {
     String name = new String(one.key().name(), StandardCharsets.ISO_8859_1);
     return new ListEntry(one.key().bucket() + '\0' + name, List.of(), List.of());
   }

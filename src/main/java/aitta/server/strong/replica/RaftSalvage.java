@@ -6,7 +6,7 @@ import aitta.core.codec.Output;
 import aitta.core.feed.Place;
 import aitta.core.raft.HardState;
 import aitta.core.raft.Position;
-import aitta.core.strong.NewestChanges;
+import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.Salvage;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Overlay;
@@ -127,8 +127,7 @@ final class RaftSalvage {
             : RaftFormat.readState(new Input(state)).term() + TERMS_SKIPPED;
     int epoch = shared.members().apply(table.range()).epoch();
     Position base = new Position(epoch, term, last + ENTRIES_SKIPPED);
-    Row places =
-        NewestChanges.forgetBefore(Place.behind(base.index())); // no delete tells of a loss
+    Row places = ChangeIndex.forgetBefore(Place.behind(base.index())); // no delete tells of a loss
     List<RowChange> changes =
         List.of(
             RowChange.put(places.name(), places.value()),

@@ -3,7 +3,7 @@ package aitta.server.strong.table;
 import aitta.core.codec.Input;
 import aitta.core.feed.Place;
 import aitta.core.model.Key;
-import aitta.core.strong.NewestChanges;
+import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.SavedObjects;
 import aitta.core.strong.row.Rows;
 import aitta.server.persistence.state.table.RowScan;
@@ -63,9 +63,9 @@ public final class TableObjects implements AutoCloseable {
     return Place.behind(mark.note().length == 0 ? 0 : new Input(mark.note()).getVarint());
   }
 
-  /** See {@link NewestChanges#since}. */
+  /** See {@link ChangeIndex#since}. */
   public List<Key> changedSince(long next, int max) {
-    return NewestChanges.since(rows, next, max);
+    return ChangeIndex.since(rows, next, max);
   }
 
   /**

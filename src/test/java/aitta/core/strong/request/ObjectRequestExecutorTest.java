@@ -207,7 +207,7 @@ class ObjectRequestExecutorTest {
     assertThat(run(delete)).isEqualTo(deleted);
     assertThat(text(read(KEY))).isEqualTo("three");
 
-    decided.millis += AnsweredWrites.KEPT_MILLIS;
+    decided.millis += IdempotentWrites.KEPT_MILLIS;
     decided.run(objects -> new Cleaner(objects).expire(10));
     assertThat(run(write)).isNotEqualTo(first);
     assertThat(text(read(KEY))).isEqualTo("one");

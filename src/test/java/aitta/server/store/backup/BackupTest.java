@@ -8,7 +8,7 @@ import aitta.api.Json;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectType;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
@@ -175,7 +175,7 @@ class BackupTest {
     WrittenLog two = new WrittenLog(n2.store(), 5);
     for (WrittenLog log : List.of(one, two)) {
       log.append(objects -> objects.setValue(KEY, old, 0));
-      log.append(objects -> objects.fields(fields, Kind.MAP).put(old, old));
+      log.append(objects -> objects.fields(fields, ObjectType.MAP).put(old, old));
     }
     two.append(objects -> objects.setValue(KEY, acknowledged, 0)); // on disk, not yet applied
     one.append(objects -> objects.setValue(KEY, acknowledged, 0));

@@ -11,7 +11,7 @@ import aitta.core.raft.HardState;
 import aitta.core.raft.Members;
 import aitta.core.raft.Position;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.Ranking;
+import aitta.core.strong.StoredSortedSet;
 import aitta.core.strong.row.Transaction;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.Corruptions;
@@ -147,8 +147,8 @@ class DamagedOnlyCopyTest {
     expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
     assertThat(reads).hasValueGreaterThan(1);
     try (StoredRows rows = new StoredRows(TABLE.next(), system.store())) {
-      Ranking ranking =
-          new ObjectStore(new Transaction(rows, 0, 0)).ranking(Key.of("redis-0", "yields"));
+      StoredSortedSet ranking =
+          new ObjectStore(new Transaction(rows, 0, 0)).sortedSet(Key.of("redis-0", "yields"));
       assertThat(ranking.byScore(false)).hasSize(members);
       for (int i = 0; i < members; i += 99) {
         assertThat(ranking.rank(("field" + i).getBytes(StandardCharsets.UTF_8)))

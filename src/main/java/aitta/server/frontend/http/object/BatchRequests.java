@@ -6,7 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.strong.Numbers;
+import aitta.core.strong.DecimalText;
 import aitta.core.version.Version;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
@@ -131,7 +131,7 @@ record BatchRequests(
         ContentTypeText.checkedEncoding(
             "contentEncoding", checkedLength("contentEncoding", operation.get("contentEncoding")));
     return new Request.Content(
-        stored, key.kind() == PartKind.RANKING ? Numbers.TYPE : type, encoding, 0);
+        stored, key.kind() == PartKind.RANKING ? DecimalText.TYPE : type, encoding, 0);
   }
 
   /** Refuses text that would be too long for the header in which it is sent back. */

@@ -8,7 +8,7 @@ import aitta.core.model.PartKind;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartPage;
-import aitta.core.strong.Numbers;
+import aitta.core.strong.DecimalText;
 import aitta.core.version.Version;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.Cursor;
@@ -90,7 +90,8 @@ final class FieldAnswers {
     Version version = versionOf(part);
     boolean isNumber =
         key.kind() == PartKind.RANKING
-            || version.contentType().equals(Numbers.TYPE) && Numbers.parse(version.value()) != null;
+            || version.contentType().equals(DecimalText.TYPE)
+                && DecimalText.parse(version.value()) != null;
     if (isNumber || key.kind() == PartKind.SET) {
       String number = isNumber ? new String(version.value(), StandardCharsets.US_ASCII) : null;
       return new FieldPage.Field(name, number, version.etag(), null, null, null);

@@ -6,7 +6,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
-import aitta.core.strong.Numbers;
+import aitta.core.strong.DecimalText;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.backend.Backend;
@@ -103,7 +103,7 @@ public record FieldRoutes(Backend backend, EdgeSettings settings, BackendCall ba
     }
     byte[] number = PercentText.bytes(text);
     FieldValues.checkNumber("parameter '" + name + "'", number);
-    return position.apply(Numbers.parse(number).doubleValue());
+    return position.apply(DecimalText.parse(number).doubleValue());
   }
 
   private static String text(byte[] position) {

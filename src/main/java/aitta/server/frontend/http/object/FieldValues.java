@@ -3,7 +3,7 @@ package aitta.server.frontend.http.object;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Request;
-import aitta.core.strong.Numbers;
+import aitta.core.strong.DecimalText;
 import aitta.server.frontend.http.message.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
@@ -44,15 +44,15 @@ final class FieldValues {
    */
   static Request.Content addition(String what, byte[] number) throws Refusal {
     checkNumber(what, number);
-    return new Request.Content(number, Numbers.TYPE, "", 0);
+    return new Request.Content(number, DecimalText.TYPE, "", 0);
   }
 
   static void checkNumber(String what, byte[] value) throws Refusal {
-    if (value.length > Numbers.MAX_LENGTH || Numbers.parse(value) == null) {
+    if (value.length > DecimalText.MAX_LENGTH || DecimalText.parse(value) == null) {
       throw Refusal.invalid(
           what
               + " must be a decimal number of up to "
-              + Numbers.MAX_LENGTH
+              + DecimalText.MAX_LENGTH
               + " characters, such as 12, -3 or 0.25");
     }
   }

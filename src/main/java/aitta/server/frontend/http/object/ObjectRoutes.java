@@ -5,7 +5,7 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.core.strong.Numbers;
+import aitta.core.strong.DecimalText;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AnswerBuilder;
@@ -178,7 +178,7 @@ public record ObjectRoutes(
     boolean wantsBody = query.word("return", "body");
     Duration ttl =
         query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
-    String type = key.kind() == PartKind.RANKING ? Numbers.TYPE : ContentTypeText.of(call);
+    String type = key.kind() == PartKind.RANKING ? DecimalText.TYPE : ContentTypeText.of(call);
     String encoding = ContentTypeText.encoding(call);
     WriteConditions conditions = WriteConditions.of(call, key, backend.tokens());
     RequestOptions options = RequestOptions.of(query, settings.replicas());

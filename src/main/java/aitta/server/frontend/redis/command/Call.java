@@ -1,13 +1,13 @@
 package aitta.server.frontend.redis.command;
 
 import aitta.core.model.Key;
-import aitta.core.strong.Elements;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Kind;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.Ranking;
+import aitta.core.strong.ObjectType;
+import aitta.core.strong.StoredList;
 import aitta.core.strong.StoredObject;
+import aitta.core.strong.StoredSortedSet;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -105,7 +105,7 @@ public final class Call extends Arguments {
    *
    * @return null for none
    */
-  public Key first(List<Key> keys, Kind kind) {
+  public Key first(List<Key> keys, ObjectType kind) {
     for (Key key : keys) {
       StoredObject found = objects.find(key);
       if (found != null && (found.kind() == kind || !hasWaited)) {
@@ -290,15 +290,15 @@ public final class Call extends Arguments {
   }
 
   /** Fields of the object that a command on one key is about. */
-  public Fields fields(Kind kind) {
+  public Fields fields(ObjectType kind) {
     return objects.fields(key(), kind);
   }
 
-  public Ranking ranking() {
-    return objects.ranking(key());
+  public StoredSortedSet sortedSet() {
+    return objects.sortedSet(key());
   }
 
-  public Elements list() {
+  public StoredList list() {
     return objects.list(key());
   }
 
@@ -312,7 +312,7 @@ public final class Call extends Arguments {
       case VALUE -> "string";
       case MAP -> "hash";
       case SET -> "set";
-      case RANKING -> "zset";
+      case SORTED_SET -> "zset";
       case LIST -> "list";
       case STREAM -> "stream";
     };

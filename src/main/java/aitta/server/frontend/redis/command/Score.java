@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis.command;
 
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Ranking;
+import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.math.BigDecimal;
@@ -54,7 +54,7 @@ public final class Score {
 
   /** Score of a member. */
   public static double of(Field member) {
-    return Ranking.scoreOf(member.value());
+    return StoredSortedSet.scoreOf(member.value());
   }
 
   /** Replies with a score; null for none. */

@@ -3,9 +3,9 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.model.Key;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Kind;
-import aitta.core.strong.Ranking;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
+import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Keys;
@@ -35,7 +35,7 @@ final class CombiningCommands {
   private record Source(Fields members, double weight) {
     /** Score of a member; null if there is none. */
     Double score(byte[] name) {
-      if (members instanceof Ranking ranking) {
+      if (members instanceof StoredSortedSet ranking) {
         Double score = ranking.score(name);
         return score == null ? null : weighted(score);
       }
@@ -43,7 +43,7 @@ final class CombiningCommands {
     }
 
     double score(Field member) {
-      return weighted(members instanceof Ranking ? Score.of(member) : 1);
+      return weighted(members instanceof StoredSortedSet ? Score.of(member) : 1);
     }
 
     private double weighted(double score) {
@@ -70,14 +70,14 @@ final class CombiningCommands {
           "Z" + operation,
           -3,
           Keys.NONE.andCounted(1),
-          call -> ranked(call, ofRankings(call, operation, 1, "WITHSCORES")));
+          call -> ranked(call, ofSortedSets(call, operation, 1, "WITHSCORES")));
       table.write(
           "Z" + operation + "STORE",
           -4,
           Keys.ONE.andCounted(2),
-          call -> storeRanking(call, ofRankings(call, operation, 2, "")));
+          call -> storeSortedSet(call, ofSortedSets(call, operation, 2, "")));
     }
-    table.read("SINTERCARD", -3, Keys.NONE.andCounted(1), call -> count(call, Kind.SET));
+    table.read("SINTERCARD", -3, Keys.NONE.andCounted(1), call -> count(call, ObjectType.SET));
     table.read("ZINTERCARD", -3, Keys.NONE.andCounted(1), call -> count(call, null));
   }
 
@@ -86,19 +86,21 @@ final class CombiningCommands {
    *
    * @param kind null for sets and sorted sets
    */
-  private static List<Source> sources(Call call, Kind kind, List<Key> keys, double[] weights) {
+  private static List<Source> sources(
+      Call call, ObjectType kind, List<Key> keys, double[] weights) {
     List<Source> sources = new ArrayList<>();
     for (Key key : keys) {
       StoredObject found = call.objects().find(key);
-      boolean isRanking = kind == null && found != null && found.kind() == Kind.RANKING;
-      Fields members = call.objects().fields(key, isRanking ? Kind.RANKING : Kind.SET);
+      boolean isSortedSet = kind == null && found != null && found.kind() == ObjectType.SORTED_SET;
+      Fields members =
+          call.objects().fields(key, isSortedSet ? ObjectType.SORTED_SET : ObjectType.SET);
       sources.add(new Source(members, weights == null ? 1 : weights[sources.size()]));
     }
     return sources;
   }
 
   private static Map<byte[], Double> ofSets(Call call, Operation operation, int from) {
-    List<Source> sources = sources(call, Kind.SET, call.keysFrom(from), null);
+    List<Source> sources = sources(call, ObjectType.SET, call.keysFrom(from), null);
     return combined(call, operation, sources, (one, other) -> one, Long.MAX_VALUE);
   }
 
@@ -107,7 +109,7 @@ final class CombiningCommands {
    *
    * @param at of the number of keys
    */
-  private static Map<byte[], Double> ofRankings(
+  private static Map<byte[], Double> ofSortedSets(
       Call call, Operation operation, int at, String shows) {
     List<Key> keys = keys(call, at);
     String weighted = "WEIGHTS:" + keys.size() + " AGGREGATE:1 ";
@@ -228,26 +230,26 @@ final class CombiningCommands {
       return Reply.of(0);
     }
     call.objects().delete(call.key());
-    Fields stored = call.fields(Kind.SET);
+    Fields stored = call.fields(ObjectType.SET);
     members.keySet().forEach(stored::add);
     call.tell(call.key(), 's', call.ownName());
     return Reply.of(members.size());
   }
 
-  private static Reply storeRanking(Call call, Map<byte[], Double> members) {
+  private static Reply storeSortedSet(Call call, Map<byte[], Double> members) {
     if (members.isEmpty()) {
       call.delete(call.key());
       return Reply.of(0);
     }
     call.objects().delete(call.key());
-    Ranking stored = call.ranking();
+    StoredSortedSet stored = call.sortedSet();
     members.forEach((name, score) -> stored.put(name, score.doubleValue()));
     call.tell(call.key(), 'z', call.ownName());
     return Reply.of(members.size());
   }
 
   /** Replies how many members several sets, or sorted sets, have in common. */
-  private static Reply count(Call call, Kind kind) {
+  private static Reply count(Call call, ObjectType kind) {
     List<Key> keys =
         kind == null
             ? keys(call, 1)

@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis.datatype;
 
-import aitta.core.strong.WrongKindException;
+import aitta.core.strong.WrongTypeException;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.command.DataCommand;
@@ -89,7 +89,7 @@ public final class DataCommands {
         return e.nothing();
       }
       throw e;
-    } catch (WrongKindException e) {
+    } catch (WrongTypeException e) {
       return Reply.error(RedisError.WRONG_TYPE);
     } catch (RedisError e) {
       return Reply.error(e.getMessage());

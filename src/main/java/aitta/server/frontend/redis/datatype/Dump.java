@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis.datatype;
 
-import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.server.frontend.redis.command.Score;
@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
  * @param entries of a stream
  * @param head of a stream; null for others
  */
-record Dump(Kind kind, Map<byte[], byte[]> fields, List<Entry> entries, StreamHead head) {
+record Dump(ObjectType kind, Map<byte[], byte[]> fields, List<Entry> entries, StreamHead head) {
   static final byte[] VALUE = {};
   static final int STRING = 0;
   static final int LIST = 1;
@@ -49,12 +49,12 @@ record Dump(Kind kind, Map<byte[], byte[]> fields, List<Entry> entries, StreamHe
     }
   }
 
-  Dump(Kind kind, Map<byte[], byte[]> fields) {
+  Dump(ObjectType kind, Map<byte[], byte[]> fields) {
     this(kind, fields, List.of(), null);
   }
 
   static Dump ofStream(List<Entry> entries, StreamHead head) {
-    return new Dump(Kind.STREAM, Map.of(), entries, head);
+    return new Dump(ObjectType.STREAM, Map.of(), entries, head);
   }
 
   /** Whether no server has an object like this. */
@@ -63,7 +63,7 @@ record Dump(Kind kind, Map<byte[], byte[]> fields, List<Entry> entries, StreamHe
   }
 
   static Dump of(byte[] value) {
-    return new Dump(Kind.VALUE, fields(List.of(VALUE, value), true));
+    return new Dump(ObjectType.VALUE, fields(List.of(VALUE, value), true));
   }
 
   /**
@@ -86,15 +86,15 @@ record Dump(Kind kind, Map<byte[], byte[]> fields, List<Entry> entries, StreamHe
     for (byte[] element : elements) {
       fields.put(ByteBuffer.allocate(Integer.BYTES).putInt(fields.size()).array(), element);
     }
-    return new Dump(Kind.LIST, fields);
+    return new Dump(ObjectType.LIST, fields);
   }
 
   byte[] bytes() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    if (kind == Kind.VALUE) {
+    if (kind == ObjectType.VALUE) {
       out.write(STRING);
       write(out, fields.get(VALUE));
-    } else if (kind == Kind.STREAM) {
+    } else if (kind == ObjectType.STREAM) {
       out.write(STREAM);
       StreamDump.write(entries, head, out);
     } else {
@@ -102,7 +102,7 @@ record Dump(Kind kind, Map<byte[], byte[]> fields, List<Entry> entries, StreamHe
           switch (kind) {
             case LIST -> LIST;
             case SET -> SET;
-            case RANKING -> SORTED_SET;
+            case SORTED_SET -> SORTED_SET;
             default -> HASH;
           });
       writeLength(out, fields.size());
@@ -119,12 +119,12 @@ record Dump(Kind kind, Map<byte[], byte[]> fields, List<Entry> entries, StreamHe
   }
 
   private void write(ByteArrayOutputStream out, byte[] name, byte[] value) {
-    write(out, kind == Kind.LIST ? value : name);
-    if (kind == Kind.RANKING) {
+    write(out, kind == ObjectType.LIST ? value : name);
+    if (kind == ObjectType.SORTED_SET) {
       byte[] score = Score.shown(Score.parse(value)).getBytes(StandardCharsets.US_ASCII);
       out.write(score.length); // which is short
       out.writeBytes(score);
-    } else if (kind == Kind.MAP) {
+    } else if (kind == ObjectType.MAP) {
       write(out, value);
     }
   }

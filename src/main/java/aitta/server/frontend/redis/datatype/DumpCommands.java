@@ -3,10 +3,10 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.model.Key;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Kind;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.Ranking;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
+import aitta.core.strong.StoredSortedSet;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
@@ -38,13 +38,13 @@ final class DumpCommands {
     if (found == null) {
       return Reply.NIL;
     }
-    if (found.kind() == Kind.VALUE) {
+    if (found.kind() == ObjectType.VALUE) {
       return Reply.of(Dump.of(call.value(call.key())).bytes());
     }
-    if (found.kind() == Kind.LIST) {
+    if (found.kind() == ObjectType.LIST) {
       return Reply.of(Dump.ofList(ListCommands.read(call, call.list(), 0, found.count())).bytes());
     }
-    if (found.kind() == Kind.STREAM) {
+    if (found.kind() == ObjectType.STREAM) {
       List<Entry> entries = new ArrayList<>();
       for (Entry entry : call.stream().range(StreamId.ZERO, StreamId.MAX, false)) {
         call.take(entry.bytes());
@@ -74,14 +74,14 @@ final class DumpCommands {
     }
     Dump dump = Dump.parse(call.bytes(3), call::take);
     call.tell(key, 'g', "restore");
-    if (dump.kind() == Kind.VALUE) {
+    if (dump.kind() == ObjectType.VALUE) {
       objects.setValue(key, call.checked(dump.fields().get(Dump.VALUE)), expires);
       return Reply.OK;
     }
     objects.delete(key);
-    if (dump.kind() == Kind.STREAM) {
+    if (dump.kind() == ObjectType.STREAM) {
       restore(call, dump);
-    } else if (dump.kind() == Kind.LIST) {
+    } else if (dump.kind() == ObjectType.LIST) {
       dump.fields().values().forEach(one -> objects.list(key).addLast(call.checked(one)));
     } else {
       Fields fields = objects.fields(key, dump.kind());
@@ -106,7 +106,7 @@ final class DumpCommands {
 
   private static void put(Call call, Fields fields, byte[] name, byte[] value) {
     call.checkName(name);
-    if (fields instanceof Ranking ranking) {
+    if (fields instanceof StoredSortedSet ranking) {
       ranking.put(name, Score.parse(value));
     } else {
       fields.put(name, call.checked(value));

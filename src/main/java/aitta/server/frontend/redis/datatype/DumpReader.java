@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis.datatype;
 
-import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
@@ -64,20 +64,21 @@ final class DumpReader {
       case Dump.STRING -> Dump.of(text());
       case Dump.LIST -> Dump.ofList(texts(1));
       case SHORT_LISTS -> Dump.ofList(pieces());
-      case Dump.SET -> dump(Kind.SET, texts(1));
-      case Dump.HASH -> dump(Kind.MAP, texts(2));
-      case Dump.SORTED_SET, SORTED_SET_2 -> dump(Kind.RANKING, members(type == SORTED_SET_2));
-      case INTEGERS -> dump(Kind.SET, integers(buffer()));
-      case SHORT_HASH -> dump(Kind.MAP, list(buffer()));
-      case SHORT_SORTED_SET -> dump(Kind.RANKING, list(buffer()));
-      case SHORT_SET -> dump(Kind.SET, list(buffer()));
+      case Dump.SET -> dump(ObjectType.SET, texts(1));
+      case Dump.HASH -> dump(ObjectType.MAP, texts(2));
+      case Dump.SORTED_SET, SORTED_SET_2 ->
+          dump(ObjectType.SORTED_SET, members(type == SORTED_SET_2));
+      case INTEGERS -> dump(ObjectType.SET, integers(buffer()));
+      case SHORT_HASH -> dump(ObjectType.MAP, list(buffer()));
+      case SHORT_SORTED_SET -> dump(ObjectType.SORTED_SET, list(buffer()));
+      case SHORT_SET -> dump(ObjectType.SET, list(buffer()));
       case OLD_STREAM, Dump.STREAM, NEW_STREAM -> stream(type != OLD_STREAM);
       default -> throw bad();
     };
   }
 
-  private static Dump dump(Kind kind, List<byte[]> elements) {
-    return new Dump(kind, Dump.fields(elements, kind != Kind.SET));
+  private static Dump dump(ObjectType kind, List<byte[]> elements) {
+    return new Dump(kind, Dump.fields(elements, kind != ObjectType.SET));
   }
 
   private List<byte[]> texts(int each) {

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.model.Key;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Options;
@@ -33,18 +33,22 @@ final class FieldCommands {
   static void addTo(DataCommands table) {
     Function<Field, Reply> value = field -> Reply.of(field.value().bytes());
     Function<Field, Reply> score = member -> Score.reply(Score.of(member));
-    drawing(table, "SRANDMEMBER", Kind.SET, "", null);
-    drawing(table, "HRANDFIELD", Kind.MAP, "WITHVALUES", value);
-    drawing(table, "ZRANDMEMBER", Kind.RANKING, "WITHSCORES", score);
+    drawing(table, "SRANDMEMBER", ObjectType.SET, "", null);
+    drawing(table, "HRANDFIELD", ObjectType.MAP, "WITHVALUES", value);
+    drawing(table, "ZRANDMEMBER", ObjectType.SORTED_SET, "WITHSCORES", score);
     table.write("SPOP", -2, FieldCommands::pop);
-    table.read("HSCAN", -3, call -> scan(call, Kind.MAP, "NOVALUES", value));
-    table.read("SSCAN", -3, call -> scan(call, Kind.SET, null, null));
+    table.read("HSCAN", -3, call -> scan(call, ObjectType.MAP, "NOVALUES", value));
+    table.read("SSCAN", -3, call -> scan(call, ObjectType.SET, null, null));
     Function<Field, Reply> shown = member -> Reply.of(Score.shown(Score.of(member)));
-    table.read("ZSCAN", -3, call -> scan(call, Kind.RANKING, "NOSCORES", shown));
+    table.read("ZSCAN", -3, call -> scan(call, ObjectType.SORTED_SET, "NOSCORES", shown));
   }
 
   private static void drawing(
-      DataCommands table, String name, Kind kind, String option, Function<Field, Reply> value) {
+      DataCommands table,
+      String name,
+      ObjectType kind,
+      String option,
+      Function<Field, Reply> value) {
     table.read(
         name,
         -2,
@@ -122,7 +126,7 @@ final class FieldCommands {
     }
     boolean isOne = call.size() == 2;
     int count = isOne ? 1 : call.count(2);
-    Fields members = call.fields(Kind.SET);
+    Fields members = call.fields(ObjectType.SET);
     List<byte[]> names = SetCommands.names(draw(call, members, count));
     names.forEach(members::remove);
     if (!names.isEmpty()) {
@@ -137,7 +141,7 @@ final class FieldCommands {
    * @param bare option by which only their names are wanted; null for none
    * @param value what else follows each; null for nothing
    */
-  private static Reply scan(Call call, Kind kind, String bare, Function<Field, Reply> value) {
+  private static Reply scan(Call call, ObjectType kind, String bare, Function<Field, Reply> value) {
     ScanOptions options = ScanOptions.of(call, 3, bare);
     Key key = call.key();
     Fields fields = call.fields(kind);

@@ -2,7 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
@@ -21,7 +21,7 @@ final class HashCommands {
           return Reply.OK;
         });
     table.write("HSETNX", 4, HashCommands::setNew);
-    table.write("HDEL", -3, call -> remove(call, Kind.MAP));
+    table.write("HDEL", -3, call -> remove(call, ObjectType.MAP));
     table.write("HINCRBY", 4, NumberCommands::addToField);
     table.write("HINCRBYFLOAT", 4, NumberCommands::addDecimalToField);
     table.read("HGET", 3, call -> Reply.of(get(call, call.bytes(2))));
@@ -29,13 +29,13 @@ final class HashCommands {
         "HMGET",
         -3,
         call -> {
-          call.fields(Kind.MAP);
+          call.fields(ObjectType.MAP);
           return Reply.values(call.from(2).stream().map(name -> get(call, name)).toList());
         });
-    table.read("HEXISTS", 3, call -> Reply.of(call.fields(Kind.MAP).has(call.bytes(2))));
+    table.read("HEXISTS", 3, call -> Reply.of(call.fields(ObjectType.MAP).has(call.bytes(2))));
     table.read("HSTRLEN", 3, HashCommands::length);
-    table.read("HLEN", 2, call -> Reply.of(call.fields(Kind.MAP).count()));
-    table.read("HKEYS", 2, call -> Reply.values(call.names(call.fields(Kind.MAP).all())));
+    table.read("HLEN", 2, call -> Reply.of(call.fields(ObjectType.MAP).count()));
+    table.read("HKEYS", 2, call -> Reply.values(call.names(call.fields(ObjectType.MAP).all())));
     table.read("HVALS", 2, HashCommands::values);
     table.read("HGETALL", 2, HashCommands::all);
   }
@@ -44,7 +44,7 @@ final class HashCommands {
     if (call.size() % 2 != 0) {
       throw call.wrongNumber();
     }
-    Fields fields = call.fields(Kind.MAP);
+    Fields fields = call.fields(ObjectType.MAP);
     long added = 0;
     for (int i = 2; i < call.size(); i += 2) {
       added += fields.put(call.name(i), call.checked(call.bytes(i + 1))) ? 1 : 0;
@@ -54,7 +54,7 @@ final class HashCommands {
   }
 
   private static Reply setNew(Call call) {
-    Fields fields = call.fields(Kind.MAP);
+    Fields fields = call.fields(ObjectType.MAP);
     boolean isNew =
         !fields.has(call.name(2)) && fields.put(call.name(2), call.checked(call.bytes(3)));
     if (isNew) {
@@ -64,36 +64,36 @@ final class HashCommands {
   }
 
   /** Removes the fields that are named. */
-  static Reply remove(Call call, Kind kind) {
+  static Reply remove(Call call, ObjectType kind) {
     Fields fields = call.fields(kind);
     long count = call.from(2).stream().filter(fields::remove).count();
     if (count > 0) {
-      char letter = kind == Kind.MAP ? 'h' : kind == Kind.SET ? 's' : 'z';
+      char letter = kind == ObjectType.MAP ? 'h' : kind == ObjectType.SET ? 's' : 'z';
       call.tellOfRemoval(call.key(), letter, call.ownName());
     }
     return Reply.of(count);
   }
 
   private static byte[] get(Call call, byte[] name) {
-    byte[] value = call.fields(Kind.MAP).get(name);
+    byte[] value = call.fields(ObjectType.MAP).get(name);
     call.take(value == null ? 0 : value.length);
     return value;
   }
 
   private static Reply length(Call call) {
-    byte[] value = call.fields(Kind.MAP).get(call.bytes(2));
+    byte[] value = call.fields(ObjectType.MAP).get(call.bytes(2));
     return Reply.of(value == null ? 0 : value.length);
   }
 
   private static Reply values(Call call) {
     return Reply.values(
-        call.read(call.fields(Kind.MAP).all()).stream()
+        call.read(call.fields(ObjectType.MAP).all()).stream()
             .map(field -> field.value().bytes())
             .toList());
   }
 
   private static Reply all(Call call) {
-    List<Field> fields = call.read(call.fields(Kind.MAP).all());
+    List<Field> fields = call.read(call.fields(ObjectType.MAP).all());
     return out -> {
       out.map(fields.size());
       for (Field field : fields) {

@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis.datatype;
 
-import aitta.core.strong.Elements;
+import aitta.core.strong.StoredList;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -26,7 +26,7 @@ final class ListCommands {
   }
 
   /** Reads elements for the reply. */
-  static List<byte[]> read(Call call, Elements list, long from, long to) {
+  static List<byte[]> read(Call call, StoredList list, long from, long to) {
     List<byte[]> read = new ArrayList<>();
     for (long place = from; place < to; place++) {
       byte[] element = list.get(place);
@@ -37,27 +37,27 @@ final class ListCommands {
   }
 
   /** A place; negative ones are counted from the end. */
-  private static long place(Call call, int at, Elements list) {
+  private static long place(Call call, int at, StoredList list) {
     long place = call.integer(at);
     return place < 0 ? place + list.count() : place;
   }
 
   private static Reply get(Call call) {
-    Elements list = call.list();
+    StoredList list = call.list();
     byte[] element = list.get(place(call, 2, list));
     call.take(element == null ? 0 : element.length);
     return Reply.of(element);
   }
 
   private static Reply range(Call call) {
-    Elements list = call.list();
+    StoredList list = call.list();
     long from = Math.max(0, place(call, 2, list));
     return Reply.values(
         read(call, list, from, Math.min(list.count() - 1, place(call, 3, list)) + 1));
   }
 
   private static Reply set(Call call) {
-    Elements list = call.list();
+    StoredList list = call.list();
     if (list.object() == null) {
       throw new RedisError("ERR no such key");
     }
@@ -71,7 +71,7 @@ final class ListCommands {
   }
 
   private static Reply trim(Call call) {
-    Elements list = call.list();
+    StoredList list = call.list();
     long from = Math.max(0, place(call, 2, list));
     boolean isThere = list.object() != null;
     list.keep(from, Math.min(list.count() - 1, place(call, 3, list)) + 1);
@@ -86,7 +86,7 @@ final class ListCommands {
     if (!isBehind && !call.word(2).equals("BEFORE")) {
       throw new RedisError(RedisError.SYNTAX);
     }
-    Elements list = call.list();
+    StoredList list = call.list();
     if (list.object() == null) {
       return Reply.of(0);
     }
@@ -102,7 +102,7 @@ final class ListCommands {
   private static Reply remove(Call call) {
     long count = call.integer(2);
     long most = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
-    Elements list = call.list();
+    StoredList list = call.list();
     List<Long> found = find(call, list, call.bytes(3), count < 0, most, Long.MAX_VALUE);
     list.remove(new TreeSet<>(found));
     if (!found.isEmpty()) {
@@ -119,7 +119,7 @@ final class ListCommands {
    * @param looked most elements that are compared
    */
   private static List<Long> find(
-      Call call, Elements list, byte[] element, boolean fromEnd, long most, long looked) {
+      Call call, StoredList list, byte[] element, boolean fromEnd, long most, long looked) {
     List<Long> found = new ArrayList<>();
     long count = list.count();
     for (long i = 0; i < Math.min(count, looked) && found.size() < most; i++) {

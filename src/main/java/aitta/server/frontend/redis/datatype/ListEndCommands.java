@@ -1,8 +1,8 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
-import aitta.core.strong.Elements;
-import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectType;
+import aitta.core.strong.StoredList;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
@@ -49,7 +49,7 @@ final class ListEndCommands {
   }
 
   private static Reply push(Call call, boolean toLeft) {
-    Elements list = call.list();
+    StoredList list = call.list();
     call.from(2).forEach(element -> add(list, call.checked(element), toLeft));
     call.tell(call.key(), 'l', toLeft ? "lpush" : "rpush");
     return Reply.of(list.count());
@@ -59,7 +59,7 @@ final class ListEndCommands {
     return call.list().object() == null ? Reply.of(0) : push(call, toLeft);
   }
 
-  private static void add(Elements list, byte[] element, boolean toLeft) {
+  private static void add(StoredList list, byte[] element, boolean toLeft) {
     if (toLeft) {
       list.addFirst(element);
     } else {
@@ -80,14 +80,14 @@ final class ListEndCommands {
         : Reply.values(take(call, call.key(), fromLeft, count));
   }
 
-  private static byte[] take(Call call, Elements list, boolean fromLeft) {
+  private static byte[] take(Call call, StoredList list, boolean fromLeft) {
     byte[] taken = fromLeft ? list.removeFirst() : list.removeLast();
     call.take(taken == null ? 0 : taken.length);
     return taken;
   }
 
   /** Takes one element of the list that the command is about. */
-  private static byte[] takeOne(Call call, Elements list, boolean fromLeft) {
+  private static byte[] takeOne(Call call, StoredList list, boolean fromLeft) {
     byte[] taken = take(call, list, fromLeft);
     if (taken != null) {
       call.tellOfRemoval(call.key(), 'l', fromLeft ? "lpop" : "rpop");
@@ -96,7 +96,7 @@ final class ListEndCommands {
   }
 
   private static List<byte[]> take(Call call, Key key, boolean fromLeft, int most) {
-    Elements list = call.objects().list(key);
+    StoredList list = call.objects().list(key);
     List<byte[]> taken = new ArrayList<>();
     for (long left = Math.min(most, list.count()); left > 0; left--) {
       taken.add(take(call, list, fromLeft));
@@ -108,11 +108,11 @@ final class ListEndCommands {
   }
 
   private static Reply move(Call call, boolean fromLeft, boolean toLeft) {
-    Elements from = call.list();
+    StoredList from = call.list();
     if (from.object() == null) {
       return Reply.NIL;
     }
-    Elements to = call.objects().list(call.key(2));
+    StoredList to = call.objects().list(call.key(2));
     byte[] moved = from.get(fromLeft ? 0 : from.count() - 1);
     add(to, moved, toLeft); // before it is taken: both may be the same list, with its expiry
     call.tell(call.key(2), 'l', toLeft ? "lpush" : "rpush");
@@ -123,7 +123,7 @@ final class ListEndCommands {
     boolean isNamed = call.size() == 6;
     boolean fromLeft = isNamed && isLeft(call, 3);
     boolean toLeft = !isNamed || isLeft(call, 4);
-    return call.first(List.of(call.key()), Kind.LIST) == null
+    return call.first(List.of(call.key()), ObjectType.LIST) == null
         ? call.await(List.of(call.key()), call.isOfTransaction() ? Reply.NIL : Reply.NO_ARRAY)
         : move(call, fromLeft, toLeft);
   }
@@ -131,7 +131,7 @@ final class ListEndCommands {
   /** Takes an element from the first of several lists that there is. */
   private static Reply popOne(Call call, boolean fromLeft) {
     List<Key> keys = call.keysFrom(1).subList(0, call.size() - 2);
-    Key key = call.first(keys, Kind.LIST);
+    Key key = call.first(keys, ObjectType.LIST);
     return key == null
         ? call.await(keys, Reply.NO_ARRAY)
         : Reply.values(List.of(key.name(), take(call, key, fromLeft, 1).get(0)));
@@ -150,7 +150,7 @@ final class ListEndCommands {
       call.atLeast(1, options.at("COUNT"), "ERR count should be greater than 0");
     }
     int count = options.has("COUNT") ? call.count(options.at("COUNT")) : 1;
-    Key key = call.first(keys, Kind.LIST);
+    Key key = call.first(keys, ObjectType.LIST);
     if (key == null) {
       return call.await(keys, Reply.NO_ARRAY);
     }

@@ -1,9 +1,9 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
+import aitta.core.strong.DecimalText;
 import aitta.core.strong.Fields;
-import aitta.core.strong.Kind;
-import aitta.core.strong.Numbers;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
@@ -45,7 +45,7 @@ final class NumberCommands {
     Key key = call.key();
     StoredObject found = call.objects().find(key);
     long expires = found == null ? call.usualExpiry() : found.expiresAtMillis();
-    call.objects().setValue(key, number, Numbers.TYPE, "", expires);
+    call.objects().setValue(key, number, DecimalText.TYPE, "", expires);
   }
 
   private static Reply subtract(Call call) {
@@ -70,23 +70,23 @@ final class NumberCommands {
   private static byte[] sum(byte[] before, byte[] added, String notANumber) {
     BigDecimal number = Call.decimal(added, RedisError.NO_NUMBER);
     BigDecimal first = before == null ? BigDecimal.ZERO : Call.decimal(before, notANumber);
-    return Numbers.format(Call.sum(first, number));
+    return DecimalText.format(Call.sum(first, number));
   }
 
   static Reply addToField(Call call) {
     long number = call.integer(3);
-    Fields fields = call.fields(Kind.MAP);
+    Fields fields = call.fields(ObjectType.MAP);
     long sum = sum(fields.get(call.bytes(2)), number, "ERR hash value is not an integer");
     fields.put(
-        call.name(2), Long.toString(sum).getBytes(StandardCharsets.US_ASCII), Numbers.TYPE, "");
+        call.name(2), Long.toString(sum).getBytes(StandardCharsets.US_ASCII), DecimalText.TYPE, "");
     call.tell(call.key(), 'h', "hincrby");
     return Reply.of(sum);
   }
 
   static Reply addDecimalToField(Call call) {
-    Fields fields = call.fields(Kind.MAP);
+    Fields fields = call.fields(ObjectType.MAP);
     byte[] sum = sum(fields.get(call.bytes(2)), call.bytes(3), "ERR hash value is not a float");
-    fields.put(call.name(2), sum, Numbers.TYPE, "");
+    fields.put(call.name(2), sum, DecimalText.TYPE, "");
     call.tell(call.key(), 'h', "hincrbyfloat");
     return Reply.of(sum);
   }

@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Ranking;
+import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
@@ -65,7 +65,7 @@ final class RangeCommands {
       return Reply.of(0);
     }
     call.objects().delete(call.key());
-    Ranking stored = call.ranking();
+    StoredSortedSet stored = call.sortedSet();
     found.forEach(member -> stored.put(member.name(), Score.of(member)));
     call.tell(call.key(), 'z', "zrangestore");
     return Reply.of(found.size());
@@ -87,11 +87,11 @@ final class RangeCommands {
     if (!byScore && !byName) {
       long start = call.integer(at + 1);
       long last = call.integer(at + 2);
-      return Span.ofRanks(call.objects().ranking(call.key(at)), start, last, falls);
+      return Span.ofRanks(call.objects().sortedSet(call.key(at)), start, last, falls);
     }
     byte[] least = call.bytes(falls ? at + 2 : at + 1);
     byte[] greatest = call.bytes(falls ? at + 1 : at + 2);
-    Ranking members = call.objects().ranking(call.key(at));
+    StoredSortedSet members = call.objects().sortedSet(call.key(at));
     Span span =
         byScore ? Span.ofScores(members, least, greatest) : Span.ofNames(members, least, greatest);
     return !hasLimit

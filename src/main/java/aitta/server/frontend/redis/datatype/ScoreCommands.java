@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis.datatype;
 
-import aitta.core.strong.Ranking;
+import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -43,7 +43,7 @@ final class ScoreCommands {
   }
 
   private static Reply addAll(Call call, Set<String> options, int from) {
-    Ranking members = call.ranking();
+    StoredSortedSet members = call.sortedSet();
     boolean isChanged = false;
     long count = 0;
     for (int i = from; i < call.size(); i += 2) {
@@ -67,7 +67,7 @@ final class ScoreCommands {
   private static Reply increment(Call call, Set<String> options, int at) {
     double number = Score.parse(call.bytes(at));
     byte[] name = call.name(at + 1);
-    Ranking members = call.ranking();
+    StoredSortedSet members = call.sortedSet();
     Double before = members.score(name);
     double sum = before == null ? number : before + number;
     if (Double.isNaN(sum)) {

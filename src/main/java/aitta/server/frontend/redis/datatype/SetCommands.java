@@ -2,7 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -15,11 +15,11 @@ final class SetCommands {
 
   static void addTo(DataCommands table) {
     table.write("SADD", -3, SetCommands::add);
-    table.write("SREM", -3, call -> HashCommands.remove(call, Kind.SET));
+    table.write("SREM", -3, call -> HashCommands.remove(call, ObjectType.SET));
     table.write("SMOVE", 4, Keys.TWO, SetCommands::move);
-    table.read("SMEMBERS", 2, call -> set(names(call.read(call.fields(Kind.SET).all()))));
-    table.read("SCARD", 2, call -> Reply.of(call.fields(Kind.SET).count()));
-    table.read("SISMEMBER", 3, call -> Reply.of(call.fields(Kind.SET).has(call.bytes(2))));
+    table.read("SMEMBERS", 2, call -> set(names(call.read(call.fields(ObjectType.SET).all()))));
+    table.read("SCARD", 2, call -> Reply.of(call.fields(ObjectType.SET).count()));
+    table.read("SISMEMBER", 3, call -> Reply.of(call.fields(ObjectType.SET).has(call.bytes(2))));
     table.read("SMISMEMBER", -3, SetCommands::haveSeveral);
   }
 
@@ -35,7 +35,7 @@ final class SetCommands {
   }
 
   private static Reply add(Call call) {
-    Fields members = call.fields(Kind.SET);
+    Fields members = call.fields(ObjectType.SET);
     long added = 0;
     for (int i = 2; i < call.size(); i++) {
       added += members.add(call.name(i)) ? 1 : 0;
@@ -47,17 +47,17 @@ final class SetCommands {
   }
 
   private static Reply haveSeveral(Call call) {
-    Fields members = call.fields(Kind.SET);
+    Fields members = call.fields(ObjectType.SET);
     return Reply.all(call.from(2).stream().map(name -> Reply.of(members.has(name))).toList());
   }
 
   private static Reply move(Call call) {
     byte[] member = call.bytes(3);
-    Fields from = call.fields(Kind.SET);
+    Fields from = call.fields(ObjectType.SET);
     if (from.object() == null) {
       return Reply.of(0);
     }
-    Fields to = call.objects().fields(call.key(2), Kind.SET);
+    Fields to = call.objects().fields(call.key(2), ObjectType.SET);
     if (!from.has(member)) {
       return Reply.of(0);
     }

@@ -2,7 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Kind;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
@@ -116,17 +116,17 @@ final class SortCommands {
     if (found == null) {
       return List.of();
     }
-    if (found.kind() == Kind.LIST) {
+    if (found.kind() == ObjectType.LIST) {
       List<byte[]> all = ListCommands.read(call, call.list(), 0, found.count());
       if (reversed) {
         Collections.reverse(all);
       }
       return all;
     }
-    if (found.kind() == Kind.RANKING) {
-      return call.read(call.ranking().byScore(reversed)).stream().map(Field::name).toList();
+    if (found.kind() == ObjectType.SORTED_SET) {
+      return call.read(call.sortedSet().byScore(reversed)).stream().map(Field::name).toList();
     }
-    return call.read(call.fields(Kind.SET).all()).stream().map(Field::name).toList();
+    return call.read(call.fields(ObjectType.SET).all()).stream().map(Field::name).toList();
   }
 
   private static boolean isPattern(byte[] text) {
@@ -170,12 +170,12 @@ final class SortCommands {
     }
     Key key = call.key(bytes(whole));
     StoredObject found = call.objects().find(key);
-    Kind kind = end == name.length() ? Kind.VALUE : Kind.MAP;
+    ObjectType kind = end == name.length() ? ObjectType.VALUE : ObjectType.MAP;
     if (found == null || found.kind() != kind) {
       return null;
     }
     byte[] value =
-        kind == Kind.VALUE
+        kind == ObjectType.VALUE
             ? found.value().bytes()
             : call.objects().fields(key, kind).get(bytes(name.substring(end + 2)));
     call.take(value == null ? 0 : value.length);

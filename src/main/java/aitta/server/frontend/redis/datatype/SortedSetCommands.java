@@ -2,8 +2,8 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Kind;
-import aitta.core.strong.Ranking;
+import aitta.core.strong.ObjectType;
+import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
@@ -21,12 +21,12 @@ final class SortedSetCommands {
   private SortedSetCommands() {}
 
   static void addTo(DataCommands table) {
-    table.read("ZSCORE", 3, call -> Score.reply(call.ranking().score(call.bytes(2))));
+    table.read("ZSCORE", 3, call -> Score.reply(call.sortedSet().score(call.bytes(2))));
     table.read("ZMSCORE", -3, SortedSetCommands::scores);
-    table.read("ZCARD", 2, call -> Reply.of(call.ranking().count()));
+    table.read("ZCARD", 2, call -> Reply.of(call.sortedSet().count()));
     table.read("ZRANK", -3, call -> rank(call, false));
     table.read("ZREVRANK", -3, call -> rank(call, true));
-    table.write("ZREM", -3, call -> HashCommands.remove(call, Kind.RANKING));
+    table.write("ZREM", -3, call -> HashCommands.remove(call, ObjectType.SORTED_SET));
     table.write("ZPOPMIN", -2, call -> pop(call, false));
     table.write("ZPOPMAX", -2, call -> pop(call, true));
     table.write("ZMPOP", -4, Keys.NONE.andCounted(1), call -> popSeveral(call, 1));
@@ -55,13 +55,13 @@ final class SortedSetCommands {
   }
 
   private static Reply scores(Call call) {
-    Ranking members = call.ranking();
+    StoredSortedSet members = call.sortedSet();
     return Reply.all(call.from(2).stream().map(name -> Score.reply(members.score(name))).toList());
   }
 
   private static Reply rank(Call call, boolean reversed) {
     boolean withScore = Options.of(call, 3, "WITHSCORE").has("WITHSCORE");
-    Ranking members = call.ranking();
+    StoredSortedSet members = call.sortedSet();
     long lower = members.rank(call.bytes(2));
     if (lower < 0) {
       return withScore ? Reply.NO_ARRAY : Reply.NIL;
@@ -80,7 +80,7 @@ final class SortedSetCommands {
   }
 
   private static List<Field> pop(Call call, Key key, boolean reversed, int count) {
-    Span all = Span.ofRanks(call.objects().ranking(key), 0, -1, false);
+    Span all = Span.ofRanks(call.objects().sortedSet(key), 0, -1, false);
     List<Field> taken = all.limited(0, count, reversed).remove(call, reversed);
     if (!taken.isEmpty()) {
       call.tellOfRemoval(key, 'z', reversed ? "zpopmax" : "zpopmin");
@@ -91,7 +91,7 @@ final class SortedSetCommands {
   /** Takes a member from the first of several sorted sets that there is. */
   private static Reply popOne(Call call, boolean reversed) {
     List<Key> keys = call.keysFrom(1).subList(0, call.size() - 2);
-    Key key = call.first(keys, Kind.RANKING);
+    Key key = call.first(keys, ObjectType.SORTED_SET);
     if (key == null) {
       return call.await(keys, Reply.NO_ARRAY);
     }
@@ -114,7 +114,7 @@ final class SortedSetCommands {
       call.atLeast(1, options.at("COUNT"), "ERR count should be greater than 0");
     }
     int count = options.has("COUNT") ? call.count(options.at("COUNT")) : 1;
-    Key key = call.first(keys, Kind.RANKING);
+    Key key = call.first(keys, ObjectType.SORTED_SET);
     if (key == null) {
       return call.await(keys, Reply.NO_ARRAY);
     }

@@ -2,7 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
-import aitta.core.strong.Ranking;
+import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -14,9 +14,9 @@ import java.util.List;
  *
  * @param first rank of the one with the lowest score, from 0 on
  */
-record Span(Ranking members, long first, long count) {
+record Span(StoredSortedSet members, long first, long count) {
   /** Members between two ranks of an order; negative ones are counted from its end. */
-  static Span ofRanks(Ranking members, long start, long last, boolean reversed) {
+  static Span ofRanks(StoredSortedSet members, long start, long last, boolean reversed) {
     long all = members.count();
     long from = Math.max(0, start < 0 ? start + all : start);
     long to = Math.min(all - 1, last < 0 ? last + all : last);
@@ -28,7 +28,7 @@ record Span(Ranking members, long first, long count) {
    * Members with scores between two: numbers, {@code -inf} or {@code +inf}. One with a {@code (} is
    * not in it.
    */
-  static Span ofScores(Ranking members, byte[] least, byte[] most) {
+  static Span ofScores(StoredSortedSet members, byte[] least, byte[] most) {
     return between(members, score(least, false), score(most, true));
   }
 
@@ -36,14 +36,14 @@ record Span(Ranking members, long first, long count) {
     boolean isExcluded = text.length > 0 && text[0] == '(';
     byte[] number = isExcluded ? Arrays.copyOfRange(text, 1, text.length) : text;
     double score = Score.parse(number, "ERR min or max is not a float");
-    return isExcluded == isLast ? Ranking.before(score) : Ranking.behind(score);
+    return isExcluded == isLast ? StoredSortedSet.before(score) : StoredSortedSet.behind(score);
   }
 
   /**
    * Members with names between two, if all have the same score: {@code [a} is in it, {@code (a} is
    * not; {@code -} is before all names, {@code +} behind them.
    */
-  static Span ofNames(Ranking members, byte[] least, byte[] most) {
+  static Span ofNames(StoredSortedSet members, byte[] least, byte[] most) {
     checkName(least);
     checkName(most);
     List<Field> first = members.count() == 0 ? List.of() : List.of(first(members));
@@ -55,7 +55,7 @@ record Span(Ranking members, long first, long count) {
             name(most, true, Score.of(first.get(0))));
   }
 
-  private static Field first(Ranking members) {
+  private static Field first(StoredSortedSet members) {
     return members.fromRank(0, false).iterator().next();
   }
 
@@ -69,14 +69,14 @@ record Span(Ranking members, long first, long count) {
 
   private static byte[] name(byte[] text, boolean isLast, double score) {
     if (text[0] == '-' || text[0] == '+') {
-      return text[0] == '-' ? Ranking.before(score) : Ranking.behind(score);
+      return text[0] == '-' ? StoredSortedSet.before(score) : StoredSortedSet.behind(score);
     }
     // More than the longest name has makes no difference.
     byte[] name = Arrays.copyOfRange(text, 1, Math.min(text.length, Fields.MAX_NAME_BYTES + 2));
-    return Ranking.position(score, text[0] == '[' == isLast ? Fields.behind(name) : name);
+    return StoredSortedSet.position(score, text[0] == '[' == isLast ? Fields.behind(name) : name);
   }
 
-  private static Span between(Ranking members, byte[] from, byte[] to) {
+  private static Span between(StoredSortedSet members, byte[] from, byte[] to) {
     if (Arrays.compareUnsigned(from, to) >= 0) {
       return new Span(members, 0, 0);
     }

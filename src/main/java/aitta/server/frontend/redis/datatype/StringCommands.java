@@ -1,8 +1,8 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
-import aitta.core.strong.Kind;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Keys;
@@ -40,7 +40,7 @@ final class StringCommands {
   }
 
   private static Reply length(Call call) {
-    StoredObject found = call.objects().find(call.key(), Kind.VALUE);
+    StoredObject found = call.objects().find(call.key(), ObjectType.VALUE);
     return Reply.of(found == null ? 0 : found.bytes());
   }
 
@@ -77,7 +77,7 @@ final class StringCommands {
             .map(
                 key -> {
                   StoredObject found = call.objects().find(key);
-                  return found == null || found.kind() != Kind.VALUE ? null : call.value(key);
+                  return found == null || found.kind() != ObjectType.VALUE ? null : call.value(key);
                 })
             .toList());
   }

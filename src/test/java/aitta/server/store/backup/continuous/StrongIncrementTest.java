@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.core.strong.Kind;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.ObjectType;
 import aitta.server.store.backup.NodeBackup;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.restore.SavedCluster;
@@ -86,7 +86,7 @@ class StrongIncrementTest {
         List.of(
             store -> {
               List.of("a", "b", "c").forEach(job -> store.list(list).addLast(bytes(job)));
-              store.fields(map, Kind.MAP).put(bytes("rye"), bytes("1"));
+              store.fields(map, ObjectType.MAP).put(bytes("rye"), bytes("1"));
               store.expireAt(map, 5_000);
             },
             store -> {
@@ -141,10 +141,10 @@ class StrongIncrementTest {
     Key field = key.part(PartKind.MAP, bytes("f" + random.nextInt(4)));
     if (kind == 2) {
       objects.put(field, text);
-      return store -> store.fields(key, Kind.MAP).put(field.part(), bytes(text));
+      return store -> store.fields(key, ObjectType.MAP).put(field.part(), bytes(text));
     }
     objects.remove(field);
-    return store -> store.fields(key, Kind.MAP).remove(field.part());
+    return store -> store.fields(key, ObjectType.MAP).remove(field.part());
   }
 
   private void save(SavedNode node, Instant now) throws IOException {

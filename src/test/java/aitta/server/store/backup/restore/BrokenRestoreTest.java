@@ -7,8 +7,8 @@ import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
-import aitta.core.strong.Elements;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.StoredList;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.RunningEdge;
@@ -73,7 +73,7 @@ class BrokenRestoreTest {
   private List<String> copied() {
     return decide(
         objects -> {
-          Elements list = objects.list(COPY);
+          StoredList list = objects.list(COPY);
           return IntStream.range(0, (int) list.count())
               .mapToObj(place -> Key.encoded(list.get(place)))
               .toList();

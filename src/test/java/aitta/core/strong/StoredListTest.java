@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lists show what plain lists show. */
-class ElementsTest {
+class StoredListTest {
   private static final Key JOBS = Key.of("b", "jobs");
   private static final Key OTHER = Key.of("b", "other");
 
@@ -47,7 +47,7 @@ class ElementsTest {
   }
 
   private void change(ObjectStore store) {
-    Elements list = store.list(JOBS);
+    StoredList list = store.list(JOBS);
     byte[] next = bytes("e" + added++);
     int count = model.size();
     int place = count == 0 ? 0 : random.nextInt(count);
@@ -102,7 +102,7 @@ class ElementsTest {
   }
 
   private void compare(ObjectStore store) {
-    Elements list = store.list(JOBS);
+    StoredList list = store.list(JOBS);
     List<String> shown = new ArrayList<>();
     for (long i = 0; i < list.count(); i++) {
       shown.add(text(list.get(i)));
@@ -123,7 +123,7 @@ class ElementsTest {
           }
         });
     Transaction entry = new Transaction(decided, ++decided.entry, decided.millis);
-    Elements list = new ObjectStore(entry).list(JOBS);
+    StoredList list = new ObjectStore(entry).list(JOBS);
     list.addFirst(bytes("first"));
     list.removeLast();
     assertThat(entry.effects().rows())
@@ -135,10 +135,10 @@ class ElementsTest {
     decided.run(
         store -> {
           store.list(JOBS).addLast(bytes("a"));
-          assertThatThrownBy(() -> store.value(JOBS)).isInstanceOf(WrongKindException.class);
-          assertThatThrownBy(() -> store.ranking(JOBS)).isInstanceOf(WrongKindException.class);
+          assertThatThrownBy(() -> store.value(JOBS)).isInstanceOf(WrongTypeException.class);
+          assertThatThrownBy(() -> store.sortedSet(JOBS)).isInstanceOf(WrongTypeException.class);
           store.setValue(OTHER, bytes("a"), ObjectStore.NEVER);
-          assertThatThrownBy(() -> store.list(OTHER)).isInstanceOf(WrongKindException.class);
+          assertThatThrownBy(() -> store.list(OTHER)).isInstanceOf(WrongTypeException.class);
         });
   }
 

@@ -7,14 +7,14 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /** Draws one of many rows by chance, without reading them all. */
-final class Draw {
+final class RandomRow {
   /** Rows among which one is drawn by counting. */
   static final int COUNTED = 128;
 
   /** Tries to find a byte that occurs. */
   private static final int TRIES = 16;
 
-  private Draw() {}
+  private RandomRow() {}
 
   /**
    * Draws a row: one of the {@link #COUNTED} that follow some place, and the first follows the

@@ -16,7 +16,7 @@ import aitta.core.version.Version;
  * Answers of writes that a client may repeat, of those alone that were done: what was refused is
  * judged again.
  */
-record AnsweredWrites(ObjectRequestExecutor judge) {
+record IdempotentWrites(ObjectRequestExecutor judge) {
   /** Time for which an answer is known at least. */
   static final long KEPT_MILLIS = 600_000;
 

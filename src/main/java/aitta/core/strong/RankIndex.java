@@ -12,7 +12,7 @@ import aitta.core.strong.row.Transaction;
  * reading all members before it: of a million, some 2000 rows are read. A part begins at a position
  * and reaches to the next one.
  */
-final class RankCounts {
+final class RankIndex {
   /** Most members of a part; a ranking of so few has no parts. */
   static final int MOST = 1024;
 
@@ -23,7 +23,7 @@ final class RankCounts {
   private final byte[] members;
   private final byte[] parts;
 
-  RankCounts(Transaction rows, long generation) {
+  RankIndex(Transaction rows, long generation) {
     this.rows = rows;
     this.members = Layout.numbered(Layout.NUMBERS, generation);
     this.parts = Layout.numbered(Layout.COUNTS, generation);

@@ -13,7 +13,7 @@ import java.util.Arrays;
  * them: the last one of each {@link Place}. Places share rows, and most answers are short, so this
  * costs four bytes for a change where many are done at once.
  */
-public final class RecentAnswers {
+public final class RetryReplies {
   /** What is known of a change that was done, but for its answer, which was too long. */
   public static final byte[] FORGOTTEN = new byte[0];
 
@@ -39,7 +39,7 @@ public final class RecentAnswers {
 
   private final Transaction rows;
 
-  RecentAnswers(Transaction rows) {
+  RetryReplies(Transaction rows) {
     this.rows = rows;
   }
 
@@ -80,7 +80,7 @@ public final class RecentAnswers {
     byte[] name = nameOf(place);
     byte[] row = rows.get(name);
     Input in = new Input(row == null ? NOTHING : row);
-    long end = LastAnswers.keepUntil(rows, name, row == null ? 0 : in.getVarint(), KEPT_MILLIS);
+    long end = BlockingReplies.keepUntil(rows, name, row == null ? 0 : in.getVarint(), KEPT_MILLIS);
     Output out = new Output((row == null ? 0 : row.length) + MAX_BYTES);
     out.putVarint(end);
     int own = place.number() % TOGETHER;

@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
  * <p>Each element has a row for its position. Positions have no gaps, and the object knows the
  * first: so no call searches for an end, which would pass all that was taken from a queue before.
  */
-public final class Elements {
+public final class StoredList {
   /** Position of the first element ever: there is room for 2^62 on both sides. */
   private static final long START = 1L << 62;
 
@@ -29,14 +29,14 @@ public final class Elements {
   private final ObjectStore store;
   private final Key key;
 
-  Elements(ObjectStore store, Key key) {
+  StoredList(ObjectStore store, Key key) {
     this.store = store;
     this.key = key;
   }
 
   /** The object as it is now; null if there are no elements. */
   public StoredObject object() {
-    return store.find(key, Kind.LIST);
+    return store.find(key, ObjectType.LIST);
   }
 
   public long count() {
@@ -69,7 +69,9 @@ public final class Elements {
   private void add(StoredObject object, long first, long position, byte[] element) {
     StoredValue added = store.changed(element, Version.DEFAULT_TYPE, "");
     StoredObject owner =
-        object != null ? object : new StoredObject(key, Kind.LIST, added, 0, added.change(), 0, 0);
+        object != null
+            ? object
+            : new StoredObject(key, ObjectType.LIST, added, 0, added.change(), 0, 0);
     store.rows().put(rowAt(owner, position), added.encode());
     change(object, owner, first, owner.count() + 1, element.length);
   }
@@ -238,7 +240,7 @@ public final class Elements {
         before,
         new StoredObject(
             key,
-            Kind.LIST,
+            ObjectType.LIST,
             store.changed(encoded(first), Version.DEFAULT_TYPE, ""),
             owner.expiresAtMillis(),
             owner.generation(),

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class RankingTest {
+class StoredSortedSetTest {
   private static final Key KEY = Key.of("b", "best");
 
   private record Member(double score, String name) implements Comparable<Member> {
@@ -30,18 +30,18 @@ class RankingTest {
   /** Parts of the order are split, emptied and given up on the way. */
   @Test
   void ranksAreRightWhileARankingGrowsAndShrinks() {
-    for (int size : new int[] {900, 5 * RankCounts.MOST, 900, 2000, RankCounts.LEAST - 1, 1100}) {
+    for (int size : new int[] {900, 5 * RankIndex.MOST, 900, 2000, RankIndex.LEAST - 1, 1100}) {
       while (scores.size() != size) {
-        decided.run(objects -> step(objects.ranking(KEY), size));
+        decided.run(objects -> step(objects.sortedSet(KEY), size));
       }
-      decided.run(objects -> compare(objects.ranking(KEY)));
+      decided.run(objects -> compare(objects.sortedSet(KEY)));
     }
     decided.run(objects -> objects.delete(KEY));
     decided.run(objects -> new Cleaner(objects).clear(Integer.MAX_VALUE));
     assertThat(decided.ofObjects()).isEmpty();
   }
 
-  private void step(Ranking ranking, int size) {
+  private void step(StoredSortedSet ranking, int size) {
     for (int i = 0; i < 50 && scores.size() != size; i++) {
       String name = "m" + random.nextInt(8000);
       if (scores.size() < size || random.nextInt(4) == 0 && scores.containsKey(name)) {
@@ -56,7 +56,7 @@ class RankingTest {
     }
   }
 
-  private void compare(Ranking ranking) {
+  private void compare(StoredSortedSet ranking) {
     TreeSet<Member> sorted = new TreeSet<>();
     scores.forEach((name, score) -> sorted.add(new Member(score, name)));
     List<Member> members = new ArrayList<>(sorted);
@@ -69,7 +69,9 @@ class RankingTest {
       int reversed = members.size() - 1 - rank;
       assertThat(ranking.fromRank(reversed, true).iterator().next().name()).isEqualTo(name);
       long same = members.stream().filter(one -> one.score() == member.score()).count();
-      assertThat(ranking.count(Ranking.before(member.score()), Ranking.behind(member.score())))
+      assertThat(
+              ranking.count(
+                  StoredSortedSet.before(member.score()), StoredSortedSet.behind(member.score())))
           .isEqualTo(same);
     }
     assertThat(ranking.fromRank(members.size(), false)).isEmpty();

@@ -12,14 +12,14 @@ import java.util.List;
  * Members with scores, in the order of these, too; of equal ones the lower name comes first. Scores
  * are compared as doubles, and stored as they are written.
  */
-public final class Ranking extends Fields {
+public final class StoredSortedSet extends Fields {
   private static final byte[] NOTHING = new byte[0];
 
   /** Below it, all doubles without a fraction are written as integers. */
   private static final double INTEGERS = 1e17;
 
-  Ranking(ObjectStore store, Key key) {
-    super(store, key, Kind.RANKING);
+  StoredSortedSet(ObjectStore store, Key key) {
+    super(store, key, ObjectType.SORTED_SET);
   }
 
   /** Score of a member; null if there is none. */
@@ -30,7 +30,7 @@ public final class Ranking extends Fields {
 
   /** Sets the score of a member, which is any number or infinite. Returns whether it is new. */
   public boolean put(byte[] name, double score) {
-    return put(name, text(score), Numbers.TYPE, "");
+    return put(name, text(score), DecimalText.TYPE, "");
   }
 
   @Override
@@ -44,7 +44,7 @@ public final class Ranking extends Fields {
       store.rows().put(Layout.numbered(Layout.NUMBERS, generation, next), after.encode());
     }
     if (!Arrays.equals(old, next)) {
-      RankCounts counts = new RankCounts(store.rows(), generation);
+      RankIndex counts = new RankIndex(store.rows(), generation);
       if (old != null) {
         counts.removed(old, count);
       }
@@ -114,8 +114,8 @@ public final class Ranking extends Fields {
     return reversed ? byScore(NOTHING, Layout.next(first), true) : byScore(first, null, false);
   }
 
-  private RankCounts counts() {
-    return new RankCounts(store.rows(), object().generation());
+  private RankIndex counts() {
+    return new RankIndex(store.rows(), object().generation());
   }
 
   /** Place before all members with a score. */
@@ -151,7 +151,7 @@ public final class Ranking extends Fields {
       text = score == 0 && 1 / score < 0 ? "-0" : Long.toString((long) score);
     } else {
       String plain = new BigDecimal(Double.toString(score)).toPlainString();
-      text = plain.length() <= Numbers.MAX_LENGTH ? plain : Double.toString(score);
+      text = plain.length() <= DecimalText.MAX_LENGTH ? plain : Double.toString(score);
     }
     return text.getBytes(StandardCharsets.US_ASCII);
   }

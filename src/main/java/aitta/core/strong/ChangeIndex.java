@@ -19,7 +19,7 @@ import java.util.List;
  * Index of the last change of each object, for readers that follow a bucket. An object with fields
  * has one, too. Deleted objects stay in it for a while, since nothing else is left of them.
  */
-public final class NewestChanges {
+public final class ChangeIndex {
   /** Deleted objects of a range that are remembered, however short a time; some 20 MB. */
   static final int MAX_DELETED = 100_000;
 
@@ -34,7 +34,7 @@ public final class NewestChanges {
    */
   public record Changed(long number, Key key, ListEntry entry) {}
 
-  private NewestChanges() {}
+  private ChangeIndex() {}
 
   /**
    * Notes that an object has changed.

@@ -2,12 +2,13 @@ package aitta.core.strong;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.model.PartKind;
+import java.util.Locale;
 
 /**
  * What an object is. A kind with fields is stored by {@link Fields}; one that needs an index of
- * them extends that, as {@link Ranking} does.
+ * them extends that, as {@link StoredSortedSet} does.
  */
-public enum Kind {
+public enum ObjectType {
   /** Bytes, whole. */
   VALUE('v', null),
   /** Fields with values. */
@@ -15,8 +16,8 @@ public enum Kind {
   /** Members. */
   SET('s', PartKind.SET),
   /** Members with scores, also in the order of these. */
-  RANKING('r', PartKind.RANKING),
-  /** Elements with places instead of names, stored by {@link Elements}. */
+  SORTED_SET('r', PartKind.RANKING),
+  /** Elements with places instead of names, stored by {@link StoredList}. */
   LIST('l', PartKind.LIST),
   /** Entries with ids, stored by {@link StreamEntries}. */
   STREAM('e', PartKind.STREAM);
@@ -24,7 +25,7 @@ public enum Kind {
   private final char code;
   private final PartKind part;
 
-  Kind(char code, PartKind part) {
+  ObjectType(char code, PartKind part) {
     this.code = code;
     this.part = part;
   }
@@ -34,13 +35,18 @@ public enum Kind {
     return part;
   }
 
+  /** Returns the name that the HTTP API uses for this type, where a sorted set is a "ranking". */
+  public String apiName() {
+    return (part == null ? name() : part.name()).toLowerCase(Locale.ROOT);
+  }
+
   /** Whether an object ends with its last field. */
   boolean endsEmpty() {
     return this != VALUE && this != STREAM;
   }
 
-  public static Kind of(PartKind part) {
-    for (Kind kind : values()) {
+  public static ObjectType of(PartKind part) {
+    for (ObjectType kind : values()) {
       if (kind.part == part) {
         return kind;
       }
@@ -52,8 +58,8 @@ public enum Kind {
     return (byte) code;
   }
 
-  static Kind of(int code) {
-    for (Kind kind : values()) {
+  static ObjectType of(int code) {
+    for (ObjectType kind : values()) {
       if (kind.code == code) {
         return kind;
       }

@@ -11,7 +11,7 @@ import aitta.core.strong.row.Transaction;
  * although the leader has died, and nothing is taken twice, unless clocks of leaders differ by more
  * than {@link #KEPT_MILLIS}.
  */
-public final class LastAnswers {
+public final class BlockingReplies {
   /** Time for which an answer is known at least: that of several elections. */
   static final long KEPT_MILLIS = 60_000;
 
@@ -19,7 +19,7 @@ public final class LastAnswers {
 
   private final Transaction rows;
 
-  LastAnswers(Transaction rows) {
+  BlockingReplies(Transaction rows) {
     this.rows = rows;
   }
 

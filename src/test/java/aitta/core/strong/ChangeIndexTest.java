@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class NewestChangesTest {
+class ChangeIndexTest {
   private static final long GRACE = 1_000;
   private static final Key RYE = Key.of("barn", "rye");
   private static final Key OATS = Key.of("barn", "oats");
@@ -34,7 +34,7 @@ class NewestChangesTest {
 
   private List<String> changes(long from) {
     List<String> changes = new ArrayList<>();
-    for (NewestChanges.Changed one : NewestChanges.of(decided, "barn", from, Show.META)) {
+    for (ChangeIndex.Changed one : ChangeIndex.of(decided, "barn", from, Show.META)) {
       changes.add(one.key().encodedName() + (one.entry() == null ? " deleted" : ""));
     }
     return changes;
@@ -45,7 +45,8 @@ class NewestChangesTest {
     set(RYE);
     set(OATS);
     decided.run(
-        objects -> objects.fields(Key.of("barn", "cart"), Kind.MAP).put(bytes("f"), RYE.name()));
+        objects ->
+            objects.fields(Key.of("barn", "cart"), ObjectType.MAP).put(bytes("f"), RYE.name()));
     set(RYE);
     set(Key.of("other", "rye"));
     assertThat(changes(0)).containsExactly("oats", "cart", "rye");
@@ -72,7 +73,7 @@ class NewestChangesTest {
   }
 
   private long floor() {
-    return NewestChanges.places(decided).highestFloor();
+    return ChangeIndex.places(decided).highestFloor();
   }
 
   /** The empty entry of an election takes the index of the entry that was lost. */
@@ -92,26 +93,26 @@ class NewestChangesTest {
   }
 
   private long next() {
-    return NewestChanges.next(decided, Place.behind(decided.entry));
+    return ChangeIndex.next(decided, Place.behind(decided.entry));
   }
 
   private Place end() {
-    return NewestChanges.places(decided).end(next());
+    return ChangeIndex.places(decided).end(next());
   }
 
   private boolean contains(Place place) {
-    return NewestChanges.places(decided).contains(place, next());
+    return ChangeIndex.places(decided).contains(place, next());
   }
 
   private void lead(long leader) {
-    commit(entry -> NewestChanges.begin(entry, leader));
+    commit(entry -> ChangeIndex.begin(entry, leader));
   }
 
   private void commit(Consumer<Transaction> beforeEnd) {
     Transaction entry = new Transaction(decided, ++decided.entry, decided.millis);
     new ObjectStore(entry).setValue(RYE, bytes("1"), ObjectStore.NEVER);
     beforeEnd.accept(entry);
-    NewestChanges.end(entry);
+    ChangeIndex.end(entry);
     decided.apply(entry.effects());
   }
 

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * Reads and writes the decimal numbers of counters and rankings, which are stored as ASCII text.
  */
-public final class Numbers {
+public final class DecimalText {
   /** Media type of a number. */
   public static final String TYPE = "text/plain";
 
@@ -16,7 +16,7 @@ public final class Numbers {
   /** Maximum length of a sum, which may be longer than its terms, in characters. */
   private static final int MAX_SUM = 512;
 
-  private Numbers() {}
+  private DecimalText() {}
 
   /**
    * Parses a decimal number: an optional minus sign, digits, and an optional fraction.
