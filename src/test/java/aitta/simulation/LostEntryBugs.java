@@ -90,7 +90,7 @@ final class LostEntryBugs {
   private static final class AcknowledgesAfterGap extends OfAnswers {
     @Override
     Message.Body instead(Message.Append append, Message answer) {
-      return answer.body() instanceof Message.Lacks lacks
+      return answer.body() instanceof Message.AppendRejected lacks
               && lacks.index() >= append.before().index()
           ? new Message.Appended(StrongBugs.last(append))
           : answer.body();

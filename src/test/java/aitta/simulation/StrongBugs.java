@@ -144,10 +144,10 @@ final class StrongBugs {
         PeerMessage.Question question,
         Consumer<PeerMessage.Reply> reply) {
       return question instanceof PeerMessage.OfLog ofLog
-              && LogMessages.of(ofLog).body() instanceof Message.Recalled told
+              && LogMessages.of(ofLog).body() instanceof Message.RecoveryResponse told
           ? LogMessages.with(
               ofLog,
-              new Message.Recalled(
+              new Message.RecoveryResponse(
                   told.id(), newest(told.newest()), newest(told.has()), false, told.isLost()))
           : question;
     }

@@ -16,7 +16,7 @@ import java.util.List;
  */
 public record Effects(
     Write write,
-    List<Sending> messages,
+    List<OutgoingMessage> messages,
     List<Entry> decided,
     List<Answer> answers,
     long wakeAtMillis) {
@@ -27,7 +27,7 @@ public record Effects(
   }
 
   /** A message and its receiver. */
-  public record Sending(NodeId to, Message message) {}
+  public record OutgoingMessage(NodeId to, Message message) {}
 
   /**
    * What became of a proposal or read, or of the table. A decided proposal is told by its entry.
@@ -35,20 +35,22 @@ public record Effects(
   public sealed interface Answer {}
 
   /** The proposal was refused and will never be decided: it may be sent to another leader. */
-  public record NotDecided(Position at) implements Answer {}
+  public record ProposalRejected(Position at) implements Answer {}
 
   /** This owner leads no more. The proposal may be decided, now or later: never send it again. */
-  public record MayBeDecided(Position at) implements Answer {}
+  public record ProposalUncertain(Position at) implements Answer {}
 
   /** Reads up to {@code number} may be answered from the entries applied so far. */
-  public record Fresh(long number) implements Answer {}
+  public record ReadConfirmed(long number) implements Answer {}
 
   /** Reads up to {@code number} must be sent to another leader. */
-  public record NotFresh(long number) implements Answer {}
+  public record ReadRejected(long number) implements Answer {}
 
-  /** The table has to become equal to the leader's; {@link Fact.Copied} says when it has. */
-  public record CopyFrom(NodeId leader) implements Answer {}
+  /**
+   * The table has to become equal to the leader's; {@link Fact.SnapshotInstalled} says when it has.
+   */
+  public record FetchSnapshot(NodeId leader) implements Answer {}
 
   /** The range has other owners, who need this table no more: its rows can be deleted. */
-  public record Left() implements Answer {}
+  public record OwnershipEnded() implements Answer {}
 }

@@ -25,7 +25,7 @@ public sealed interface Fact {
   record Read(long number) implements Fact {}
 
   /** The table has the state as of a decided entry of the leader. */
-  record Copied(Position at) implements Fact {}
+  record SnapshotInstalled(Position at) implements Fact {}
 
   /**
    * The range has a new epoch, or an owner of the one before has departed. Whoever does not know an

@@ -2,13 +2,13 @@ package aitta.core.raft;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Append;
+import aitta.core.raft.Message.AppendRejected;
 import aitta.core.raft.Message.Appended;
+import aitta.core.raft.Message.Committed;
 import aitta.core.raft.Message.Confirm;
 import aitta.core.raft.Message.Confirmed;
-import aitta.core.raft.Message.CopyNeeded;
-import aitta.core.raft.Message.Decided;
-import aitta.core.raft.Message.Lacks;
 import aitta.core.raft.Message.Signal;
+import aitta.core.raft.Message.SnapshotRequired;
 import java.util.stream.Stream;
 
 /**
@@ -26,32 +26,32 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
       return;
     }
     log.follow(from);
-    if (body instanceof Decided decided && !log.members.owners().contains(log.self)) {
+    if (body instanceof Committed decided && !log.members.owners().contains(log.self)) {
       if (decided.last().epoch() == log.state.epoch()) {
-        TableCopy.leave(log);
+        SnapshotTransfer.leave(log);
       } else {
         log.wakeIn(RaftProtocol.ANSWER_MILLIS); // a candidate may still need this vote
       }
       return;
     }
     if (log.isWhole() && isGivenUp(log, body)) {
-      TableCopy.begin(log);
+      SnapshotTransfer.begin(log);
     }
     if (body instanceof Confirm confirm) {
       log.send(from, new Confirmed(confirm.read()));
-    } else if (body instanceof CopyNeeded needed && log.isWhole()) {
+    } else if (body instanceof SnapshotRequired needed && log.isWhole()) {
       if (hasUpTo(log, needed.base())) {
         log.decided = Math.max(log.decided, needed.base().index()); // it may not be told again
         log.reply(from, new Appended(needed.base().index())); // a late message
       } else {
-        TableCopy.begin(log);
+        SnapshotTransfer.begin(log);
       }
     }
     if (!log.isWhole()) {
-      TableCopy.from(log, from);
+      SnapshotTransfer.from(log, from);
     } else if (body instanceof Append append) {
       append(log, from, append);
-    } else if (body instanceof Decided decided) {
+    } else if (body instanceof Committed decided) {
       decided(log, from, decided.last());
     } else if (body == Signal.TAKE_OVER
         && log.isReluctant()
@@ -76,7 +76,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
   private static void append(RaftProtocol log, NodeId from, Append append) {
     Position before = append.before();
     if (!log.isWhole()) {
-      TableCopy.from(log, from);
+      SnapshotTransfer.from(log, from);
       return;
     }
     if (!hasUpTo(log, before)) {
@@ -97,7 +97,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
   private static boolean isGivenUp(RaftProtocol log, Message.Body body) {
     Position own = log.entries.at(log.decided);
     boolean hasMissedEpochs = own.epoch() + 1 < log.state.epoch();
-    return (hasMissedEpochs || Recalling.isLossBetween(own.term(), log.state.term()))
+    return (hasMissedEpochs || Recovering.isLossBetween(own.term(), log.state.term()))
         && positionsIn(body).anyMatch(at -> at.index() <= log.decided && !hasUpTo(log, at));
   }
 
@@ -105,9 +105,9 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
     if (body instanceof Append append) {
       return Stream.concat(Stream.of(append.before()), append.entries().stream().map(Entry::at));
     }
-    return body instanceof Decided decided
+    return body instanceof Committed decided
         ? Stream.of(decided.last())
-        : body instanceof CopyNeeded needed ? Stream.of(needed.base()) : Stream.empty();
+        : body instanceof SnapshotRequired needed ? Stream.of(needed.base()) : Stream.empty();
   }
 
   /**
@@ -137,7 +137,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
 
   private static void lacks(RaftProtocol log, NodeId leader, long index) {
     long next = Math.min(log.entries.lastIndex(), index - 1);
-    log.reply(leader, new Lacks(index, Math.max(log.decided, next)));
+    log.reply(leader, new AppendRejected(index, Math.max(log.decided, next)));
   }
 
   @Override

@@ -2,13 +2,13 @@ package aitta.core.raft;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Append;
+import aitta.core.raft.Message.AppendRejected;
 import aitta.core.raft.Message.Appended;
+import aitta.core.raft.Message.Committed;
 import aitta.core.raft.Message.Confirm;
 import aitta.core.raft.Message.Confirmed;
-import aitta.core.raft.Message.CopyNeeded;
-import aitta.core.raft.Message.Decided;
-import aitta.core.raft.Message.Lacks;
 import aitta.core.raft.Message.Signal;
+import aitta.core.raft.Message.SnapshotRequired;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +22,8 @@ import java.util.TreeMap;
  * @param told index up to which followers were told that entries are decided
  * @param heir who was asked to take over; null for nobody
  */
-record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads reads, NodeId heir)
+record Leader(
+    long first, Map<NodeId, FollowerProgress> peers, long told, PendingReads reads, NodeId heir)
     implements Phase {
   private static final int RETRY_MILLIS = 250;
   private static final int TELL_MILLIS = 200;
@@ -37,7 +38,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
         .forEach(owner -> peers.put(owner, FollowerProgress.after(last)));
     log.add(Entry.Content.NONE);
     log.wakeAt = RaftProtocol.NEVER;
-    return new Leader(last + 1, peers, log.delivered, Reads.NONE, null);
+    return new Leader(last + 1, peers, log.delivered, PendingReads.NONE, null);
   }
 
   private void with(RaftProtocol log, NodeId id, FollowerProgress peer) {
@@ -46,7 +47,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
     log.become(new Leader(first, changed, told, reads, heir));
   }
 
-  private void with(RaftProtocol log, Reads now) {
+  private void with(RaftProtocol log, PendingReads now) {
     log.become(new Leader(first, peers, told, now, heir));
   }
 
@@ -109,7 +110,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
       if (appended.index() >= first) {
         Promise.note(log, from, promise -> promise.has(log.state.term(), appended.index()));
       }
-    } else if (body instanceof Lacks lacks) {
+    } else if (body instanceof AppendRejected lacks) {
       lacks(log, from, lacks);
     } else if (body == Signal.COPYING) {
       with(log, from, peer.copying());
@@ -127,11 +128,11 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   }
 
   /** Goes back to what the peer has, or lets it copy the state if it lacks even the base. */
-  private void lacks(RaftProtocol log, NodeId id, Lacks lacks) {
+  private void lacks(RaftProtocol log, NodeId id, AppendRejected lacks) {
     long base = log.entries.base().index();
     with(log, id, peers.get(id).lacks(Math.max(lacks.last(), base)));
     if (lacks.index() <= base) {
-      log.send(id, new CopyNeeded(log.entries.base()));
+      log.send(id, new SnapshotRequired(log.entries.base()));
       now(log).with(log, id, now(log).peers.get(id).sent(base));
     }
   }
@@ -139,7 +140,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   /** Asks a peer whether it has all that was sent to it. */
   void probe(RaftProtocol log, NodeId id) {
     if (!peers.containsKey(id)) { // an owner of the epoch before
-      log.send(id, new Decided(log.entries.at(log.delivered)));
+      log.send(id, new Committed(log.entries.at(log.delivered)));
       return;
     }
     FollowerProgress peer = peers.get(id);
@@ -202,7 +203,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
       return;
     }
     if (!reads.isRoundOpen()) {
-      Reads round = reads.begin(log.self);
+      PendingReads round = reads.begin(log.self);
       peers.keySet().stream()
           .filter(id -> !log.isGone(id))
           .sorted(Comparator.comparingInt(id -> peers.get(id).misses()))
@@ -213,7 +214,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
         now(log).confirmReads(log);
       }
     } else if (log.members.hasMajority(reads.confirmed())) {
-      log.answer(new Effects.Fresh(reads.round()));
+      log.answer(new Effects.ReadConfirmed(reads.round()));
       with(log, reads.end());
       now(log).confirmReads(log);
     }
@@ -279,7 +280,7 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   @Override
   public void wake(RaftProtocol log) {
     if (told < log.delivered) {
-      Decided decided = new Decided(log.entries.at(log.delivered));
+      Committed decided = new Committed(log.entries.at(log.delivered));
       peers.keySet().stream().filter(id -> !log.isGone(id)).forEach(id -> log.send(id, decided));
     }
     with(log, log.delivered, null);
@@ -327,10 +328,10 @@ record Leader(long first, Map<NodeId, FollowerProgress> peers, long told, Reads 
   void end(RaftProtocol log) {
     Position last = log.entries.last();
     if (last.index() > Math.max(first, log.delivered)) {
-      log.answer(new Effects.MayBeDecided(last));
+      log.answer(new Effects.ProposalUncertain(last));
     }
     if (reads.isWaiting()) {
-      log.answer(new Effects.NotFresh(reads.asked()));
+      log.answer(new Effects.ReadRejected(reads.asked()));
     }
   }
 }

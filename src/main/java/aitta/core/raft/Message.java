@@ -14,9 +14,9 @@ public record Message(int epoch, long term, Body body) {
     /** Whether only the leader of a term sends such messages. */
     default boolean isOfLeader() {
       return this instanceof Append
-          || this instanceof Decided
+          || this instanceof Committed
           || this instanceof Confirm
-          || this instanceof CopyNeeded
+          || this instanceof SnapshotRequired
           || this == Signal.TAKE_OVER;
     }
 
@@ -27,7 +27,9 @@ public record Message(int epoch, long term, Body body) {
 
     /** Whether the sender knows no leader. */
     default boolean isOfSeeker() {
-      return this instanceof RequestVote || this instanceof Recall || this == Signal.FIND_LEADER;
+      return this instanceof RequestVote
+          || this instanceof RecoveryRequest
+          || this == Signal.FIND_LEADER;
     }
   }
 
@@ -63,13 +65,13 @@ public record Message(int epoch, long term, Body body) {
    * @param index of that entry
    * @param last index after which the leader may try again
    */
-  public record Lacks(long index, long last) implements Body {}
+  public record AppendRejected(long index, long last) implements Body {}
 
   /** The receiver lacks entries that the leader no longer has: those up to {@code base}. */
-  public record CopyNeeded(Position base) implements Body {}
+  public record SnapshotRequired(Position base) implements Body {}
 
   /** All entries up to this one are decided, and on the sender's disk. Not answered. */
-  public record Decided(Position last) implements Body {}
+  public record Committed(Position last) implements Body {}
 
   /** Asks whether the sender still leads. */
   public record Confirm(long read) implements Body {}
@@ -84,7 +86,7 @@ public record Message(int epoch, long term, Body body) {
    * @param hasVoted whether it has voted in its term
    * @param newest entry that it has, or may have had
    */
-  public record Recall(long id, boolean hasVoted, Position newest) implements Body {}
+  public record RecoveryRequest(long id, boolean hasVoted, Position newest) implements Body {}
 
   /**
    * Term and newest entry of the sender, for an owner that has just started.
@@ -94,7 +96,7 @@ public record Message(int epoch, long term, Body body) {
    * @param isForgotten whether the receiver has promised the sender more than it knows
    * @param isLost whether the sender may have forgotten something itself
    */
-  public record Recalled(
+  public record RecoveryResponse(
       long id, Position newest, Position has, boolean isForgotten, boolean isLost)
       implements Body {}
 

@@ -4,7 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.raft.Election.Candidate;
 
 /** Part that an owner plays in its term. Immutable: it replaces itself in the log. */
-sealed interface Phase permits Follower, Candidate, Leader, Recalling {
+sealed interface Phase permits Follower, Candidate, Leader, Recovering {
   /** Takes a message of the present term, other than a request for a vote. */
   void received(RaftProtocol log, NodeId from, Message.Body body);
 

@@ -2,7 +2,7 @@ package aitta.core.raft;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Effects.Answer;
-import aitta.core.raft.Effects.Sending;
+import aitta.core.raft.Effects.OutgoingMessage;
 import aitta.core.raft.Message.Body;
 import java.util.Collections;
 import java.util.HashSet;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * </pre>
  *
  * <p>After each start it asks the other owners whether it has forgotten something. If the shell
- * knows that the disk may have had a newer state, it begins with {@link Saved#lost}.
+ * knows that the disk may have had a newer state, it begins with {@link PersistentState#lost}.
  */
 public final class RaftProtocol {
   /** Time at which nothing happens. */
@@ -49,7 +49,7 @@ public final class RaftProtocol {
   Members members;
   HardState state;
   Entries entries;
-  DiskLag disk;
+  WriteProgress disk;
   Phase phase;
   long decided; // index of the last entry known to be decided
   long delivered; // index of the last one given to the shell
@@ -61,14 +61,14 @@ public final class RaftProtocol {
   int trials; // since it last knew a leader, up to a few; they make its elections slower
   private Set<NodeId> gone = Set.of();
   private boolean isReluctant;
-  private HeldReplies held = HeldReplies.NONE;
-  private Reaction reaction; // to the present fact; null between two
+  private DeferredResponses held = DeferredResponses.NONE;
+  private EffectsBuilder reaction; // to the present fact; null between two
 
   /**
    * @param members of the newest epoch that the shell knows
    * @param random for the time until an election
    */
-  public RaftProtocol(NodeId self, Members members, Saved saved, RandomGenerator random) {
+  public RaftProtocol(NodeId self, Members members, PersistentState saved, RandomGenerator random) {
     if (members.epoch() < saved.state().epoch()) {
       throw new IllegalArgumentException(saved.state() + " is newer than " + members);
     }
@@ -81,11 +81,11 @@ public final class RaftProtocol {
       entries = entries.with(entry);
     }
     HardState onDisk = state.isLost() ? null : saved.state();
-    disk = new DiskLag(0, false, onDisk, entries.lastIndex(), entries.lastIndex());
+    disk = new WriteProgress(0, false, onDisk, entries.lastIndex(), entries.lastIndex());
     decided = saved.applied();
     delivered = saved.applied();
     promises = saved.promises();
-    phase = Recalling.begin(this, false);
+    phase = Recovering.begin(this, false);
   }
 
   /**
@@ -171,9 +171,9 @@ public final class RaftProtocol {
    * @param nowMillis of a monotonic clock
    */
   public Effects on(Fact fact, long nowMillis) {
-    reaction = new Reaction(nowMillis);
+    reaction = new EffectsBuilder(nowMillis);
     if (fact instanceof Fact.Received received) {
-      Receiving.take(this, received.from(), received.message());
+      MessageDispatch.take(this, received.from(), received.message());
     } else if (fact instanceof Fact.Persisted persisted) {
       disk = disk.persisted(persisted.number());
       held = held.release(disk.number(), reaction.messages);
@@ -181,10 +181,10 @@ public final class RaftProtocol {
       propose(propose);
     } else if (fact instanceof Fact.Read read) {
       read(read.number());
-    } else if (fact instanceof Fact.Copied copied) {
-      TableCopy.end(this, copied.at());
+    } else if (fact instanceof Fact.SnapshotInstalled copied) {
+      SnapshotTransfer.end(this, copied.at());
     } else if (fact instanceof Fact.Reconfigured reconfigured) {
-      Epochs.learn(this, reconfigured.members());
+      Reconfiguration.learn(this, reconfigured.members());
     } else if (fact instanceof Fact.PeerGone peer) {
       reachable(peer.peer(), false);
     } else if (fact instanceof Fact.PeerBack peer) {
@@ -206,7 +206,7 @@ public final class RaftProtocol {
         Election.doubt(this, follower.leader());
       }
     } else if (signal == Fact.Signal.LOSS_ACCEPTED) {
-      Recalling.lossAccepted(this);
+      Recovering.lossAccepted(this);
     } else {
       isReluctant = signal == Fact.Signal.HAND_OVER;
       if (isReluctant && phase instanceof Leader leader) {
@@ -239,7 +239,7 @@ public final class RaftProtocol {
     if (turn().filter(propose.at()::equals).isPresent()) {
       ((Leader) phase).propose(this, propose.content());
     } else {
-      answer(new Effects.NotDecided(propose.at()));
+      answer(new Effects.ProposalRejected(propose.at()));
     }
   }
 
@@ -247,7 +247,7 @@ public final class RaftProtocol {
     if (phase instanceof Leader leader) {
       leader.read(this, number);
     } else {
-      answer(new Effects.NotFresh(number));
+      answer(new Effects.ReadRejected(number));
     }
   }
 
@@ -274,12 +274,12 @@ public final class RaftProtocol {
 
   /** Sends a message at once: it must say nothing of this owner that is not on disk. */
   void send(NodeId to, Body body) {
-    reaction.messages.add(new Sending(to, new Message(state.epoch(), state.term(), body)));
+    reaction.messages.add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
   }
 
   /** Sends a message once everything is on disk. */
   void reply(NodeId to, Body body) {
-    reaction.replies.add(new Sending(to, new Message(state.epoch(), state.term(), body)));
+    reaction.replies.add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
   }
 
   void answer(Answer answer) {

@@ -36,7 +36,7 @@ final class Clones {
     }
     try {
       RaftProtocol clone =
-          new RaftProtocol(log.self, log.members, Saved.of(HardState.fresh()), () -> 0);
+          new RaftProtocol(log.self, log.members, PersistentState.of(HardState.fresh()), () -> 0);
       for (Field field : FIELDS) {
         field.set(clone, field.get(log));
       }
@@ -53,10 +53,11 @@ final class Clones {
     }
     try {
       int hash = log.wakeAt == RaftProtocol.NEVER ? 1 : 2;
-      DiskLag disk = log.disk; // without the number of its last write
+      WriteProgress disk = log.disk; // without the number of its last write
       hash =
           31 * hash
-              + new DiskLag(0, disk.isBusy(), disk.state(), disk.handed(), disk.safe()).hashCode();
+              + new WriteProgress(0, disk.isBusy(), disk.state(), disk.handed(), disk.safe())
+                  .hashCode();
       for (Field field : COMPARED) {
         hash = 31 * hash + Objects.hashCode(field.get(log));
       }

@@ -3,8 +3,8 @@ package aitta.core.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.core.raft.Message.Recall;
-import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RecoveryRequest;
+import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.Vote;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +17,9 @@ class DepartedOwnerTest {
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
   private static final NodeId D = new NodeId("d");
-  private static final Saved EMPTY = Saved.of(HardState.fresh());
-  private static final Saved UP_TO_SIX =
-      new Saved(
+  private static final PersistentState EMPTY = PersistentState.of(HardState.fresh());
+  private static final PersistentState UP_TO_SIX =
+      new PersistentState(
           HardState.fresh().epoch(1).vote(1, A), new Position(1, 1, 6), List.of(), 6, Map.of());
 
   private RaftProtocol log;
@@ -38,7 +38,7 @@ class DepartedOwnerTest {
   @Test
   void aLossThatWasAcceptedBeforeDoesNotCountForAnother() {
     HardState afterLoss = HardState.fresh().epoch(1).vote(1 << 21, A);
-    start(new Saved(afterLoss, new Position(1, 1, 6), List.of(), 6, Map.of()));
+    start(new PersistentState(afterLoss, new Position(1, 1, 6), List.of(), 6, Map.of()));
     departed(A, C);
     assertThat(log.leader()).isEmpty();
   }
@@ -63,7 +63,7 @@ class DepartedOwnerTest {
     assertThat(log.leader()).contains(B);
   }
 
-  private void start(Saved saved) {
+  private void start(PersistentState saved) {
     log = new RaftProtocol(B, members(Set.of()), saved, () -> 1L << 33);
     tell(new Fact.PeerGone(A));
     tell(new Fact.PeerGone(C));
@@ -93,7 +93,7 @@ class DepartedOwnerTest {
     if (effects.write() != null) {
       tell(new Fact.Persisted(effects.write().number()));
     }
-    for (Effects.Sending sent : effects.messages()) {
+    for (Effects.OutgoingMessage sent : effects.messages()) {
       Message.Body answer = sent.to().equals(D) ? answerTo(sent.message().body()) : null;
       if (answer != null) {
         tell(new Fact.Received(D, new Message(2, sent.message().term(), answer)));
@@ -102,8 +102,8 @@ class DepartedOwnerTest {
   }
 
   private static Message.Body answerTo(Message.Body body) {
-    if (body instanceof Recall recall) {
-      return new Recalled(recall.id(), Position.START, Position.START, false, false);
+    if (body instanceof RecoveryRequest recall) {
+      return new RecoveryResponse(recall.id(), Position.START, Position.START, false, false);
     }
     return body instanceof Message.RequestVote request ? new Vote(request.isTrial()) : null;
   }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Append;
-import aitta.core.raft.Message.Recall;
-import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RecoveryRequest;
+import aitta.core.raft.Message.RecoveryResponse;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,9 +22,10 @@ class ElectionTest {
   private void start(NodeId self) {
     Members members = new Members(1, List.of(A, B, C), List.of());
     log = new RaftProtocol(self, members, StoredLog.EMPTY.saved(), () -> 1L << 33);
-    for (Effects.Sending sent : tell(Fact.Signal.TICK).messages()) {
-      long id = ((Recall) sent.message().body()).id();
-      Recalled nothing = new Recalled(id, Position.START, Position.START, false, false);
+    for (Effects.OutgoingMessage sent : tell(Fact.Signal.TICK).messages()) {
+      long id = ((RecoveryRequest) sent.message().body()).id();
+      RecoveryResponse nothing =
+          new RecoveryResponse(id, Position.START, Position.START, false, false);
       tell(new Fact.Received(sent.to(), new Message(1, 0, nothing)));
     }
   }

@@ -36,6 +36,6 @@ class Flaw {
 
   /** Whether a client sends a proposal again after this answer. */
   boolean isSentAgain(Effects.Answer answer) {
-    return answer instanceof Effects.NotDecided;
+    return answer instanceof Effects.ProposalRejected;
   }
 }

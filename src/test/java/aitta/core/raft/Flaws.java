@@ -49,19 +49,19 @@ final class Flaws {
   private static final class AcknowledgesAfterGap extends Flaw {
     @Override
     Effects effects(World world, int node, Fact fact, Effects effects) {
-      List<Effects.Sending> messages = new ArrayList<>();
-      for (Effects.Sending sending : effects.messages()) {
+      List<Effects.OutgoingMessage> messages = new ArrayList<>();
+      for (Effects.OutgoingMessage sending : effects.messages()) {
         Message message = sending.message();
         boolean isGap =
-            message.body() instanceof Message.Lacks
+            message.body() instanceof Message.AppendRejected
                 && fact instanceof Fact.Received received
                 && received.message().body() instanceof Message.Append append
                 && !append.entries().isEmpty();
         if (isGap) {
-          Message.Lacks lacks = (Message.Lacks) message.body();
+          Message.AppendRejected lacks = (Message.AppendRejected) message.body();
           Message told =
               new Message(message.epoch(), message.term(), new Message.Appended(lacks.index() + 1));
-          messages.add(new Effects.Sending(sending.to(), told));
+          messages.add(new Effects.OutgoingMessage(sending.to(), told));
         } else {
           messages.add(sending);
         }
@@ -85,7 +85,7 @@ final class Flaws {
       if (!(fact instanceof Fact.Read read) || log.turn().isEmpty()) {
         return effects;
       }
-      return with(effects, effects.decided(), List.of(new Effects.Fresh(read.number())));
+      return with(effects, effects.decided(), List.of(new Effects.ReadConfirmed(read.number())));
     }
   }
 
@@ -93,17 +93,17 @@ final class Flaws {
   private static class ForgetsPromises extends Flaw {
     @Override
     Effects effects(World world, int node, Fact fact, Effects effects) {
-      List<Effects.Sending> messages = new ArrayList<>();
-      for (Effects.Sending sending : effects.messages()) {
+      List<Effects.OutgoingMessage> messages = new ArrayList<>();
+      for (Effects.OutgoingMessage sending : effects.messages()) {
         Message message = sending.message();
         messages.add(
-            message.body() instanceof Message.Recalled told
-                ? new Effects.Sending(
+            message.body() instanceof Message.RecoveryResponse told
+                ? new Effects.OutgoingMessage(
                     sending.to(),
                     new Message(
                         message.epoch(),
                         message.term(),
-                        new Message.Recalled(
+                        new Message.RecoveryResponse(
                             told.id(), told.newest(), told.has(), false, told.isLost())))
                 : sending);
       }
@@ -197,7 +197,7 @@ final class Flaws {
       Message told = new Message(message.epoch(), message.term(), new Message.Appended(last));
       return new Effects(
           effects.write(),
-          List.of(new Effects.Sending(received.from(), told)),
+          List.of(new Effects.OutgoingMessage(received.from(), told)),
           effects.decided(),
           effects.answers(),
           effects.wakeAtMillis());
@@ -207,7 +207,7 @@ final class Flaws {
   private static final class SendsAgain extends Flaw {
     @Override
     boolean isSentAgain(Effects.Answer answer) {
-      return answer instanceof Effects.MayBeDecided || super.isSentAgain(answer);
+      return answer instanceof Effects.ProposalUncertain || super.isSentAgain(answer);
     }
   }
 

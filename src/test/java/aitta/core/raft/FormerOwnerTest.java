@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Append;
-import aitta.core.raft.Message.Recall;
-import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RecoveryRequest;
+import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.RequestVote;
 import aitta.core.raft.Message.Vote;
 import java.util.List;
@@ -37,7 +37,7 @@ class FormerOwnerTest {
     start(OWNER_AGAIN);
     Entry first = new Entry(new Position(18, 5, 4), Entry.Content.NONE);
     assertThat(hear(new Append(OF_A, List.of(first), 3, 0)).answers())
-        .containsExactly(new Effects.CopyFrom(A));
+        .containsExactly(new Effects.FetchSnapshot(A));
   }
 
   /** Nobody would answer, and it would ask for ever. */
@@ -52,12 +52,15 @@ class FormerOwnerTest {
 
   private void start(Members members) {
     HardState state = HardState.fresh().epoch(2).vote(5, B);
-    Saved saved = new Saved(state, new Position(2, 5, 9), List.of(), 9, Map.of());
+    PersistentState saved =
+        new PersistentState(state, new Position(2, 5, 9), List.of(), 9, Map.of());
     log = new RaftProtocol(B, members, saved, () -> 1L << 33);
     Effects effects = log.on(Fact.Signal.TICK, 0);
     log.on(new Fact.Persisted(effects.write().number()), 0);
-    for (Effects.Sending sent : effects.messages()) {
-      hear(new Recalled(((Recall) sent.message().body()).id(), OF_A, OF_A, false, false));
+    for (Effects.OutgoingMessage sent : effects.messages()) {
+      hear(
+          new RecoveryResponse(
+              ((RecoveryRequest) sent.message().body()).id(), OF_A, OF_A, false, false));
     }
   }
 

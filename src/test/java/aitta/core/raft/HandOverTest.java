@@ -6,8 +6,8 @@ import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Append;
 import aitta.core.raft.Message.Appended;
 import aitta.core.raft.Message.Body;
-import aitta.core.raft.Message.Recall;
-import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RecoveryRequest;
+import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.RequestVote;
 import aitta.core.raft.Message.Signal;
 import aitta.core.raft.Message.Vote;
@@ -57,11 +57,11 @@ class HandOverTest {
   @Test
   void anOwnerThatHasLostItsTableAsksTheLeaderAgainInsteadOfAFormerOwner() {
     long id = start(A, HardState.fresh().lost());
-    assertThat(log.phase).isInstanceOf(Recalling.class);
+    assertThat(log.phase).isInstanceOf(Recovering.class);
     assertThat(hear(B, 2, new Append(BEGUN, List.of(), 2, 0)))
         .singleElement()
-        .isInstanceOf(Recall.class);
-    hear(B, 2, new Recalled(id, BEGUN, BEGUN, false, false));
+        .isInstanceOf(RecoveryRequest.class);
+    hear(B, 2, new RecoveryResponse(id, BEGUN, BEGUN, false, false));
     tell(new Fact.PeerGone(C));
     assertThat(log.phase).isInstanceOf(Follower.class);
   }
@@ -69,10 +69,12 @@ class HandOverTest {
   /** Starts a log, to which the other owners say what they have. Returns the id of its question. */
   private long start(NodeId self, HardState state) {
     Position base = state.isLost() ? Position.START : LAST;
-    Saved saved = new Saved(state, base, List.of(), base.index(), Map.of());
+    PersistentState saved = new PersistentState(state, base, List.of(), base.index(), Map.of());
     log = new RaftProtocol(self, MEMBERS, saved, () -> 1L << 33);
-    long id = ((Recall) tell(Fact.Signal.TICK).get(0)).id();
-    MEMBERS.owners().forEach(owner -> hear(owner, 1, new Recalled(id, LAST, LAST, false, false)));
+    long id = ((RecoveryRequest) tell(Fact.Signal.TICK).get(0)).id();
+    MEMBERS
+        .owners()
+        .forEach(owner -> hear(owner, 1, new RecoveryResponse(id, LAST, LAST, false, false)));
     return id;
   }
 

@@ -3,8 +3,8 @@ package aitta.core.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.core.raft.Message.Recall;
-import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RecoveryRequest;
+import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.RequestVote;
 import aitta.core.raft.Message.Vote;
 import java.util.List;
@@ -63,7 +63,8 @@ class ReplicatedTest {
   @Test
   void formerOwnerThatHasRestartedMayHaveLostItsTable() {
     lead(TWO_LEFT, NINE);
-    log.on(new Fact.Received(C, new Message(2, 0, new Recall(7, false, Position.START))), 0);
+    log.on(
+        new Fact.Received(C, new Message(2, 0, new RecoveryRequest(7, false, Position.START))), 0);
     assertThat(log.isReplicated()).isFalse();
   }
 
@@ -76,8 +77,9 @@ class ReplicatedTest {
 
   private void lead(Members members, Position formerOwnerHas, Entry... open) {
     ofFormerOwner = formerOwnerHas;
-    Saved saved =
-        new Saved(HardState.fresh().epoch(1).vote(1, A), NINE, List.of(open), 9, Map.of());
+    PersistentState saved =
+        new PersistentState(
+            HardState.fresh().epoch(1).vote(1, A), NINE, List.of(open), 9, Map.of());
     log = new RaftProtocol(A, members, saved, () -> 1L << 33);
     for (int ticks = 0; ticks < 5 && log.leader().isEmpty(); ticks++) {
       tell(Fact.Signal.TICK, wakeAt);
@@ -89,10 +91,10 @@ class ReplicatedTest {
   private void tell(Fact fact, long now) {
     Effects effects = log.on(fact, now);
     wakeAt = effects.wakeAtMillis();
-    for (Effects.Sending sent : effects.messages()) {
+    for (Effects.OutgoingMessage sent : effects.messages()) {
       Position has = sent.to().equals(C) ? ofFormerOwner : SIX;
-      if (sent.message().body() instanceof Recall recall) {
-        answer(sent, new Recalled(recall.id(), has, has, false, false), now);
+      if (sent.message().body() instanceof RecoveryRequest recall) {
+        answer(sent, new RecoveryResponse(recall.id(), has, has, false, false), now);
       } else if (sent.message().body() instanceof RequestVote request
           && has.compareTo(request.last()) <= 0) {
         answer(sent, new Vote(request.isTrial()), now);
@@ -103,7 +105,7 @@ class ReplicatedTest {
     }
   }
 
-  private void answer(Effects.Sending to, Message.Body body, long now) {
+  private void answer(Effects.OutgoingMessage to, Message.Body body, long now) {
     tell(new Fact.Received(to.to(), new Message(2, to.message().term(), body)), now);
   }
 }

@@ -37,7 +37,7 @@ record StoredLog(
     return entries.isEmpty() ? base : entries.get(entries.size() - 1).at();
   }
 
-  Saved saved() {
-    return new Saved(state, base, entries, applied, promises);
+  PersistentState saved() {
+    return new PersistentState(state, base, entries, applied, promises);
   }
 }

@@ -100,7 +100,7 @@ final class Story {
         yield restart(node, disks.get(node));
       }
       case "loses" -> restart(node, StoredLog.LOST);
-      case "copies" -> tell(node, new Fact.Copied(logs.get(new NodeId(last)).applied()));
+      case "copies" -> tell(node, new Fact.SnapshotInstalled(logs.get(new NodeId(last)).applied()));
       case "replaces" -> replace(node, new NodeId(last));
       case "leaves" -> leave(node);
       case "gives" -> tell(node, Fact.Signal.HAND_OVER);
@@ -198,7 +198,7 @@ final class Story {
               + (state.isLost() ? ", may have forgotten" : "")
               + (effects.write().entries().isEmpty() ? "" : ", " + effects.write().entries()));
     }
-    for (Effects.Sending sending : effects.messages()) {
+    for (Effects.OutgoingMessage sending : effects.messages()) {
       connections
           .computeIfAbsent(node + " to " + sending.to(), any -> new ArrayList<>())
           .add(sending.message());

@@ -36,13 +36,13 @@ record Text(String text) implements Entry.Content {
     if (body instanceof Message.Appended appended) {
       return "I have all up to " + appended.index();
     }
-    if (body instanceof Message.Lacks lacks) {
+    if (body instanceof Message.AppendRejected lacks) {
       return "I lack " + lacks.index() + ", try after " + lacks.last();
     }
-    if (body instanceof Message.Decided decided) {
+    if (body instanceof Message.Committed decided) {
       return "decided up to " + decided.last();
     }
-    if (body instanceof Message.CopyNeeded needed) {
+    if (body instanceof Message.SnapshotRequired needed) {
       return "copy my table, I have entries after " + needed.base() + " alone";
     }
     if (body instanceof Message.Confirm confirm) {
@@ -51,13 +51,13 @@ record Text(String text) implements Entry.Content {
     if (body instanceof Message.Confirmed confirmed) {
       return "you lead, for read " + confirmed.read();
     }
-    if (body instanceof Message.Recalled recalled) {
+    if (body instanceof Message.RecoveryResponse recalled) {
       return (recalled.isForgotten() ? "you promised more" : "that is all")
           + ", my newest entry is "
           + recalled.newest()
           + (recalled.isLost() ? ", but I may have forgotten" : "");
     }
-    if (body instanceof Message.Recall recall) {
+    if (body instanceof Message.RecoveryRequest recall) {
       return "have I forgotten anything? my newest entry is " + recall.newest();
     }
     return ((Enum<?>) body).name().toLowerCase(Locale.ROOT).replace('_', ' ');

@@ -123,7 +123,7 @@ final class World {
   boolean isSound(int node) {
     return logs[node] != null
         && logs[node].canLead()
-        && !(logs[node].phase instanceof Recalling)
+        && !(logs[node].phase instanceof Recovering)
         && !disks[node].state().isLost()
         && disks[node].state().table() == HardState.Table.WHOLE;
   }
@@ -150,7 +150,7 @@ final class World {
       case GO_BACK ->
           logs.length > 1 && copies[node] != null && log != null && areOthersSound(node);
       case FIND_BACK, CUT, MEND -> log != null && step.other() != node;
-      case FIND_GONE -> log != null && step.other() != node && !(log.phase instanceof Recalling);
+      case FIND_GONE -> log != null && step.other() != node && !(log.phase instanceof Recovering);
       case CRASH, FIND_SILENT, HAND_OVER, COPY_DISK -> log != null;
     };
   }
@@ -188,7 +188,7 @@ final class World {
       case COPY -> {
         Position at = logs[copying[node]].applied();
         copying[node] = -1;
-        tell(node, new Fact.Copied(at));
+        tell(node, new Fact.SnapshotInstalled(at));
       }
       case CRASH -> stop(node);
       case CRASH_AFTER_WRITE -> {
@@ -315,7 +315,7 @@ final class World {
       tables[node] = logs[node].applied().index();
       promised.set(node, logs[node].promises());
     }
-    for (Effects.Sending sending : effects.messages()) {
+    for (Effects.OutgoingMessage sending : effects.messages()) {
       int to = number(sending.to());
       if (!cut[node][to]) {
         packets.add(new Packet(node, to, sending.message()));
@@ -334,7 +334,7 @@ final class World {
   }
 
   private void answered(int node, Effects.Answer answer) {
-    if (answer instanceof Effects.Fresh fresh) {
+    if (answer instanceof Effects.ReadConfirmed fresh) {
       Position last = flaw.shown(logs[node]);
       for (Waiting read : List.copyOf(reads)) {
         if (read.node() == node && read.number() <= fresh.number()) {
@@ -342,12 +342,12 @@ final class World {
           promises.read(read, last);
         }
       }
-    } else if (answer instanceof Effects.NotFresh not) {
+    } else if (answer instanceof Effects.ReadRejected not) {
       reads.removeIf(read -> read.node() == node && read.number() <= not.number());
-    } else if (answer instanceof Effects.CopyFrom from) {
+    } else if (answer instanceof Effects.FetchSnapshot from) {
       copying[node] = number(from.leader());
-    } else if (answer instanceof Effects.NotDecided not && not.at().equals(proposed[node])
-        || answer instanceof Effects.MayBeDecided) {
+    } else if (answer instanceof Effects.ProposalRejected not && not.at().equals(proposed[node])
+        || answer instanceof Effects.ProposalUncertain) {
       if (flaw.isSentAgain(answer)) {
         unsent.add(contents[node]);
       }

@@ -7,9 +7,9 @@ import aitta.core.raft.Entry;
 import aitta.core.raft.Fact;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
+import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.RaftProtocol;
-import aitta.core.raft.Saved;
 import aitta.core.strong.ChangeIndex;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.RowLog;
@@ -81,7 +81,7 @@ final class ActiveRaftReplica {
       RowLog events,
       Members members,
       RaftTable rows,
-      Saved saved) {
+      PersistentState saved) {
     this.table = table;
     this.shared = shared;
     this.context = context;
@@ -225,7 +225,7 @@ final class ActiveRaftReplica {
     }
     Message last = null;
     byte[] encoded = null;
-    for (Effects.Sending one : effects.messages()) {
+    for (Effects.OutgoingMessage one : effects.messages()) {
       if (!one.message().equals(last)) { // followers mostly get the same
         last = one.message();
         encoded = RaftFormat.encode(last);
@@ -266,20 +266,20 @@ final class ActiveRaftReplica {
 
   private void answer(Effects.Answer answer) {
     NodeId leader = log.leader().orElse(null);
-    if (answer instanceof Effects.Fresh fresh) {
+    if (answer instanceof Effects.ReadConfirmed fresh) {
       pending.confirmed(fresh.number());
-    } else if (answer instanceof Effects.NotFresh reads) {
+    } else if (answer instanceof Effects.ReadRejected reads) {
       pending.unconfirmed(reads.number(), leader);
-    } else if (answer instanceof Effects.NotDecided not) {
+    } else if (answer instanceof Effects.ProposalRejected not) {
       pending.lost(not.at(), false, leader);
-    } else if (answer instanceof Effects.MayBeDecided may) {
+    } else if (answer instanceof Effects.ProposalUncertain may) {
       pending.lost(may.at(), true, leader);
-    } else if (answer instanceof Effects.Left) {
+    } else if (answer instanceof Effects.OwnershipEnded) {
       copied.end();
       writes.clear(true);
     } else {
       writes.clear(false);
-      copied.begin(((Effects.CopyFrom) answer).leader());
+      copied.begin(((Effects.FetchSnapshot) answer).leader());
     }
   }
 
@@ -407,7 +407,7 @@ final class ActiveRaftReplica {
   private void replaced(Position at) {
     clock.decided(rows.lastMillis());
     decided = new DecidedRows(new StoredRows(table, shared.store()), at.index());
-    tell(new Fact.Copied(at));
+    tell(new Fact.SnapshotInstalled(at));
   }
 
   /** Fails what waits: whether the last event is on disk is unknown. */

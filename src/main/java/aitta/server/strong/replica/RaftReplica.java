@@ -6,7 +6,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.raft.HardState;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
-import aitta.core.raft.Saved;
+import aitta.core.raft.PersistentState;
 import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -291,7 +291,7 @@ public final class RaftReplica extends AbstractBehavior<RaftReplica.Command>
     salvage = null;
     shared.states().noteOpened(table.range(), true);
     RaftTable rows = new RaftTable(table, shared.store());
-    Saved saved = rows.read(mark);
+    PersistentState saved = rows.read(mark);
     Members members = shared.members().apply(table.range());
     if (members.epoch() < saved.state().epoch()) {
       // The node has restarted, and will hear from others who the owners are now. If all have

@@ -116,7 +116,7 @@ public final class RaftFormat {
       out.putVarint(append.decided()).putVarint(append.everywhere());
     } else if (body instanceof Message.Appended appended) {
       out.putByte(2).putVarint(appended.index());
-    } else if (body instanceof Message.Decided decided) {
+    } else if (body instanceof Message.Committed decided) {
       write(decided.last(), out.putByte(3));
     } else if (body instanceof Message.Confirm confirm) {
       out.putByte(4).putVarint(confirm.read());
@@ -126,14 +126,14 @@ public final class RaftFormat {
       write(request.last(), out.putByte(6)).putByte(request.isTrial() ? 1 : 0);
     } else if (body instanceof Message.Vote vote) {
       out.putByte(7).putByte(vote.isTrial() ? 1 : 0);
-    } else if (body instanceof Message.Lacks lacks) {
+    } else if (body instanceof Message.AppendRejected lacks) {
       out.putByte(8).putVarint(lacks.index()).putVarint(lacks.last());
-    } else if (body instanceof Message.CopyNeeded needed) {
+    } else if (body instanceof Message.SnapshotRequired needed) {
       write(needed.base(), out.putByte(9));
-    } else if (body instanceof Message.Recalled recalled) {
+    } else if (body instanceof Message.RecoveryResponse recalled) {
       write(recalled.has(), write(recalled.newest(), out.putByte(10).putLong(recalled.id())));
       out.putByte((recalled.isForgotten() ? 1 : 0) + (recalled.isLost() ? 2 : 0));
-    } else if (body instanceof Message.Recall recall) {
+    } else if (body instanceof Message.RecoveryRequest recall) {
       write(recall.newest(), out.putByte(11).putLong(recall.id()))
           .putByte(recall.hasVoted() ? 1 : 0);
     } else {
@@ -157,7 +157,7 @@ public final class RaftFormat {
       case 2:
         return new Message.Appended(in.getVarint());
       case 3:
-        return new Message.Decided(readPosition(in));
+        return new Message.Committed(readPosition(in));
       case 4:
         return new Message.Confirm(in.getVarint());
       case 5:
@@ -167,19 +167,19 @@ public final class RaftFormat {
       case 7:
         return new Message.Vote(in.getByte() == 1);
       case 8:
-        return new Message.Lacks(in.getVarint(), in.getVarint());
+        return new Message.AppendRejected(in.getVarint(), in.getVarint());
       case 9:
-        return new Message.CopyNeeded(readPosition(in));
+        return new Message.SnapshotRequired(readPosition(in));
       case 10:
         long asked = in.getLong();
         Position newest = readPosition(in);
         Position has = readPosition(in);
         int known = in.getByte();
-        return new Message.Recalled(asked, newest, has, (known & 1) != 0, (known & 2) != 0);
+        return new Message.RecoveryResponse(asked, newest, has, (known & 1) != 0, (known & 2) != 0);
       case 11:
         long id = in.getLong();
         Position last = readPosition(in);
-        return new Message.Recall(id, in.getByte() == 1, last);
+        return new Message.RecoveryRequest(id, in.getByte() == 1, last);
       default:
         int signal = kind - FIRST_SIGNAL;
         if (signal < 0 || signal >= SIGNALS.length) {

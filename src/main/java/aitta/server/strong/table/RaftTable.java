@@ -5,9 +5,9 @@ import aitta.core.codec.Output;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
-import aitta.core.raft.Saved;
 import aitta.core.raft.Write;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Rows.Row;
@@ -74,7 +74,7 @@ public final class RaftTable {
   }
 
   /** Reads what the table has. */
-  public Saved read(TableMark mark) {
+  public PersistentState read(TableMark mark) {
     byte[] saved = store.get(table, STATE);
     byte[] base = store.get(table, BASE);
     List<Entry> entries = new ArrayList<>();
@@ -89,7 +89,7 @@ public final class RaftTable {
     first = before.index() + 1;
     last = before.index() + entries.size();
     state = saved == null ? null : RaftFormat.readState(new Input(saved));
-    return new Saved(
+    return new PersistentState(
         state == null ? HardState.fresh() : state, before, entries, appliedAt(mark), promises);
   }
 

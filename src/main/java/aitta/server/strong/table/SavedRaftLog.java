@@ -2,8 +2,8 @@ package aitta.server.strong.table;
 
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
-import aitta.core.raft.Saved;
 import aitta.core.strong.SavedObjects;
 import aitta.core.strong.row.Overlay;
 import aitta.server.persistence.state.SavedState;
@@ -32,7 +32,7 @@ public final class SavedRaftLog {
     this.state = state;
     this.table = table;
     this.mark = mark;
-    Saved saved = read();
+    PersistentState saved = read();
     this.isWhole = saved.state().table() == HardState.Table.WHOLE;
     this.newest =
         saved.entries().isEmpty()
@@ -40,7 +40,7 @@ public final class SavedRaftLog {
             : saved.entries().get(saved.entries().size() - 1).at();
   }
 
-  private Saved read() {
+  private PersistentState read() {
     return new RaftTable(table, state).read(mark);
   }
 
@@ -60,7 +60,7 @@ public final class SavedRaftLog {
 
   /** Visits all objects, as {@link SavedObjects#visit}. */
   public <E extends Exception> void visit(long millis, SavedObjects.Visitor<E> visitor) throws E {
-    Saved saved = read();
+    PersistentState saved = read();
     try (StoredRows stored = new StoredRows(table, state)) {
       Overlay rows = new Overlay(stored);
       for (Entry entry : saved.entries()) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
-import aitta.core.raft.Saved;
 import aitta.core.raft.Write;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.SavedObjects;
@@ -170,7 +170,8 @@ class HeldLogRowsTest {
       assertThat(copy(at, follower)).as("parts").isGreaterThan(1);
 
       assertThat(objects(follower)).isEqualTo(expected).isNotEqualTo(objects(store));
-      Saved saved = new RaftTable(TABLE, follower).read(follower.mark(TABLE).orElseThrow());
+      PersistentState saved =
+          new RaftTable(TABLE, follower).read(follower.mark(TABLE).orElseThrow());
       assertThat(saved.base()).isEqualTo(at);
       assertThat(saved.entries()).isEmpty();
     }

@@ -1,8 +1,8 @@
 package aitta.server.strong.table;
 
 import aitta.core.raft.Entry;
+import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
-import aitta.core.raft.Saved;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -14,7 +14,8 @@ public final class StoredLogs {
 
   /** Whether a log that had lost its table has all entries again that it may have acknowledged. */
   public static boolean hasReachedItsFloor(RowStore store, TableId table) {
-    Saved saved = new RaftTable(table, store).read(store.mark(table).orElse(TableMark.NONE));
+    PersistentState saved =
+        new RaftTable(table, store).read(store.mark(table).orElse(TableMark.NONE));
     List<Entry> entries = saved.entries();
     Position last = entries.isEmpty() ? saved.base() : entries.get(entries.size() - 1).at();
     return last.compareTo(saved.state().floor()) >= 0;

@@ -1,24 +1,24 @@
 package aitta.core.raft;
 
 import aitta.core.raft.Effects.Answer;
-import aitta.core.raft.Effects.Sending;
+import aitta.core.raft.Effects.OutgoingMessage;
 import java.util.ArrayList;
 import java.util.List;
 
 /** What a log does because of one fact, while that is being put together. */
-final class Reaction {
+final class EffectsBuilder {
   final long nowMillis;
 
   /** To be sent at once. */
-  final List<Sending> messages = new ArrayList<>();
+  final List<OutgoingMessage> messages = new ArrayList<>();
 
   /** To be sent once everything that they may rest on is on disk. */
-  final List<Sending> replies = new ArrayList<>();
+  final List<OutgoingMessage> replies = new ArrayList<>();
 
   final List<Entry> decided = new ArrayList<>();
   final List<Answer> answers = new ArrayList<>();
 
-  Reaction(long nowMillis) {
+  EffectsBuilder(long nowMillis) {
     this.nowMillis = nowMillis;
   }
 

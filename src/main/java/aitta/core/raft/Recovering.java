@@ -2,8 +2,8 @@ package aitta.core.raft;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.HardState.Table;
-import aitta.core.raft.Message.Recall;
-import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RecoveryRequest;
+import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.Signal;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * @param isAccepted whether an operator has accepted that entries are lost: the newest log that can
  *     be reached goes on
  */
-record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccepted)
+record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccepted)
     implements Phase {
   /**
    * The low bits of a term count elections, and the bits above them count the losses that an
@@ -45,31 +45,32 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
 
   private static final long TERMS_SKIPPED = 1 << 8;
 
-  record Answer(long term, Recalled body) {}
+  record Answer(long term, RecoveryResponse body) {}
 
-  Recalling {
+  Recovering {
     told = Map.copyOf(told);
   }
 
-  static Recalling begin(RaftProtocol log, boolean isAccepted) {
-    return new Recalling(log.random.nextLong(), Map.of(), 0, isAccepted);
+  static Recovering begin(RaftProtocol log, boolean isAccepted) {
+    return new Recovering(log.random.nextLong(), Map.of(), 0, isAccepted);
   }
 
-  Recalling with(NodeId from, long itsTerm, Recalled recalled) {
+  Recovering with(NodeId from, long itsTerm, RecoveryResponse recalled) {
     if (recalled.id() != id) {
       return this;
     }
     Map<NodeId, Answer> more = new HashMap<>(told);
     more.put(from, new Answer(itsTerm, recalled));
-    return new Recalling(id, more, rounds, isAccepted);
+    return new Recovering(id, more, rounds, isAccepted);
   }
 
   /** Answers another owner that has just started. */
-  static void answer(RaftProtocol log, NodeId from, long itsTerm, Recall recall) {
+  static void answer(RaftProtocol log, NodeId from, long itsTerm, RecoveryRequest recall) {
     Promise promise = log.promises.getOrDefault(from, Promise.NONE);
     boolean isKept = promise.isKept(itsTerm, recall.hasVoted(), recall.newest());
     Position has = log.isWhole() ? log.entries.last() : Position.START;
-    log.reply(from, new Recalled(recall.id(), log.newest(), has, !isKept, log.state.isLost()));
+    log.reply(
+        from, new RecoveryResponse(recall.id(), log.newest(), has, !isKept, log.state.isLost()));
   }
 
   /** Goes on without what is lost, if this owner waits for that. */
@@ -98,15 +99,15 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
     }
   }
 
-  private Recall question(RaftProtocol log) {
-    return new Recall(id, log.state.vote() != null, log.newest());
+  private RecoveryRequest question(RaftProtocol log) {
+    return new RecoveryRequest(id, log.state.vote() != null, log.newest());
   }
 
   @Override
   public void wake(RaftProtocol log) {
-    Recall recall = question(log);
+    RecoveryRequest recall = question(log);
     Set<NodeId> sound = sound();
-    log.phase = new Recalling(id, told, rounds + 1, isAccepted);
+    log.phase = new Recovering(id, told, rounds + 1, isAccepted);
     log.others()
         .filter(peer -> !sound.contains(peer) && !log.isGone(peer))
         .forEach(
@@ -127,7 +128,7 @@ record Recalling(long id, Map<NodeId, Answer> told, int rounds, boolean isAccept
   public void settle(RaftProtocol log) {
     if (!log.members.all().contains(log.self)) {
       log.become(Follower.OF_NOBODY);
-      TableCopy.leave(log);
+      SnapshotTransfer.leave(log);
       return;
     }
     if (!isAccepted && told.values().stream().anyMatch(answer -> answer.body().isForgotten())) {

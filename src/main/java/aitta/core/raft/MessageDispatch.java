@@ -2,8 +2,8 @@ package aitta.core.raft;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Body;
-import aitta.core.raft.Message.Recall;
-import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RecoveryRequest;
+import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.RequestVote;
 import aitta.core.raft.Message.Signal;
 import java.util.Map;
@@ -12,8 +12,8 @@ import java.util.Map;
  * What an owner does with any message before its phase sees it: compares epochs and terms, and
  * answers what all phases answer alike. Raft, figure 3.1, rules for all servers.
  */
-final class Receiving {
-  private Receiving() {}
+final class MessageDispatch {
+  private MessageDispatch() {}
 
   static void take(RaftProtocol log, NodeId from, Message message) {
     if (!log.isOther(from) || message.epoch() != log.state.epoch()) {
@@ -28,15 +28,15 @@ final class Receiving {
         && from.equals(follower.leader())) {
       Election.begin(log); // it has restarted
     }
-    if (body instanceof Recalled told && !log.members.owners().contains(from)) {
+    if (body instanceof RecoveryResponse told && !log.members.owners().contains(from)) {
       log.formerOwnerHas = told.isLost() ? Map.of() : Map.of(from, told.has());
-    } else if (body instanceof Recall && log.formerOwnerHas.containsKey(from)) {
+    } else if (body instanceof RecoveryRequest && log.formerOwnerHas.containsKey(from)) {
       log.formerOwnerHas = Map.of(); // it has restarted, perhaps without its table
     }
-    if (body instanceof Recall recall) {
-      Recalling.answer(log, from, message.term(), recall);
-    } else if (log.phase instanceof Recalling recalling) {
-      if (body instanceof Recalled recalled) {
+    if (body instanceof RecoveryRequest recall) {
+      Recovering.answer(log, from, message.term(), recall);
+    } else if (log.phase instanceof Recovering recalling) {
+      if (body instanceof RecoveryResponse recalled) {
         log.phase = recalling.with(from, message.term(), recalled);
       } else {
         recalling.received(log, from, body);

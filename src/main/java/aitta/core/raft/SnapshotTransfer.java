@@ -7,8 +7,8 @@ import aitta.core.raft.Message.Signal;
  * How an owner gets the table of the leader, because it lacks entries that nobody has any more, or
  * its own table is lost. Meanwhile it votes, but neither acknowledges nor leads.
  */
-final class TableCopy {
-  private TableCopy() {}
+final class SnapshotTransfer {
+  private SnapshotTransfer() {}
 
   /** Gives up the table: it is too far behind. */
   static void begin(RaftProtocol log) {
@@ -23,14 +23,14 @@ final class TableCopy {
     }
     log.everywhere = log.delivered;
     log.wakeAt = RaftProtocol.NEVER;
-    log.answer(new Effects.Left());
+    log.answer(new Effects.OwnershipEnded());
   }
 
   /** Has the shell copy the table of this leader, unless it does so already. */
   static void from(RaftProtocol log, NodeId leader) {
     log.reply(leader, Signal.COPYING);
     if (log.phase instanceof Follower now && !now.isCopying()) {
-      log.answer(new Effects.CopyFrom(leader));
+      log.answer(new Effects.FetchSnapshot(leader));
       log.become(new Follower(leader, true));
     }
   }
@@ -54,6 +54,7 @@ final class TableCopy {
       log.phase = new Follower(follower.leader(), false);
     }
     log.leader()
-        .ifPresent(leader -> log.reply(leader, new Message.Lacks(at.index() + 1, at.index())));
+        .ifPresent(
+            leader -> log.reply(leader, new Message.AppendRejected(at.index() + 1, at.index())));
   }
 }

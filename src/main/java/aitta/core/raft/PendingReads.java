@@ -13,10 +13,10 @@ import java.util.Set;
  * @param confirmed who has confirmed the round, the leader included
  * @param fresh newest read that may be answered
  */
-record Reads(long asked, long round, Set<NodeId> confirmed, long fresh) {
-  static final Reads NONE = new Reads(0, 0, Set.of(), 0);
+record PendingReads(long asked, long round, Set<NodeId> confirmed, long fresh) {
+  static final PendingReads NONE = new PendingReads(0, 0, Set.of(), 0);
 
-  Reads {
+  PendingReads {
     confirmed = Set.copyOf(confirmed);
   }
 
@@ -33,24 +33,24 @@ record Reads(long asked, long round, Set<NodeId> confirmed, long fresh) {
     return isRoundOpen() && !confirmed.contains(peer);
   }
 
-  Reads ask(long read) {
-    return new Reads(Math.max(asked, read), round, confirmed, fresh);
+  PendingReads ask(long read) {
+    return new PendingReads(Math.max(asked, read), round, confirmed, fresh);
   }
 
-  Reads begin(NodeId leader) {
-    return new Reads(asked, asked, Set.of(leader), fresh);
+  PendingReads begin(NodeId leader) {
+    return new PendingReads(asked, asked, Set.of(leader), fresh);
   }
 
-  Reads confirm(NodeId peer, long read) {
+  PendingReads confirm(NodeId peer, long read) {
     if (read != round) {
       return this;
     }
     Set<NodeId> more = new HashSet<>(confirmed);
     more.add(peer);
-    return new Reads(asked, round, more, fresh);
+    return new PendingReads(asked, round, more, fresh);
   }
 
-  Reads end() {
-    return new Reads(asked, round, confirmed, round);
+  PendingReads end() {
+    return new PendingReads(asked, round, confirmed, round);
   }
 }

@@ -11,23 +11,23 @@ import java.util.Map;
  * @param applied index of the last entry whose effects the table has
  * @param promises what {@link RaftProtocol#promises} was
  */
-public record Saved(
+public record PersistentState(
     HardState state,
     Position base,
     List<Entry> entries,
     long applied,
     Map<NodeId, Promise> promises) {
   /** Nothing but a state: that of an owner without entries. */
-  public static Saved of(HardState state) {
-    return new Saved(state, Position.START, List.of(), 0, Map.of());
+  public static PersistentState of(HardState state) {
+    return new PersistentState(state, Position.START, List.of(), 0, Map.of());
   }
 
   /** The same of an owner whose disk may have had a newer state. */
-  public Saved lost() {
-    return new Saved(state.lost(), base, entries, applied, promises);
+  public PersistentState lost() {
+    return new PersistentState(state.lost(), base, entries, applied, promises);
   }
 
-  public Saved {
+  public PersistentState {
     entries = List.copyOf(entries);
     promises = Map.copyOf(promises);
     if (applied < base.index() || applied > base.index() + entries.size()) {

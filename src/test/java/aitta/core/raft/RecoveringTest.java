@@ -3,15 +3,15 @@ package aitta.core.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.core.raft.Message.Recall;
-import aitta.core.raft.Message.Recalled;
+import aitta.core.raft.Message.RecoveryRequest;
+import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.RequestVote;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class RecallingTest {
+class RecoveringTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
@@ -22,18 +22,19 @@ class RecallingTest {
   void anOlderCopyWaitsForTheOwnerBeforeUntilTheEpochHasBegun() {
     Position six = new Position(1, 1, 6);
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
-    Saved saved = new Saved(HardState.fresh().epoch(1).vote(1, A), six, List.of(), 6, Map.of());
+    PersistentState saved =
+        new PersistentState(HardState.fresh().epoch(1).vote(1, A), six, List.of(), 6, Map.of());
     RaftProtocol log = new RaftProtocol(A, members, saved.lost(), () -> 1L << 33);
     Effects started = log.on(Fact.Signal.TICK, 0);
     log.on(new Fact.Persisted(started.write().number()), 0);
-    long id = ((Recall) started.messages().get(0).message().body()).id();
+    long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();
 
-    hear(log, B, new Recalled(id, six, six, false, false));
-    hear(log, D, new Recalled(id, Position.START, Position.START, false, false));
-    assertThat(log.phase).isInstanceOf(Recalling.class);
+    hear(log, B, new RecoveryResponse(id, six, six, false, false));
+    hear(log, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    assertThat(log.phase).isInstanceOf(Recovering.class);
 
     Position seven = new Position(1, 1, 7);
-    Effects told = hear(log, C, new Recalled(id, seven, seven, true, false));
+    Effects told = hear(log, C, new RecoveryResponse(id, seven, seven, true, false));
     log.on(new Fact.Persisted(told.write().number()), 0);
     assertThat(hear(log, B, new RequestVote(six, true)).messages()).isEmpty();
     assertThat(hear(log, C, new RequestVote(seven, true)).messages()).hasSize(1);
@@ -43,11 +44,11 @@ class RecallingTest {
   @Test
   void aLostDiskIsNotTakenForANewLogWhileTheOwnerBeforeHasNotAnswered() {
     RaftProtocol log = emptyAmongEmptyOwners();
-    long id = ((Recalling) log.phase).id();
+    long id = ((Recovering) log.phase).id();
     assertThat(log.isWaiting()).as("an operator can accept the loss").isTrue();
 
     Position seven = new Position(1, 1, 7);
-    Effects told = hear(log, C, new Recalled(id, seven, seven, true, false));
+    Effects told = hear(log, C, new RecoveryResponse(id, seven, seven, true, false));
     log.on(new Fact.Persisted(told.write().number()), 0);
     assertThat(hear(log, B, new RequestVote(Position.START, true)).messages()).isEmpty();
     assertThat(hear(log, C, new RequestVote(seven, true)).messages()).hasSize(1);
@@ -63,15 +64,15 @@ class RecallingTest {
 
   private static RaftProtocol emptyAmongEmptyOwners() {
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
-    Saved saved = Saved.of(HardState.fresh()).lost();
+    PersistentState saved = PersistentState.of(HardState.fresh()).lost();
     RaftProtocol log = new RaftProtocol(A, members, saved, () -> 1L << 33);
     Effects started = log.on(Fact.Signal.TICK, 0);
     log.on(new Fact.Persisted(started.write().number()), 0);
-    long id = ((Recall) started.messages().get(0).message().body()).id();
+    long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();
     log.on(new Fact.PeerGone(C), 0);
-    hear(log, B, new Recalled(id, Position.START, Position.START, false, false));
-    hear(log, D, new Recalled(id, Position.START, Position.START, false, false));
-    assertThat(log.phase).isInstanceOf(Recalling.class);
+    hear(log, B, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    hear(log, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    assertThat(log.phase).isInstanceOf(Recovering.class);
     return log;
   }
 

@@ -9,29 +9,29 @@ package aitta.core.raft;
  * @param handed index up to which that write and earlier ones have the entries in memory
  * @param safe index up to which they are on disk
  */
-record DiskLag(long number, boolean isBusy, HardState state, long handed, long safe) {
+record WriteProgress(long number, boolean isBusy, HardState state, long handed, long safe) {
   boolean lacks(HardState now, Entries entries) {
     return !now.equals(state) || handed < entries.lastIndex();
   }
 
-  DiskLag writing(HardState now, Entries entries) {
-    return new DiskLag(number + 1, true, now, entries.lastIndex(), safe);
+  WriteProgress writing(HardState now, Entries entries) {
+    return new WriteProgress(number + 1, true, now, entries.lastIndex(), safe);
   }
 
-  DiskLag persisted(long reported) {
+  WriteProgress persisted(long reported) {
     if (!isBusy || reported != number) {
       throw new IllegalStateException("write " + reported + " is on disk, expected " + this);
     }
-    return new DiskLag(number, false, state, handed, handed);
+    return new WriteProgress(number, false, state, handed, handed);
   }
 
   /** The entries after {@code index} are others now. */
-  DiskLag truncated(long index) {
-    return new DiskLag(number, isBusy, state, Math.min(handed, index), Math.min(safe, index));
+  WriteProgress truncated(long index) {
+    return new WriteProgress(number, isBusy, state, Math.min(handed, index), Math.min(safe, index));
   }
 
   /** The table and its entries were replaced by a copy as of {@code index}. */
-  DiskLag copied(long index) {
-    return new DiskLag(number, isBusy, state, index, index);
+  WriteProgress copied(long index) {
+    return new WriteProgress(number, isBusy, state, index, index);
   }
 }

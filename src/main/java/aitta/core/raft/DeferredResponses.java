@@ -1,43 +1,43 @@
 package aitta.core.raft;
 
-import aitta.core.raft.Effects.Sending;
+import aitta.core.raft.Effects.OutgoingMessage;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Replies that wait until what they rest on is on disk. Only the last one of a kind is kept. */
-record HeldReplies(List<Held> held) {
-  static final HeldReplies NONE = new HeldReplies(List.of());
+record DeferredResponses(List<Held> held) {
+  static final DeferredResponses NONE = new DeferredResponses(List.of());
 
   /**
    * A reply.
    *
    * @param write number of the write that it waits for
    */
-  private record Held(long write, Sending sending) {
-    boolean isReplacedBy(Sending other) {
+  private record Held(long write, OutgoingMessage sending) {
+    boolean isReplacedBy(OutgoingMessage other) {
       return sending.to().equals(other.to())
           && sending.message().body().getClass() == other.message().body().getClass();
     }
   }
 
-  HeldReplies {
+  DeferredResponses {
     held = List.copyOf(held);
   }
 
-  HeldReplies with(long write, List<Sending> replies) {
+  DeferredResponses with(long write, List<OutgoingMessage> replies) {
     if (replies.isEmpty()) {
       return this;
     }
     List<Held> more = new ArrayList<>(held);
-    for (Sending reply : replies) {
+    for (OutgoingMessage reply : replies) {
       more.removeIf(one -> one.isReplacedBy(reply));
       more.add(new Held(write, reply));
     }
-    return new HeldReplies(more);
+    return new DeferredResponses(more);
   }
 
   /** Adds those that may be sent after a write to {@code sent}, and returns those that wait on. */
-  HeldReplies release(long write, List<Sending> sent) {
+  DeferredResponses release(long write, List<OutgoingMessage> sent) {
     List<Held> left = new ArrayList<>();
     for (Held one : held) {
       if (one.write() <= write) {
@@ -46,6 +46,6 @@ record HeldReplies(List<Held> held) {
         left.add(one);
       }
     }
-    return new HeldReplies(left);
+    return new DeferredResponses(left);
   }
 }

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** What an owner does when the range gets other owners, or one of those before has departed. */
-final class Epochs {
-  private Epochs() {}
+final class Reconfiguration {
+  private Reconfiguration() {}
 
   /** Begins an epoch. Its first leader needs votes of a majority of the epoch before. */
   static void learn(RaftProtocol log, Members next) {
@@ -16,13 +16,13 @@ final class Epochs {
       log.formerOwnerHas = Map.of();
       log.forgetStrangers();
       log.state = log.state.epoch(next.epoch());
-      if (log.phase instanceof Recalling) {
+      if (log.phase instanceof Recovering) {
         log.wakeIn(0);
       } else if (next.all().contains(log.self)) {
         Election.begin(log);
       } else {
         log.become(Follower.OF_NOBODY);
-        TableCopy.leave(log);
+        SnapshotTransfer.leave(log);
       }
     } else if (next.epoch() == log.state.epoch() && !next.equals(log.members)) {
       log.members = next;
