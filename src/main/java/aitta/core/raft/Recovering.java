@@ -36,7 +36,7 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
    * operator has accepted. The term after such a loss is therefore higher than that of an absent
    * owner, which has to follow the new leader even if it still holds the lost entries.
    */
-  private static final int TERM_BITS = 21;
+  private static final int TERM_BITS = 40;
 
   /**
    * Rounds, of half a second each, after which an owner that stays silent counts as unreachable.

@@ -37,7 +37,7 @@ class DepartedOwnerTest {
   /** A and C may have decided more since. */
   @Test
   void aLossThatWasAcceptedBeforeDoesNotCountForAnother() {
-    HardState afterLoss = HardState.fresh().epoch(1).vote(1 << 21, A);
+    HardState afterLoss = HardState.fresh().epoch(1).vote(1L << 40, A);
     start(new PersistentState(afterLoss, new Position(1, 1, 6), List.of(), 6, Map.of()));
     departed(A, C);
     assertThat(log.leader()).isEmpty();

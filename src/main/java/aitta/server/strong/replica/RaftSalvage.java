@@ -34,8 +34,8 @@ final class RaftSalvage {
   private static final long ENTRIES_SKIPPED = 1 << 20;
   private static final long TERMS_SKIPPED = 1 << 8;
 
-  /** Stands for a term that cannot be read: half of all there are, and more for each table. */
-  private static final long UNKNOWN_TERM = 1 << 26;
+  /** Replaces a term that cannot be read. It exceeds every term that elections can reach. */
+  private static final long UNKNOWN_TERM = 1L << 60;
 
   /** The same for an index. */
   private static final long UNKNOWN_INDEX = 1L << 42;
@@ -123,7 +123,7 @@ final class RaftSalvage {
     byte[] state = readable(RaftTable.STATE);
     long term =
         state == null
-            ? UNKNOWN_TERM + ((long) table.taken() << 16)
+            ? UNKNOWN_TERM + ((long) table.taken() << 44)
             : RaftFormat.readState(new Input(state)).term() + TERMS_SKIPPED;
     int epoch = shared.members().apply(table.range()).epoch();
     Position base = new Position(epoch, term, last + ENTRIES_SKIPPED);
