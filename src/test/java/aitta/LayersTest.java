@@ -114,9 +114,9 @@ class LayersTest {
                 Leaders.class,
                 WaitingClients.class,
                 PeerMessage.AskLeader.class,
-                PeerMessage.DoubtLeader.class,
+                PeerMessage.LeaderSuspected.class,
                 PeerMessage.LeaderIs.class,
-                PeerMessage.OfLog.class,
+                PeerMessage.OfRaft.class,
                 PeerMessage.FetchObjects.class,
                 PeerMessage.Objects.class)
             .or(nameMatching(".*\\.LeaderCoordinator(\\$.*)?"));

@@ -226,7 +226,7 @@ final class JobClients {
 
   private Set<String> left() {
     SimulatedNode owner = cluster.ownersOf(StrongScenarios.rangeOf(list)).get(0);
-    LogRows rows = new LogRows(owner.process().state().disk(), StrongScenarios.rangeOf(list));
+    RaftRows rows = new RaftRows(owner.process().state().disk(), StrongScenarios.rangeOf(list));
     StoredList jobs = new ObjectStore(new Transaction(rows, 1L << 40, 0)).list(list);
     Set<String> left = new LinkedHashSet<>();
     for (long i = 0; i < jobs.count(); i++) {

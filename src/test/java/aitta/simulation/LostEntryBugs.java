@@ -5,7 +5,7 @@ import aitta.core.raft.Entry;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.strong.table.LogMessages;
+import aitta.server.strong.table.RaftMessages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,8 +61,8 @@ final class LostEntryBugs {
 
     @Override
     void sent(SimulatedNode node, NodeId to, PeerMessage message) {
-      if (message instanceof PeerMessage.OfLog ofLog) {
-        Message told = LogMessages.of(ofLog);
+      if (message instanceof PeerMessage.OfRaft ofLog) {
+        Message told = RaftMessages.of(ofLog);
         if (told.body() instanceof Message.Append append && !append.entries().isEmpty()) {
           sentBy(node).put(new Link(to, ofLog.range(), told.term()), append);
         }
@@ -75,12 +75,12 @@ final class LostEntryBugs {
         NodeId from,
         PeerMessage.Question question,
         Consumer<PeerMessage.Reply> reply) {
-      if (!(question instanceof PeerMessage.OfLog ofLog)) {
+      if (!(question instanceof PeerMessage.OfRaft ofLog)) {
         return question;
       }
-      Message answer = LogMessages.of(ofLog);
+      Message answer = RaftMessages.of(ofLog);
       Message.Append append = sentBy(node).get(new Link(from, ofLog.range(), answer.term()));
-      return append == null ? question : LogMessages.with(ofLog, instead(append, answer));
+      return append == null ? question : RaftMessages.with(ofLog, instead(append, answer));
     }
   }
 
@@ -125,12 +125,12 @@ final class LostEntryBugs {
         NodeId from,
         PeerMessage.Question question,
         Consumer<PeerMessage.Reply> reply) {
-      if (question instanceof PeerMessage.OfLog ofLog
-          && LogMessages.of(ofLog).body() instanceof Message.Append append) {
-        List<Entry> older = older(append, LogMessages.of(ofLog).term());
+      if (question instanceof PeerMessage.OfRaft ofLog
+          && RaftMessages.of(ofLog).body() instanceof Message.Append append) {
+        List<Entry> older = older(append, RaftMessages.of(ofLog).term());
         return older.isEmpty()
             ? question
-            : LogMessages.with(
+            : RaftMessages.with(
                 ofLog,
                 new Message.Append(append.before(), older, append.decided(), append.everywhere()));
       }
@@ -146,12 +146,12 @@ final class LostEntryBugs {
         NodeId from,
         PeerMessage.Question question,
         Consumer<PeerMessage.Reply> reply) {
-      if (question instanceof PeerMessage.OfLog ofLog
-          && LogMessages.of(ofLog).body() instanceof Message.Append append
-          && LogMessages.of(ofLog).epoch()
+      if (question instanceof PeerMessage.OfRaft ofLog
+          && RaftMessages.of(ofLog).body() instanceof Message.Append append
+          && RaftMessages.of(ofLog).epoch()
               < node.process().state().replicaSetOf(ofLog.range()).epoch()) {
         Message.Appended appended = new Message.Appended(StrongBugs.last(append));
-        node.process().peers().ask(from, LogMessages.with(ofLog, appended), 0);
+        node.process().peers().ask(from, RaftMessages.with(ofLog, appended), 0);
         return null;
       }
       return question;

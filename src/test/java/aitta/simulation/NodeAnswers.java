@@ -6,7 +6,7 @@ import aitta.server.cluster.peer.LocalHandlers;
 import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.node.LocalAnswers;
-import aitta.server.strong.table.LogMessages;
+import aitta.server.strong.table.RaftMessages;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -50,8 +50,8 @@ final class NodeAnswers implements LocalHandlers {
 
   private boolean isLost(PeerMessage.Question question) {
     return cluster.timeline().now() < node.losesEntriesUntil
-        && question instanceof PeerMessage.OfLog ofLog
-        && LogMessages.of(ofLog).body() instanceof Message.Append append
+        && question instanceof PeerMessage.OfRaft ofLog
+        && RaftMessages.of(ofLog).body() instanceof Message.Append append
         && !append.entries().isEmpty();
   }
 

@@ -256,11 +256,11 @@ final class NodeParts {
    */
   private void startLogs(ActorContext<Nothing> context) {
     RaftStates states = new RaftStates();
-    LogStorage storage = new LogStorage(node, cluster, disk, dropped);
+    RaftStorage storage = new RaftStorage(node, cluster, disk, dropped);
     RaftSetup setup =
         new RaftSetup(
             node.id,
-            new LogDisk(disk, cluster.bug().recordsDamage()),
+            new RaftDisk(disk, cluster.bug().recordsDamage()),
             node.clock,
             peers,
             new SplittableRandom(31 * cluster.seed() + node.id.hashCode() + disk.disk().start),

@@ -15,7 +15,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.hint.HintDelivery;
 import aitta.server.eventual.replica.ReplicaState;
-import aitta.server.strong.table.LogMessages;
+import aitta.server.strong.table.RaftMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -373,8 +373,8 @@ final class SimulatedCluster {
   void send(NodeId to, Envelope envelope) {
     if (MESSAGES) {
       Object message =
-          envelope.message() instanceof PeerMessage.OfLog ofLog
-              ? LogMessages.of(ofLog)
+          envelope.message() instanceof PeerMessage.OfRaft ofLog
+              ? RaftMessages.of(ofLog)
               : envelope.message();
       tell(() -> envelope.from() + " to " + to + ": " + message);
     }

@@ -47,7 +47,7 @@ final class SimulatedDisk {
 
   final Map<String, Events> journal = new HashMap<>();
   final Map<TableId, Table> flushed = new TreeMap<>();
-  final LogDisk.Faults logFaults = new LogDisk.Faults();
+  final RaftDisk.Faults logFaults = new RaftDisk.Faults();
   String incarnation;
   Ring ring; // null before the node has one
   boolean isNew;

@@ -11,12 +11,12 @@ final class SimulatedFaults {
   private static final long MILLI = 1_000_000;
 
   private final SimulatedCluster cluster;
-  private final LogFaults logs;
+  private final RaftFaults logs;
   private boolean lostDisk;
 
   SimulatedFaults(SimulatedCluster cluster) {
     this.cluster = cluster;
-    this.logs = new LogFaults(cluster, this::crash);
+    this.logs = new RaftFaults(cluster, this::crash);
   }
 
   /** Whether a node has lost its disk, or its newest data, in this run. */

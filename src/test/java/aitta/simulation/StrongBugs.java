@@ -12,8 +12,8 @@ import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.execution.RequestExecutor;
-import aitta.server.strong.table.LogMessages;
 import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.RaftMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -58,9 +58,9 @@ final class StrongBugs {
   static BugHooks applyBeforeCommit() {
     return BugHooks.asked(
         (node, question, reply) ->
-            question instanceof PeerMessage.OfLog ofLog
-                    && LogMessages.of(ofLog).body() instanceof Message.Append append
-                ? LogMessages.with(
+            question instanceof PeerMessage.OfRaft ofLog
+                    && RaftMessages.of(ofLog).body() instanceof Message.Append append
+                ? RaftMessages.with(
                     ofLog,
                     new Message.Append(
                         append.before(), append.entries(), last(append), append.everywhere()))
@@ -143,9 +143,9 @@ final class StrongBugs {
         NodeId from,
         PeerMessage.Question question,
         Consumer<PeerMessage.Reply> reply) {
-      return question instanceof PeerMessage.OfLog ofLog
-              && LogMessages.of(ofLog).body() instanceof Message.RecoveryResponse told
-          ? LogMessages.with(
+      return question instanceof PeerMessage.OfRaft ofLog
+              && RaftMessages.of(ofLog).body() instanceof Message.RecoveryResponse told
+          ? RaftMessages.with(
               ofLog,
               new Message.RecoveryResponse(
                   told.id(), newest(told.newest()), newest(told.has()), false, told.isLost()))
@@ -155,13 +155,13 @@ final class StrongBugs {
 
   private static PeerMessage.Question halving(
       SimulatedNode node, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
-    if (!(question instanceof PeerMessage.OfLog ofLog)
-        || !(LogMessages.of(ofLog).body() instanceof Message.Append append)) {
+    if (!(question instanceof PeerMessage.OfRaft ofLog)
+        || !(RaftMessages.of(ofLog).body() instanceof Message.Append append)) {
       return question;
     }
     List<Entry> halves =
-        append.entries().stream().map(one -> LogMessages.withRows(one, StrongBugs::half)).toList();
-    return LogMessages.with(
+        append.entries().stream().map(one -> RaftMessages.withRows(one, StrongBugs::half)).toList();
+    return RaftMessages.with(
         ofLog, new Message.Append(append.before(), halves, append.decided(), append.everywhere()));
   }
 
@@ -212,10 +212,10 @@ final class StrongBugs {
     return new BugHooks() {
       @Override
       void sent(SimulatedNode node, NodeId to, PeerMessage message) {
-        if (message instanceof PeerMessage.OfLog ofLog) {
-          Message.Body answer = forged.answer(LogMessages.of(ofLog).body());
+        if (message instanceof PeerMessage.OfRaft ofLog) {
+          Message.Body answer = forged.answer(RaftMessages.of(ofLog).body());
           if (answer != null) {
-            node.process().answer(to, LogMessages.with(ofLog, answer));
+            node.process().answer(to, RaftMessages.with(ofLog, answer));
           }
         }
       }

@@ -228,9 +228,9 @@ final class StrongClients {
       return waiting.keySet().iterator().next() + " has no answer";
     }
     List<SimulatedNode> owners = cluster.ownersOf(beside);
-    LogRows first = rowsOf(owners.get(0));
+    RaftRows first = rowsOf(owners.get(0));
     for (SimulatedNode owner : owners) {
-      LogRows rows = rowsOf(owner);
+      RaftRows rows = rowsOf(owner);
       String writes = judge.historyIn(new ObjectStore(new Transaction(rows, 1L << 40, 0)));
       history.check(writes);
       String difference = rows.differenceTo(first);
@@ -244,7 +244,7 @@ final class StrongClients {
     return null;
   }
 
-  private LogRows rowsOf(SimulatedNode owner) {
-    return new LogRows(owner.process().state().disk(), beside.range(SimulatedCluster.RANGES));
+  private RaftRows rowsOf(SimulatedNode owner) {
+    return new RaftRows(owner.process().state().disk(), beside.range(SimulatedCluster.RANGES));
   }
 }

@@ -38,7 +38,7 @@ public final class ColdFormat {
       Map.ofEntries(
           entry("forward", PeerMessage.Forward.class),
           entry("forwarded", PeerMessage.Forwarded.class),
-          entry("doubt-leader", PeerMessage.DoubtLeader.class),
+          entry("doubt-leader", PeerMessage.LeaderSuspected.class),
           entry("leader-is", PeerMessage.LeaderIs.class),
           entry("fetch-objects", PeerMessage.FetchObjects.class),
           entry("objects", PeerMessage.Objects.class),

@@ -87,7 +87,7 @@ public final class PeerFormat {
       out.putByte(fetch.full() ? 1 : 0);
     } else if (message instanceof PeerMessage.AskLeader ask) {
       RequestFormat.write(ask.request(), start(out, 8, ask).putVarint(ask.range()));
-    } else if (message instanceof PeerMessage.OfLog ofLog) {
+    } else if (message instanceof PeerMessage.OfRaft ofLog) {
       start(out, 9, ofLog).putVarint(ofLog.range()).putBytes(ofLog.message());
     } else {
       PeerMessage.StoreHint hint = (PeerMessage.StoreHint) message;
@@ -194,7 +194,7 @@ public final class PeerFormat {
       case 8:
         return new PeerMessage.AskLeader(id, intOf(in), RequestFormat.read(in));
       case 9:
-        return new PeerMessage.OfLog(id, intOf(in), in.getBytes());
+        return new PeerMessage.OfRaft(id, intOf(in), in.getBytes());
       default:
         throw new MalformedException("a question of kind " + kind);
     }

@@ -15,11 +15,11 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.RowLog;
 import aitta.server.persistence.RowsChanged;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.execution.Change;
 import aitta.server.strong.execution.Cleaning;
 import aitta.server.strong.execution.EntryClock;
 import aitta.server.strong.execution.LeaderExecution;
 import aitta.server.strong.execution.PendingAnswers;
+import aitta.server.strong.table.Change;
 import aitta.server.strong.table.DecidedRows;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
@@ -59,8 +59,8 @@ final class ActiveRaftReplica {
   private final EntryClock clock;
   private final PendingAnswers pending;
   private final LeaderExecution judging;
-  private final CopiedObjects copied;
-  private final ServedCopies served;
+  private final SnapshotReceiver copied;
+  private final SnapshotSender served;
   private final AppliedEntries applied;
   private DecidedRows decided;
   private NodeId doubted; // leader that did not answer somebody, nor this node since; null for none
@@ -106,15 +106,15 @@ final class ActiveRaftReplica {
             () -> shared.starts().next(table.range()),
             millis -> startTimer(RaftReplica.Due.SILENT, millis),
             context.getSelf()::tell);
-    served = new ServedCopies(table, shared.store());
+    served = new SnapshotSender(table, shared.store());
     applied = new AppliedEntries(saved.applied());
     ActorRef<RaftReplica.Command> self = context.getSelf();
     copied =
-        new CopiedObjects(
+        new SnapshotReceiver(
             table.range(),
             shared.peers(),
             (from, reply) -> self.tell(new RaftReplica.Given(from, reply)),
-            () -> startTimer(RaftReplica.Due.COPY, CopiedObjects.PART_MILLIS));
+            () -> startTimer(RaftReplica.Due.COPY, SnapshotReceiver.PART_MILLIS));
   }
 
   /** Begins to vote, and perhaps to lead. */
@@ -195,7 +195,7 @@ final class ActiveRaftReplica {
     if (log.leader().filter(shared.self()::equals).isEmpty()) {
       follow.refuse();
     } else if (follow.isConfirmed()) {
-      follow.reply().accept(FollowedObjects.answer(follow.fetch(), decided));
+      follow.reply().accept(FeedPages.answer(follow.fetch(), decided));
     } else {
       ActorRef<RaftReplica.Command> self = context.getSelf();
       judging.add(
@@ -230,7 +230,7 @@ final class ActiveRaftReplica {
         last = one.message();
         encoded = RaftFormat.encode(last);
       }
-      shared.peers().ask(one.to(), new PeerMessage.OfLog(0, table.range(), encoded), 0);
+      shared.peers().ask(one.to(), new PeerMessage.OfRaft(0, table.range(), encoded), 0);
     }
     shared.statistics().decided(effects.decided().size());
     for (Entry entry : effects.decided()) {

@@ -317,7 +317,7 @@ public final class RaftReplica extends AbstractBehavior<RaftReplica.Command>
 
   private void tellOfEpoch(int epoch, List<NodeId> owners) {
     Message news = new Message(epoch, 0, Message.Signal.NEWER_TERM);
-    PeerMessage.OfLog told = new PeerMessage.OfLog(0, table.range(), RaftFormat.encode(news));
+    PeerMessage.OfRaft told = new PeerMessage.OfRaft(0, table.range(), RaftFormat.encode(news));
     owners.stream()
         .filter(owner -> !owner.equals(shared.self()))
         .forEach(owner -> shared.peers().ask(owner, told, 0));

@@ -175,7 +175,7 @@ public record RaftRouter(
       Consumer<PeerMessage.Reply> reply) {
     if (question instanceof PeerMessage.AskLeader ask) {
       tell(ask.range(), new LeaderRequest(ask.id(), from, ask.request(), deadlineNanos, reply));
-    } else if (question instanceof PeerMessage.OfLog ofLog) {
+    } else if (question instanceof PeerMessage.OfRaft ofLog) {
       Message message = RaftFormat.decodeMessage(ofLog.message());
       if (message.body() == Message.Signal.NEWER_TERM) {
         states.noteDecided(ofLog.range(), message.epoch());
@@ -183,7 +183,7 @@ public record RaftRouter(
       tell(ofLog.range(), new RaftReplica.Hear(from, message));
     } else if (question instanceof PeerMessage.FetchObjects fetch) {
       tell(fetch.range(), new RaftReplica.Serve(from, fetch, reply));
-    } else if (question instanceof PeerMessage.DoubtLeader doubt) {
+    } else if (question instanceof PeerMessage.LeaderSuspected doubt) {
       tell(doubt.range(), new RaftReplica.Doubt(doubt.leader()));
     } else if (question instanceof RangeMessage.FetchChanges fetch && fetch.strong()) {
       tell(fetch.range(), new RaftReplica.Follow(fetch, deadlineNanos, reply, false));

@@ -17,7 +17,7 @@ import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.execution.Change;
+import aitta.server.strong.table.Change;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.StoredRows;

@@ -9,8 +9,8 @@ import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.ObjectRows;
 import aitta.server.strong.table.RaftTable;
+import aitta.server.strong.table.SnapshotChunk;
 import java.util.List;
 import java.util.Map;
 
@@ -25,7 +25,7 @@ public final class TableEvents {
    * @param write null if it has none of the log's
    * @param part of a copy, which it completes; null for none
    */
-  public record Writing(Write write, CopiedObjects.Part part) {}
+  public record Writing(Write write, SnapshotReceiver.Part part) {}
 
   private final TableId table;
   private final RowStore store;
@@ -72,8 +72,8 @@ public final class TableEvents {
   }
 
   private List<RowChange> cleared() {
-    try (RowScan scan = ObjectRows.scan(store, table)) {
-      ObjectRows some = ObjectRows.read(scan, Position.START, new byte[0]);
+    try (RowScan scan = SnapshotChunk.scan(store, table)) {
+      SnapshotChunk some = SnapshotChunk.read(scan, Position.START, new byte[0]);
       isToBeCleared = some.next().length > 0;
       return some.rows().stream().map(row -> RowChange.delete(row.name())).toList();
     }
@@ -87,7 +87,7 @@ public final class TableEvents {
    * @param promises what other owners have promised
    * @return null for none
    */
-  public RowsChanged next(long decided, CopiedObjects.Part part, Map<NodeId, Promise> promises) {
+  public RowsChanged next(long decided, SnapshotReceiver.Part part, Map<NodeId, Promise> promises) {
     if (isWriting()) {
       return null;
     }
@@ -98,9 +98,9 @@ public final class TableEvents {
       return null;
     }
     RowsChanged event;
-    CopiedObjects.Part written = null;
+    SnapshotReceiver.Part written = null;
     if (part != null) {
-      ObjectRows.Differences differences = part.differencesTo(store, table);
+      SnapshotChunk.Differences differences = part.differencesTo(store, table);
       written = differences.areAll() ? part : null; // else it comes again
       Position whole = written != null && part.isLast() ? part.at() : null;
       applied = whole == null ? applied : whole.index();

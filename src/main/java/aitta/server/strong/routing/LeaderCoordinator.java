@@ -255,7 +255,7 @@ public final class LeaderCoordinator implements Coordinator {
     private void reportSuspect() {
       for (NodeId owner : route.owners()) {
         if (!owner.equals(asked) && route.reachable().contains(owner)) {
-          shared.peers().ask(owner, new PeerMessage.DoubtLeader(0, route.range(), asked), 0);
+          shared.peers().ask(owner, new PeerMessage.LeaderSuspected(0, route.range(), asked), 0);
         }
       }
     }

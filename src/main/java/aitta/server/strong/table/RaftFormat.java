@@ -9,7 +9,6 @@ import aitta.core.raft.HardState;
 import aitta.core.raft.Message;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
-import aitta.server.strong.execution.Change;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

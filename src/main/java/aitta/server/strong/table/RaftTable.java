@@ -18,7 +18,6 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
-import aitta.server.strong.execution.Change;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -9,7 +9,6 @@ import aitta.core.strong.row.Overlay;
 import aitta.server.persistence.state.SavedState;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.execution.Change;
 
 /**
  * An owner's log of a range in a checkpoint, with the objects of strong buckets.

@@ -142,8 +142,8 @@ final class MessageSamples {
   private static Map<String, PeerMessage> ofLogs() {
     Map<String, PeerMessage> all = new LinkedHashMap<>();
     Duration time = Duration.ofMillis(1500);
-    all.put("of-log", new PeerMessage.OfLog(0, 17, new byte[] {1, 2}));
-    all.put("doubt-leader", new PeerMessage.DoubtLeader(0, 17, NODE));
+    all.put("of-log", new PeerMessage.OfRaft(0, 17, new byte[] {1, 2}));
+    all.put("doubt-leader", new PeerMessage.LeaderSuspected(0, 17, NODE));
     NodeId origin = new NodeId("node-3");
     all.put("relay-probe", new RelayMessage.Probe(0, origin, NODE, -5_000_000_000L));
     all.put("relay-probe-response", new RelayMessage.ProbeResponse(0, origin, NODE, 7));

@@ -22,7 +22,7 @@ import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.restore.SavedCluster;
-import aitta.server.strong.table.WrittenLog;
+import aitta.server.strong.table.WrittenRaftLog;
 import aitta.server.support.io.Folders;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -171,9 +171,9 @@ class BackupTest {
     byte[] old = {1};
     byte[] acknowledged = {2};
     Key fields = Key.of("strong", "map");
-    WrittenLog one = new WrittenLog(n1.store(), 5);
-    WrittenLog two = new WrittenLog(n2.store(), 5);
-    for (WrittenLog log : List.of(one, two)) {
+    WrittenRaftLog one = new WrittenRaftLog(n1.store(), 5);
+    WrittenRaftLog two = new WrittenRaftLog(n2.store(), 5);
+    for (WrittenRaftLog log : List.of(one, two)) {
       log.append(objects -> objects.setValue(KEY, old, 0));
       log.append(objects -> objects.fields(fields, ObjectType.MAP).put(old, old));
     }
@@ -190,8 +190,8 @@ class BackupTest {
   @Test
   void partsOfStrongObjectsThatWereOnTheirWayAreNotTakenForAll() throws IOException {
     byte[] value = {1};
-    new WrittenLog(n1.store(), 5).append(objects -> objects.setValue(KEY, value, 0));
-    WrittenLog copying = new WrittenLog(n2.store(), 5);
+    new WrittenRaftLog(n1.store(), 5).append(objects -> objects.setValue(KEY, value, 0));
+    WrittenRaftLog copying = new WrittenRaftLog(n2.store(), 5);
     copying.appendWhileCopying(objects -> {});
     copying.appendWhileCopying(objects -> {});
     save("monday");

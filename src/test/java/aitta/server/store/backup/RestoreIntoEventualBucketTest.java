@@ -13,7 +13,7 @@ import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.RunningEdge;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
-import aitta.server.strong.table.WrittenLog;
+import aitta.server.strong.table.WrittenRaftLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -38,7 +38,7 @@ class RestoreIntoEventualBucketTest {
   @BeforeEach
   void saveValuesAndAList(@TempDir Path home) throws IOException {
     try (SavedNode node = new SavedNode(home, home.resolve("backups"), "n1", Clock.systemUTC())) {
-      new WrittenLog(node.store(), 5)
+      new WrittenRaftLog(node.store(), 5)
           .append(
               objects -> {
                 for (String name : List.of("a1", "a2", "c")) {

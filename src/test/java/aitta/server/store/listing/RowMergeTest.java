@@ -17,7 +17,7 @@ import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.RaftTables;
-import aitta.server.strong.table.WrittenLog;
+import aitta.server.strong.table.WrittenRaftLog;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -234,7 +234,7 @@ class RowMergeTest {
 
   @Test
   void aLeaderListsAStrongBucketWhileItsReplicaCatchesUp() {
-    WrittenLog log = new WrittenLog(store, 3);
+    WrittenRaftLog log = new WrittenRaftLog(store, 3);
     log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], 0));
     log.append(objects -> {});
     var question =
@@ -247,7 +247,7 @@ class RowMergeTest {
 
   @Test
   void strongObjectsEndByTheTimeOfTheirLog() {
-    WrittenLog log = new WrittenLog(store, 3);
+    WrittenRaftLog log = new WrittenRaftLog(store, 3);
     log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], NOW));
     log.append(objects -> {});
     assertThat(strongKeys(logs().at(Map.of(3, NOW)), NOW - 45_000)).isEmpty();

@@ -13,7 +13,7 @@ import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.LeaderRequest;
 import aitta.server.strong.replica.RaftReplica;
-import aitta.server.strong.table.LogUnderTest;
+import aitta.server.strong.table.RaftReplicaUnderTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,13 +34,13 @@ class WaitersTest {
   private static final NodeId OTHER = new NodeId("other");
 
   private TestSystem system;
-  private LogUnderTest log;
+  private RaftReplicaUnderTest log;
   private final BlockingQueue<PeerMessage.Reply> replies = new LinkedBlockingQueue<>();
 
   @BeforeEach
   void start(@TempDir Path dir) {
     system = TestSystem.real(dir);
-    log = new LogUnderTest(system, TableId.log(LogUnderTest.RANGE));
+    log = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
   }
 
   @AfterEach

@@ -1,6 +1,6 @@
 package aitta.server.strong.replica;
 
-import static aitta.server.strong.table.LogUnderTest.command;
+import static aitta.server.strong.table.RaftReplicaUnderTest.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +12,7 @@ import aitta.core.raft.Members;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.LogUnderTest;
+import aitta.server.strong.table.RaftReplicaUnderTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,12 +30,12 @@ class LongScriptTest {
 
   @TempDir Path dir;
   private TestSystem system;
-  private LogUnderTest log;
+  private RaftReplicaUnderTest log;
 
   @BeforeEach
   void open() {
     system = TestSystem.real(dir);
-    log = new LogUnderTest(system, TableId.log(LogUnderTest.RANGE));
+    log = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
     log.write(KEY, "1", 0); // waits until the log leads
   }
 
@@ -73,7 +73,8 @@ class LongScriptTest {
   @Test
   void allButItsOwnLogGoesOnUntilItIsKilled() {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('GET', 'rye')");
-    LogUnderTest other = new LogUnderTest(system, TableId.log(LogUnderTest.RANGE + 1));
+    RaftReplicaUnderTest other =
+        new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE + 1));
     assertThat(other.write(KEY, "2", 0)).isInstanceOf(Outcome.WriteDone.class);
     CompletableFuture<PeerMessage.Reply> behind = log.send(command("GET", "rye"), PATIENCE);
     assertThat(script).isNotDone();
@@ -148,7 +149,7 @@ class LongScriptTest {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
     system.stop(log.actor);
     assertThat(script.join()).isInstanceOf(PeerMessage.LeaderIs.class);
-    log = new LogUnderTest(system, TableId.log(LogUnderTest.RANGE));
+    log = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
     assertThat(run("GET", "rye")).isEqualTo("$1\r\n1\r\n");
   }
 

@@ -15,9 +15,9 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.LogUnderTest;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftFormat;
+import aitta.server.strong.table.RaftReplicaUnderTest;
 import aitta.server.strong.table.RaftTables;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,16 +37,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RaftReplicaTest {
   private static final Key KEY = Key.of("barn", "rye");
   private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final TableId TABLE = TableId.log(LogUnderTest.RANGE);
+  private static final TableId TABLE = TableId.log(RaftReplicaUnderTest.RANGE);
 
   @TempDir Path dir;
   private TestSystem system;
-  private LogUnderTest log;
+  private RaftReplicaUnderTest log;
 
   @BeforeEach
   void open() {
     system = TestSystem.real(dir);
-    log = new LogUnderTest(system, TABLE);
+    log = new RaftReplicaUnderTest(system, TABLE);
   }
 
   @AfterEach
@@ -67,12 +67,12 @@ class RaftReplicaTest {
   void logsWithTheSameEntriesIssueDifferentDots(@TempDir Path otherDir) {
     try (TestSystem other = TestSystem.real(otherDir)) {
       Dot here = firstDot(log);
-      Dot there = firstDot(new LogUnderTest(other, TABLE));
+      Dot there = firstDot(new RaftReplicaUnderTest(other, TABLE));
       assertThat(here.writer()).isNotEqualTo(there.writer());
     }
   }
 
-  private static Dot firstDot(LogUnderTest log) {
+  private static Dot firstDot(RaftReplicaUnderTest log) {
     log.write(KEY, "12", 0);
     Outcome read = log.run(new Request.Read(KEY, ConsistencyLevel.QUORUM, true, PATIENCE));
     return ((Outcome.ReadDone) read).siblings().versions().get(0).dot();
@@ -92,7 +92,7 @@ class RaftReplicaTest {
   void whatEndedWhileNobodyLedIsDeleted() {
     log.write(KEY, "12", log.nowMillis() + 60_000);
     system.stop(log.actor);
-    log = new LogUnderTest(system, TABLE);
+    log = new RaftReplicaUnderTest(system, TABLE);
     log.aheadMillis.set(61_000);
     await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
   }
@@ -122,15 +122,15 @@ class RaftReplicaTest {
   @Test
   void aLogThatIsAheadOfItsNodeLetsTheOtherOwnersVoteAgain() {
     log.write(KEY, "12", 0);
-    List<NodeId> self = List.of(LogUnderTest.SELF);
+    List<NodeId> self = List.of(RaftReplicaUnderTest.SELF);
     log.actor.tell(new RaftReplica.Learn(new Members(2, self, self)));
     await().atMost(PATIENCE).until(() -> log.states.isSettled(TABLE.range(), 2));
     system.stop(log.actor);
 
     LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
-    log = new LogUnderTest(system, TABLE, none, new NodeId("other"));
+    log = new RaftReplicaUnderTest(system, TABLE, none, new NodeId("other"));
     await().atMost(PATIENCE).until(() -> !log.sent.isEmpty());
-    Message told = RaftFormat.decodeMessage(((PeerMessage.OfLog) log.sent.peek()).message());
+    Message told = RaftFormat.decodeMessage(((PeerMessage.OfRaft) log.sent.peek()).message());
     assertThat(told.body()).isEqualTo(Message.Signal.NEWER_TERM);
 
     RaftStates other = new RaftStates();
@@ -154,10 +154,10 @@ class RaftReplicaTest {
     system.stop(log.actor);
     NodeId other = new NodeId("other");
     LostRaftLogs lost = lostBy(1);
-    log = new LogUnderTest(system, TABLE, lost, other);
+    log = new RaftReplicaUnderTest(system, TABLE, lost, other);
     Queue<PeerMessage.Reply> replies = new ConcurrentLinkedQueue<>();
     PeerMessage.FetchObjects fetch =
-        new PeerMessage.FetchObjects(1, LogUnderTest.RANGE, new byte[0]);
+        new PeerMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0]);
     await()
         .atMost(PATIENCE)
         .until(
@@ -173,20 +173,20 @@ class RaftReplicaTest {
   @CsvSource({"1, true", "2, false"})
   void aLogThatHasCaughtUpIsLostAgainOnlyByAnotherLoss(long loss, boolean isWhole) {
     system.stop(log.actor);
-    log = new LogUnderTest(system, TABLE, lostBy(1));
+    log = new RaftReplicaUnderTest(system, TABLE, lostBy(1));
     log.write(KEY, "12", 0);
     system.stop(log.actor);
 
     LostRaftLogs lost = lostBy(loss);
-    log = new LogUnderTest(system, TABLE, lost, new NodeId("other"));
+    log = new RaftReplicaUnderTest(system, TABLE, lost, new NodeId("other"));
     await().atMost(PATIENCE).until(() -> lost.ranges().isEmpty());
-    assertThat(new RaftTables(system.store(), TableId::log).isWhole(LogUnderTest.RANGE))
+    assertThat(new RaftTables(system.store(), TableId::log).isWhole(RaftReplicaUnderTest.RANGE))
         .isEqualTo(isWhole);
   }
 
   private static LostRaftLogs lostBy(long loss) {
     return new LostRaftLogs(
-        List.of(LogUnderTest.RANGE), loss, (ranges, number) -> {}, TableId::next);
+        List.of(RaftReplicaUnderTest.RANGE), loss, (ranges, number) -> {}, TableId::next);
   }
 
   /** A single owner has nobody who could tell it. */
@@ -194,14 +194,15 @@ class RaftReplicaTest {
   void theOnlyOwnerGoesOnWithAnOlderCopy() {
     log.write(KEY, "12", 0);
     system.stop(log.actor);
-    log = new LogUnderTest(system, TABLE, lostBy(1));
+    log = new RaftReplicaUnderTest(system, TABLE, lostBy(1));
     assertThat(log.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
   }
 
   @Test
   void aQuietLogLeavesTheMemoryOfDroppedEntriesToOthers() {
     log.write(KEY, "12", 0);
-    assertThat(log.room.allow(LogUnderTest.RANGE + 1, 0, false)).isEqualTo(LogUnderTest.MAX_BYTES);
+    assertThat(log.room.allow(RaftReplicaUnderTest.RANGE + 1, 0, false))
+        .isEqualTo(RaftReplicaUnderTest.MAX_BYTES);
   }
 
   @Test

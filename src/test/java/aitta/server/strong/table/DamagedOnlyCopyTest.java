@@ -1,6 +1,6 @@
 package aitta.server.strong.table;
 
-import static aitta.server.strong.table.LogUnderTest.RANGE;
+import static aitta.server.strong.table.RaftReplicaUnderTest.RANGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,12 +46,12 @@ class DamagedOnlyCopyTest {
 
   @TempDir Path dir;
   private TestSystem system;
-  private LogUnderTest log;
+  private RaftReplicaUnderTest log;
   private volatile Predicate<String> isDamaged = row -> false;
   private volatile boolean canDrop = true;
   private volatile TableId withDamagedMark; // null for none
   private volatile boolean isNothingApplied;
-  private Members members = new Members(1, List.of(LogUnderTest.SELF), List.of());
+  private Members members = new Members(1, List.of(RaftReplicaUnderTest.SELF), List.of());
   private int keysOfRedis;
   private volatile HardState state; // read instead of the stored one; null for that
   private final AtomicInteger drops = new AtomicInteger();
@@ -130,7 +130,7 @@ class DamagedOnlyCopyTest {
     for (int i = 0; i < members; i++) {
       words.addAll(List.of(Integer.toString(-i), "field" + i));
     }
-    log.run(LogUnderTest.command(words.toArray(String[]::new)));
+    log.run(RaftReplicaUnderTest.command(words.toArray(String[]::new)));
     keysOfRedis++;
     await().atMost(PATIENCE).until(() -> log.rows().size() > 2 * members);
     system.stop(log.actor);
@@ -170,7 +170,7 @@ class DamagedOnlyCopyTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void newOwnerThatCannotReadItsStateKeepsOnlyATableThatItHasGotWhole(boolean isWhole) {
-    members = new Members(2, List.of(LogUnderTest.SELF), List.of(new NodeId("before")));
+    members = new Members(2, List.of(RaftReplicaUnderTest.SELF), List.of(new NodeId("before")));
     isNothingApplied = !isWhole;
     isDamaged = row -> row.equals("\0h");
     start(TABLE);
@@ -222,7 +222,7 @@ class DamagedOnlyCopyTest {
 
   private void start(TableId table) {
     LostRaftLogs lost = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, this::drop);
-    log = new LogUnderTest(system, damagedStore(), table, lost, members);
+    log = new RaftReplicaUnderTest(system, damagedStore(), table, lost, members);
   }
 
   private TableId drop(TableId table) {

@@ -14,8 +14,7 @@ import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.execution.Change;
-import aitta.server.strong.replica.CopiedObjects;
+import aitta.server.strong.replica.SnapshotReceiver;
 import aitta.server.strong.replica.TableEvents;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -83,8 +82,8 @@ class RaftTableTest {
       rows.read(TableMark.NONE);
       TableEvents events = new TableEvents(TABLE, store, rows, 0);
       Position at = new Position(1, 1, 7);
-      CopiedObjects.Part nothing =
-          new CopiedObjects.Part(at, new byte[0], new ObjectRows(at, List.of(), new byte[0]));
+      SnapshotReceiver.Part nothing =
+          new SnapshotReceiver.Part(at, new byte[0], new SnapshotChunk(at, List.of(), new byte[0]));
 
       for (int seqNr = 2; seqNr <= 4; seqNr++) {
         assertThat(events.applied()).isZero();
@@ -101,7 +100,7 @@ class RaftTableTest {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       RaftTables tables = new RaftTables(store, TableId::log);
       LostRaftLogs lost = new LostRaftLogs(List.of(2), 1, (ranges, loss) -> {}, TableId::next);
-      new WrittenLog(store, 1).append(objects -> {});
+      new WrittenRaftLog(store, 1).append(objects -> {});
       assertThat(tables.isUnused(0, 1, lost)).isTrue();
       assertThat(tables.isUnused(0, 2, lost)).isFalse();
       assertThat(tables.isUnused(1, 1, lost)).isFalse();

@@ -22,9 +22,9 @@ public sealed interface PeerMessage {
       permits OfReplica,
           OfHints,
           Forward,
-          OfLog,
+          OfRaft,
           AskLeader,
-          DoubtLeader,
+          LeaderSuspected,
           FetchObjects,
           Greet,
           NodeReport,
@@ -258,13 +258,13 @@ public sealed interface PeerMessage {
    *
    * @param message as the logs encode it
    */
-  record OfLog(long id, int range, byte[] message) implements Question {}
+  record OfRaft(long id, int range, byte[] message) implements Question {}
 
   /** Asks the leader of a range for the outcome of a request, which is {@link Forwarded}. */
   record AskLeader(long id, int range, Request request) implements Question {}
 
   /** Tells that somebody waits in vain for the leader of a range. Wants no reply. */
-  record DoubtLeader(long id, int range, NodeId leader) implements Question {}
+  record LeaderSuspected(long id, int range, NodeId leader) implements Question {}
 
   /**
    * Asks the leader of a range for a part of its objects.

@@ -13,7 +13,7 @@ import aitta.server.frontend.http.RunningEdge;
 import aitta.server.store.backup.NodeBackup;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.restore.RestoreIntake;
-import aitta.server.strong.table.WrittenLog;
+import aitta.server.strong.table.WrittenRaftLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class RestoreCommandTest {
         backup.saveIfDue();
       }
       node.save("once", "n1");
-      new WrittenLog(node.store(), 5)
+      new WrittenRaftLog(node.store(), 5)
           .appendWhileCopying(objects -> objects.setValue(Key.of("locks", "k"), new byte[1], 0));
       node.save("copying", "n1");
     }

@@ -9,7 +9,7 @@ import aitta.core.strong.ObjectType;
 import aitta.server.store.backup.NodeBackup;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.restore.SavedCluster;
-import aitta.server.strong.table.WrittenLog;
+import aitta.server.strong.table.WrittenRaftLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -55,8 +55,8 @@ class StrongIncrementTest {
     Instant now = Instant.parse("2026-12-21T10:00:00Z");
     try (SavedNode n1 = new SavedNode(home, home, "n1", Clock.systemUTC());
         SavedNode n2 = new SavedNode(home, home, "n2", Clock.systemUTC())) {
-      List<WrittenLog> logs =
-          List.of(new WrittenLog(n1.store(), RANGE), new WrittenLog(n2.store(), RANGE));
+      List<WrittenRaftLog> logs =
+          List.of(new WrittenRaftLog(n1.store(), RANGE), new WrittenRaftLog(n2.store(), RANGE));
       for (int minute = 0; minute < 40; minute++) {
         now = now.plusSeconds(60);
         for (int i = random.nextInt(4); i > 0; i--) {
@@ -96,7 +96,7 @@ class StrongIncrementTest {
             });
     Instant now = Instant.parse("2026-12-21T10:00:00Z");
     try (SavedNode node = new SavedNode(home, home, "n1", Clock.systemUTC())) {
-      WrittenLog log = new WrittenLog(node.store(), RANGE);
+      WrittenRaftLog log = new WrittenRaftLog(node.store(), RANGE);
       for (Consumer<ObjectStore> change : changes) {
         now = now.plusSeconds(60);
         log.append(change);

@@ -13,7 +13,7 @@ import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.RunningEdge;
 import aitta.server.store.backup.SavedNode;
-import aitta.server.strong.table.WrittenLog;
+import aitta.server.strong.table.WrittenRaftLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -44,7 +44,7 @@ class BrokenRestoreTest {
   @Test
   void doingAsItSaysCompletesTheList(@TempDir Path home) throws IOException {
     try (SavedNode node = new SavedNode(home, home.resolve("backups"), "n1", Clock.systemUTC())) {
-      new WrittenLog(node.store(), 5)
+      new WrittenRaftLog(node.store(), 5)
           .append(objects -> JOBS.forEach(job -> objects.list(SAVED).addLast(Key.utf8(job))));
       node.save("monday", "n1");
     }

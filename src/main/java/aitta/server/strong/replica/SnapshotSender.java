@@ -6,7 +6,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.ObjectRows;
+import aitta.server.strong.table.SnapshotChunk;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.Map;
  * keeps deleted rows on disk, so {@link #close} them when nobody asks any more. For the log's
  * thread.
  */
-final class ServedCopies {
+final class SnapshotSender {
   private record Copy(RowScan scan, Position at) {}
 
   private final TableId table;
@@ -25,7 +25,7 @@ final class ServedCopies {
   private final Map<NodeId, Copy> copies = new HashMap<>();
   private final List<RaftReplica.Serve> asked = new ArrayList<>();
 
-  ServedCopies(TableId table, RowStore store) {
+  SnapshotSender(TableId table, RowStore store) {
     this.table = table;
     this.store = store;
   }
@@ -63,14 +63,14 @@ final class ServedCopies {
   private PeerMessage.Reply part(NodeId to, PeerMessage.FetchObjects question, Position at) {
     if (question.from().length == 0) {
       end(to);
-      copies.put(to, new Copy(ObjectRows.scan(store, table), at));
+      copies.put(to, new Copy(SnapshotChunk.scan(store, table), at));
     }
     Copy copy = copies.get(to);
     if (copy == null) {
       return new PeerMessage.Refused(
           question.id(), PeerMessage.Reason.LATE, "this copy is over; begin a new one");
     }
-    ObjectRows part = ObjectRows.read(copy.scan(), copy.at(), question.from());
+    SnapshotChunk part = SnapshotChunk.read(copy.scan(), copy.at(), question.from());
     if (part.next().length == 0) {
       end(to);
     }

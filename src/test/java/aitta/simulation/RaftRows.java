@@ -8,16 +8,16 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /** Rows of strong objects as an owner has them on disk, with all decided entries applied. */
-final class LogRows implements Rows {
+final class RaftRows implements Rows {
   private static final byte[] FIRST = {0, 'S'};
   private static final byte[] END = {0, 'T'}; // from there on they are the log's own
 
   private final OpenDisk disk;
   private final TableId table;
 
-  LogRows(OpenDisk disk, int range) {
+  RaftRows(OpenDisk disk, int range) {
     this.disk = disk;
-    this.table = LogStorage.tableOf(disk, range);
+    this.table = RaftStorage.tableOf(disk, range);
   }
 
   /** Index of the last applied entry. */
@@ -31,7 +31,7 @@ final class LogRows implements Rows {
   /**
    * Describes how another owner differs; null if it has the same entries applied, and equal rows.
    */
-  String differenceTo(LogRows other) {
+  String differenceTo(RaftRows other) {
     if (applied() != other.applied()) {
       return this + " instead of " + other;
     }

@@ -9,8 +9,8 @@ import aitta.server.persistence.state.table.TableMark;
 import java.util.List;
 
 /** Looks into the tables of logs, for tests in other packages. */
-public final class StoredLogs {
-  private StoredLogs() {}
+public final class StoredRaftLogs {
+  private StoredRaftLogs() {}
 
   /** Whether a log that had lost its table has all entries again that it may have acknowledged. */
   public static boolean hasReachedItsFloor(RowStore store, TableId table) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the search finds every deliberate mistake. */
-class LogFlawsTest {
+class RaftFlawsTest {
   private static final int WALKS = Integer.getInteger("aitta.log.flaw-walks", 20_000);
 
   /** Seeds known to find a mistake, tried first. */

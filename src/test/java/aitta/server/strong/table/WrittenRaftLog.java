@@ -12,13 +12,12 @@ import aitta.server.persistence.RowsChanged;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.execution.Change;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /** Log of a range on a disk, written as its owner writes it. */
-public final class WrittenLog {
+public final class WrittenRaftLog {
   private final StateStore store;
   private final TableId table;
   private final RaftTable rows;
@@ -26,7 +25,7 @@ public final class WrittenLog {
   private long events;
   private long last; // index of the last entry
 
-  public WrittenLog(StateStore store, int range) {
+  public WrittenRaftLog(StateStore store, int range) {
     this.store = store;
     this.table = TableId.log(range);
     this.rows = new RaftTable(table, store);

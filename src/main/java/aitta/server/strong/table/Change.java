@@ -1,4 +1,4 @@
-package aitta.server.strong.execution;
+package aitta.server.strong.table;
 
 import aitta.core.raft.Entry;
 import aitta.core.strong.row.EntryEffects;

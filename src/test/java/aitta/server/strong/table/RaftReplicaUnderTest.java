@@ -49,7 +49,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Log of a range with a single owner, and a clock that a test moves. */
-public final class LogUnderTest {
+public final class RaftReplicaUnderTest {
   public static final int RANGE = 3;
   public static final long MAX_BYTES = 1 << 20; // of the entries of all logs
   public static final NodeId SELF = new NodeId("self");
@@ -91,21 +91,22 @@ public final class LogUnderTest {
     }
   }
 
-  public LogUnderTest(TestSystem system, TableId table) {
+  public RaftReplicaUnderTest(TestSystem system, TableId table) {
     this(system, table, new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next));
   }
 
   /**
    * @param others further owners, which never answer
    */
-  public LogUnderTest(TestSystem system, TableId table, LostRaftLogs lost, NodeId... others) {
+  public RaftReplicaUnderTest(
+      TestSystem system, TableId table, LostRaftLogs lost, NodeId... others) {
     this(system, system.store(), table, lost, others);
   }
 
   /**
    * @param store through which the log sees that of the system
    */
-  LogUnderTest(
+  RaftReplicaUnderTest(
       TestSystem system, RowStore store, TableId table, LostRaftLogs lost, NodeId... others) {
     this(
         system,
@@ -115,7 +116,7 @@ public final class LogUnderTest {
         new Members(1, Stream.concat(Stream.of(SELF), Stream.of(others)).toList(), List.of()));
   }
 
-  LogUnderTest(
+  RaftReplicaUnderTest(
       TestSystem system, RowStore store, TableId table, LostRaftLogs lost, Members members) {
     this.system = system;
     this.table = table;
@@ -213,7 +214,7 @@ public final class LogUnderTest {
   /** Names of all rows of objects, as the disk has them, but for the time of the last entry. */
   public List<String> rows() {
     List<String> rows = new ArrayList<>();
-    try (RowScan scan = ObjectRows.scan(system.store(), table)) {
+    try (RowScan scan = SnapshotChunk.scan(system.store(), table)) {
       while (scan.next()) {
         if ("adekxyz".indexOf(scan.row()[2]) < 0) { // else what is known of changes
           rows.add(new String(scan.row(), StandardCharsets.ISO_8859_1));

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** {@link OpenDisk} as the logs of ranges see it, with its faults. Checks read past them. */
-final class LogDisk implements RowStore {
+final class RaftDisk implements RowStore {
   /** Room on a disk. */
   enum Room {
     ENOUGH,
@@ -45,7 +45,7 @@ final class LogDisk implements RowStore {
   /**
    * @param recordsDamage false for a bug: a table that replaces another one is not put on disk
    */
-  LogDisk(OpenDisk disk, boolean recordsDamage) {
+  RaftDisk(OpenDisk disk, boolean recordsDamage) {
     this.recordsDamage = recordsDamage;
     this.disk = disk;
     this.faults = disk.disk().logFaults;

@@ -5,15 +5,14 @@ import aitta.core.raft.Message;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.strong.execution.Change;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** Messages between logs, for tests that change them on their way. */
-public final class LogMessages {
-  private LogMessages() {}
+public final class RaftMessages {
+  private RaftMessages() {}
 
-  public static Message of(PeerMessage.OfLog question) {
+  public static Message of(PeerMessage.OfRaft question) {
     return RaftFormat.decodeMessage(question.message());
   }
 
@@ -28,9 +27,9 @@ public final class LogMessages {
   }
 
   /** Copies a message with another body. */
-  public static PeerMessage.OfLog with(PeerMessage.OfLog question, Message.Body body) {
+  public static PeerMessage.OfRaft with(PeerMessage.OfRaft question, Message.Body body) {
     Message message = of(question);
     Message changed = new Message(message.epoch(), message.term(), body);
-    return new PeerMessage.OfLog(question.id(), question.range(), RaftFormat.encode(changed));
+    return new PeerMessage.OfRaft(question.id(), question.range(), RaftFormat.encode(changed));
   }
 }

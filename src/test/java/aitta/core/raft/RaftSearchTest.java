@@ -6,7 +6,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests that nothing promised is broken, whatever happens in a small world. */
-class LogSearchTest {
+class RaftSearchTest {
   private static final int WALKS = Integer.getInteger("aitta.log.walks", 3000);
   private static final int STATES = Integer.getInteger("aitta.log.states", 6000);
 

@@ -3,24 +3,24 @@ package aitta.simulation;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.table.RaftTables;
-import aitta.server.strong.table.StoredLogs;
+import aitta.server.strong.table.StoredRaftLogs;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 
 /** Damages the tables of logs, and fills the disks under them. */
-final class LogFaults {
+final class RaftFaults {
   private static final long MILLI = 1_000_000;
 
   /** All rows, entries, the log's state, all objects, and some of their rows. */
-  private static final List<LogDisk.Block> BLOCKS =
+  private static final List<RaftDisk.Block> BLOCKS =
       List.of(
-          new LogDisk.Block(new byte[] {0}, new byte[] {1}),
-          new LogDisk.Block(new byte[] {0, 'e'}, new byte[] {0, 'f'}),
-          new LogDisk.Block(new byte[] {0, 'f'}, new byte[] {1}),
-          new LogDisk.Block(new byte[] {0, 'S'}, new byte[] {0, 'T'}),
-          new LogDisk.Block(new byte[] {0, 'S', 'b'}, new byte[] {0, 'S', 'o'}),
-          new LogDisk.Block(new byte[] {0, 'S', 'o'}, new byte[] {0, 'S', 'p'}));
+          new RaftDisk.Block(new byte[] {0}, new byte[] {1}),
+          new RaftDisk.Block(new byte[] {0, 'e'}, new byte[] {0, 'f'}),
+          new RaftDisk.Block(new byte[] {0, 'f'}, new byte[] {1}),
+          new RaftDisk.Block(new byte[] {0, 'S'}, new byte[] {0, 'T'}),
+          new RaftDisk.Block(new byte[] {0, 'S', 'b'}, new byte[] {0, 'S', 'o'}),
+          new RaftDisk.Block(new byte[] {0, 'S', 'o'}, new byte[] {0, 'S', 'p'}));
 
   /** Most milliseconds from a step of a replacement to a crash. */
   private static final int[] UNTIL_CRASH = {1, 1, 5, 30, 300, 1_500};
@@ -32,7 +32,7 @@ final class LogFaults {
   /**
    * @param crash kills a node for so many nanoseconds
    */
-  LogFaults(SimulatedCluster cluster, BiConsumer<SimulatedNode, Long> crash) {
+  RaftFaults(SimulatedCluster cluster, BiConsumer<SimulatedNode, Long> crash) {
     this.cluster = cluster;
     this.crash = crash;
   }
@@ -52,7 +52,7 @@ final class LogFaults {
       return;
     }
     OpenDisk disk = node.process().state().disk();
-    TableId table = LogStorage.tableOf(disk, range);
+    TableId table = RaftStorage.tableOf(disk, range);
     if (disk.mark(table).isEmpty()) {
       return;
     }
@@ -60,7 +60,7 @@ final class LogFaults {
     int block = isScripted ? BLOCKS.size() - 1 : random.nextInt(BLOCKS.size());
     cluster.tell(() -> "block " + block + " of " + table + " is damaged at " + node.id);
     damagedRange = range;
-    LogDisk.Faults faults = node.disk().logFaults;
+    RaftDisk.Faults faults = node.disk().logFaults;
     faults.damaged.put(table, BLOCKS.get(block));
     int[] crashes = {isScripted ? 0 : random.nextInt(4)};
     faults.atStep =
@@ -77,7 +77,7 @@ final class LogFaults {
   private void crashSoon(SimulatedNode node, SplittableRandom random) {
     long until = random.nextLong(UNTIL_CRASH[random.nextInt(UNTIL_CRASH.length)] * MILLI);
     long down = random.nextLong(20, random.nextBoolean() ? 100 : 3_000) * MILLI;
-    LogDisk.Faults faults = node.disk().logFaults;
+    RaftDisk.Faults faults = node.disk().logFaults;
     Runnable asked = faults.atStep;
     cluster
         .timeline()
@@ -114,20 +114,20 @@ final class LogFaults {
   }
 
   private static boolean isWhole(OpenDisk disk, int range) {
-    RaftTables tables = new RaftTables(disk, one -> LogStorage.tableOf(disk, one));
-    return tables.isWhole(range) && StoredLogs.hasReachedItsFloor(disk, tables.of(range));
+    RaftTables tables = new RaftTables(disk, one -> RaftStorage.tableOf(disk, one));
+    return tables.isWhole(range) && StoredRaftLogs.hasReachedItsFloor(disk, tables.of(range));
   }
 
   /** Fills the disk of a node for a while, or those of all. */
   void fill(SimulatedNode node, long lasts, SplittableRandom random) {
-    LogDisk.Room room = random.nextInt(4) == 0 ? LogDisk.Room.NONE : LogDisk.Room.RESERVE;
+    RaftDisk.Room room = random.nextInt(4) == 0 ? RaftDisk.Room.NONE : RaftDisk.Room.RESERVE;
     for (SimulatedNode one : random.nextInt(3) == 0 ? cluster.nodes() : List.of(node)) {
       leave(one, room);
-      cluster.timeline().after(lasts, () -> leave(one, LogDisk.Room.ENOUGH));
+      cluster.timeline().after(lasts, () -> leave(one, RaftDisk.Room.ENOUGH));
     }
   }
 
-  private void leave(SimulatedNode node, LogDisk.Room room) {
+  private void leave(SimulatedNode node, RaftDisk.Room room) {
     if (node.disk().logFaults.room != room) {
       cluster.tell(() -> "room on the disk of " + node.id + ": " + room);
       node.disk().logFaults.room = room;
@@ -140,8 +140,8 @@ final class LogFaults {
    */
   void heal() {
     for (SimulatedNode node : cluster.nodes()) {
-      leave(node, LogDisk.Room.ENOUGH);
-      LogDisk.Faults faults = node.disk().logFaults;
+      leave(node, RaftDisk.Room.ENOUGH);
+      RaftDisk.Faults faults = node.disk().logFaults;
       faults.atStep = () -> {};
       List<TableId> onlyCopies =
           faults.damaged.keySet().stream()

@@ -6,14 +6,14 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.ObjectRows;
+import aitta.server.strong.table.SnapshotChunk;
 import java.util.function.BiConsumer;
 
 /**
  * A copy of the leader's objects on its way here, part by part. Each is written before the next one
  * is asked for. For the log's thread.
  */
-public final class CopiedObjects {
+public final class SnapshotReceiver {
   /** Time after which an unanswered question for a part is asked again. */
   static final int PART_MILLIS = 3_000;
 
@@ -23,12 +23,12 @@ public final class CopiedObjects {
    * @param at entry as of which all parts are
    * @param from row with which it begins
    */
-  public record Part(Position at, byte[] from, ObjectRows rows) {
+  public record Part(Position at, byte[] from, SnapshotChunk rows) {
     boolean isLast() {
       return rows.next().length == 0;
     }
 
-    ObjectRows.Differences differencesTo(RowStore store, TableId table) {
+    SnapshotChunk.Differences differencesTo(RowStore store, TableId table) {
       return rows.differencesTo(store, table, from);
     }
   }
@@ -48,7 +48,7 @@ public final class CopiedObjects {
    *     #take}
    * @param alarm sets the time until {@link #retry}, see {@link #PART_MILLIS}
    */
-  CopiedObjects(
+  SnapshotReceiver(
       int range, Peers peers, BiConsumer<byte[], PeerMessage.Reply> replies, Runnable alarm) {
     this.range = range;
     this.peers = peers;
@@ -89,8 +89,8 @@ public final class CopiedObjects {
     if (leader == null || part != null || asked != from) {
       return; // of an earlier copy, or asked for twice
     }
-    ObjectRows rows =
-        reply instanceof PeerMessage.Objects objects ? ObjectRows.decode(objects.part()) : null;
+    SnapshotChunk rows =
+        reply instanceof PeerMessage.Objects objects ? SnapshotChunk.decode(objects.part()) : null;
     if (rows != null && (at == null || at.equals(rows.at()))) {
       at = rows.at();
       part = new Part(at, from, rows);

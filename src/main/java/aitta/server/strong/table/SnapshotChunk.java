@@ -19,7 +19,7 @@ import java.util.List;
  * @param at entry as of which they are
  * @param next row with which the next part begins; empty behind the last part
  */
-public record ObjectRows(Position at, List<Row> rows, byte[] next) {
+public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
   private static final byte[] FIRST = {0, 'S'};
   private static final byte[] END = {0, 'S' + 1};
   private static final int MAX_BYTES = 512 << 10;
@@ -44,7 +44,7 @@ public record ObjectRows(Position at, List<Row> rows, byte[] next) {
    *
    * @param from empty for the first one
    */
-  public static ObjectRows read(RowScan scan, Position at, byte[] from) {
+  public static SnapshotChunk read(RowScan scan, Position at, byte[] from) {
     List<Row> rows = new ArrayList<>();
     long bytes = 0;
     if (from.length > 0) {
@@ -52,13 +52,13 @@ public record ObjectRows(Position at, List<Row> rows, byte[] next) {
     }
     while (scan.next()) {
       if (bytes >= MAX_BYTES) {
-        return new ObjectRows(at, rows, scan.row());
+        return new SnapshotChunk(at, rows, scan.row());
       }
       Row row = new Row(scan.row(), scan.value());
       bytes += row.name().length + row.value().length;
       rows.add(row);
     }
-    return new ObjectRows(at, rows, new byte[0]);
+    return new SnapshotChunk(at, rows, new byte[0]);
   }
 
   /**
@@ -101,7 +101,7 @@ public record ObjectRows(Position at, List<Row> rows, byte[] next) {
     return out.toBytes();
   }
 
-  public static ObjectRows decode(byte[] bytes) {
+  public static SnapshotChunk decode(byte[] bytes) {
     Input in = new Input(bytes);
     Position at = RaftFormat.readPosition(new Input(in.getBytes()));
     byte[] next = in.getBytes();
@@ -110,6 +110,6 @@ public record ObjectRows(Position at, List<Row> rows, byte[] next) {
     for (int i = 0; i < count; i++) {
       rows.add(new Row(in.getBytes(), in.getBytes()));
     }
-    return new ObjectRows(at, rows, next);
+    return new SnapshotChunk(at, rows, next);
   }
 }

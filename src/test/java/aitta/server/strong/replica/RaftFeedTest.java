@@ -11,8 +11,8 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.LogUnderTest;
 import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.RaftReplicaUnderTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,15 +27,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One owner's Raft log as the feeds of strong buckets see it. */
-class FollowedLogTest {
+class RaftFeedTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final TableId TABLE = TableId.log(LogUnderTest.RANGE);
+  private static final TableId TABLE = TableId.log(RaftReplicaUnderTest.RANGE);
   private static final NodeId OTHER = new NodeId("other");
 
   @TempDir Path dir;
   @TempDir Path snapshot;
   private TestSystem system;
-  private LogUnderTest log;
+  private RaftReplicaUnderTest log;
 
   @BeforeEach
   void open() {
@@ -49,13 +49,13 @@ class FollowedLogTest {
 
   private void start(NodeId... others) {
     LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
-    log = new LogUnderTest(system, TABLE, none, others);
+    log = new RaftReplicaUnderTest(system, TABLE, none, others);
   }
 
   private CompletableFuture<PeerMessage.Reply> fetch(Place after, int max) {
     RangeMessage.FetchChanges fetch =
         new RangeMessage.FetchChanges(
-            1, LogUnderTest.RANGE, 1, true, "barn", new byte[0], after, max, false, false);
+            1, RaftReplicaUnderTest.RANGE, 1, true, "barn", new byte[0], after, max, false, false);
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
     log.actor.tell(
         new RaftReplica.Follow(
@@ -72,7 +72,7 @@ class FollowedLogTest {
   void ownerWithoutALeaderRefusesInsteadOfWaiting() {
     start(OTHER);
     assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
-    await().atMost(TIMEOUT).until(() -> log.states.hasReplayed(LogUnderTest.RANGE));
+    await().atMost(TIMEOUT).until(() -> log.states.hasReplayed(RaftReplicaUnderTest.RANGE));
     assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
   }
 

@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Tables, memory and losses of the logs of one process, as production's storage keeps them. */
-final class LogStorage {
+final class RaftStorage {
   private static final long KEEP_NANOS = 3_000_000_000L;
   private static final long[] MAX_BYTES = {0, 400, 3_000, 1 << 20};
   private static final SupervisorStrategy RESTART =
@@ -38,7 +38,7 @@ final class LogStorage {
   private final boolean hasFaults;
   private final Map<Integer, TableId> tables = new HashMap<>();
 
-  LogStorage(
+  RaftStorage(
       SimulatedNode node, SimulatedCluster cluster, OpenDisk disk, DroppedTablesCheck dropped) {
     this.node = node;
     this.cluster = cluster;
@@ -66,7 +66,7 @@ final class LogStorage {
   }
 
   boolean isFull() {
-    return directory.logFaults.room != LogDisk.Room.ENOUGH;
+    return directory.logFaults.room != RaftDisk.Room.ENOUGH;
   }
 
   /** Behavior of a range's log. Damage that it cannot get rid of restarts it; all else is a bug. */
@@ -166,7 +166,7 @@ final class LogStorage {
   }
 
   private void store(Set<Integer> ranges, long loss) {
-    if (directory.logFaults.room == LogDisk.Room.NONE) {
+    if (directory.logFaults.room == RaftDisk.Room.NONE) {
       throw new UncheckedIOException(new IOException("no room"));
     }
     disk.flush();

@@ -19,8 +19,7 @@ import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.execution.Change;
-import aitta.server.strong.replica.CopiedObjects;
+import aitta.server.strong.replica.SnapshotReceiver;
 import aitta.server.strong.replica.TableEvents;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A busy log, whose last events the store holds in memory, meets a crash, a copy of its table and a
  * backup. Its entries are large and soon dropped, so RocksDB never gets most of them.
  */
-class HeldLogRowsTest {
+class HeldRaftRowsTest {
   private static final TableId TABLE = TableId.log(1);
   private static final int KEYS = 60;
 
@@ -183,11 +182,12 @@ class HeldLogRowsTest {
     long applied = its.read(follower.mark(TABLE).orElseThrow()).applied();
     TableEvents events = new TableEvents(TABLE, follower, its, applied);
     int parts = 0;
-    try (RowScan scan = ObjectRows.scan(store, TABLE)) {
+    try (RowScan scan = SnapshotChunk.scan(store, TABLE)) {
       for (byte[] from = new byte[0]; parts == 0 || from.length > 0; parts++) {
         write(20);
-        ObjectRows part = ObjectRows.read(scan, at, from);
-        RowsChanged event = events.next(applied, new CopiedObjects.Part(at, from, part), Map.of());
+        SnapshotChunk part = SnapshotChunk.read(scan, at, from);
+        RowsChanged event =
+            events.next(applied, new SnapshotReceiver.Part(at, from, part), Map.of());
         apply(follower, seqNr(follower) + 1, event);
         events.written();
         from = part.next();

@@ -19,10 +19,10 @@ import java.util.List;
  * Answers readers that follow a strong bucket. Changes have the same numbers at every owner: those
  * of their entries.
  */
-final class FollowedObjects {
+final class FeedPages {
   private static final int MAX_LOOKED = 512;
 
-  private FollowedObjects() {}
+  private FeedPages() {}
 
   /**
    * @param rows as the decided entries left them
