@@ -86,7 +86,7 @@ final class AcknowledgementBugs {
     return BugHooks.asked(
         (node, question, reply) -> {
           if (question instanceof PeerMessage.Store store) {
-            reply.accept(new PeerMessage.Stored(store.id(), 0));
+            reply.tell(new PeerMessage.Stored(store.id(), 0));
             return new PeerMessage.Store(0, store.key(), store.siblings(), store.epoch());
           }
           return question;
@@ -154,7 +154,7 @@ final class AcknowledgementBugs {
         (node, question, reply) -> {
           if (question instanceof PeerMessage.Store store
               && store.siblings().versions().stream().allMatch(Version::deleted)) {
-            reply.accept(new PeerMessage.Stored(store.id(), 0));
+            reply.tell(new PeerMessage.Stored(store.id(), 0));
             return null;
           }
           return question;
@@ -165,7 +165,7 @@ final class AcknowledgementBugs {
     return BugHooks.asked(
         (node, question, reply) -> {
           if (question instanceof PeerMessage.StoreHint keep) {
-            reply.accept(new PeerMessage.HintStored(keep.id(), keep.targets()));
+            reply.tell(new PeerMessage.HintStored(keep.id(), keep.targets()));
             return new PeerMessage.StoreHint(0, keep.key(), keep.targets(), keep.siblings());
           }
           return question;
@@ -218,7 +218,7 @@ final class AcknowledgementBugs {
           if (!type.isInstance(question)) {
             return question;
           }
-          reply.accept(
+          reply.tell(
               question instanceof PeerMessage.StoreHint keep
                   ? new PeerMessage.HintStored(keep.id(), keep.targets())
                   : new PeerMessage.Stored(question.id(), 0));

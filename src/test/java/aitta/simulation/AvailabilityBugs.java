@@ -44,7 +44,7 @@ final class AvailabilityBugs {
           if (!isRefused.test(node, request) || !isSealed(node)) {
             return request;
           }
-          reply.accept(new PeerMessage.Refused(request.id(), PeerMessage.Reason.DISK, "sealed"));
+          reply.tell(new PeerMessage.Refused(request.id(), PeerMessage.Reason.DISK, "sealed"));
           return null;
         });
   }

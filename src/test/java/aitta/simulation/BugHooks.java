@@ -12,9 +12,9 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.strong.execution.RequestExecutor;
 import aitta.server.strong.table.LostRaftLogs;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The places at which a {@link PlantedBug} can change the behavior of a node. This base class
@@ -26,7 +26,7 @@ class BugHooks {
   /** Replaces a question to a part of the node; null drops it. */
   interface Asked {
     PeerMessage.Question instead(
-        SimulatedNode node, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply);
+        SimulatedNode node, PeerMessage.Question question, ActorRef<PeerMessage.Reply> reply);
   }
 
   /** Replaces a reply. */
@@ -42,7 +42,7 @@ class BugHooks {
           SimulatedNode node,
           NodeId from,
           PeerMessage.Question question,
-          Consumer<PeerMessage.Reply> reply) {
+          ActorRef<PeerMessage.Reply> reply) {
         return change.instead(node, question, reply);
       }
     };
@@ -186,7 +186,7 @@ class BugHooks {
       SimulatedNode node,
       NodeId from,
       PeerMessage.Question question,
-      Consumer<PeerMessage.Reply> reply) {
+      ActorRef<PeerMessage.Reply> reply) {
     return question;
   }
 

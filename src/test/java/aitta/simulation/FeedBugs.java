@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Planted bugs about where a reader of changes goes on. */
 final class FeedBugs {
@@ -95,7 +95,7 @@ final class FeedBugs {
     private final Map<SimulatedNode, Map<Integer, Long>> starts = new WeakHashMap<>(); // by range
 
     @Override
-    Question question(SimulatedNode node, NodeId from, Question question, Consumer<Reply> reply) {
+    Question question(SimulatedNode node, NodeId from, Question question, ActorRef<Reply> reply) {
       return after(
           question,
           at -> {

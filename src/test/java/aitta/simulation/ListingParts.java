@@ -161,11 +161,11 @@ final class ListingParts {
       NodeId from,
       PeerMessage.Question question,
       long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply) {
+      ActorRef<PeerMessage.Reply> reply) {
     if (question instanceof NodeReport report) {
       reports.put(from, report);
     } else if (question instanceof ListingMessage.ListRows rows) {
-      lister.tell(new RowLister.Answer(rows, Map.of(), deadlineNanos, reply));
+      lister.tell(new RowLister.Answer(rows, Map.of(), deadlineNanos, reply::tell));
     }
   }
 }

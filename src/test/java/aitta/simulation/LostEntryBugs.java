@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
-import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Planted bugs of range logs that show in {@link LostEntryScenarios}. */
 final class LostEntryBugs {
@@ -74,7 +74,7 @@ final class LostEntryBugs {
         SimulatedNode node,
         NodeId from,
         PeerMessage.Question question,
-        Consumer<PeerMessage.Reply> reply) {
+        ActorRef<PeerMessage.Reply> reply) {
       if (!(question instanceof PeerMessage.OfRaft ofLog)) {
         return question;
       }
@@ -124,7 +124,7 @@ final class LostEntryBugs {
         SimulatedNode node,
         NodeId from,
         PeerMessage.Question question,
-        Consumer<PeerMessage.Reply> reply) {
+        ActorRef<PeerMessage.Reply> reply) {
       if (question instanceof PeerMessage.OfRaft ofLog
           && RaftMessages.of(ofLog).body() instanceof Message.Append append) {
         List<Entry> older = older(append, RaftMessages.of(ofLog).term());
@@ -145,7 +145,7 @@ final class LostEntryBugs {
         SimulatedNode node,
         NodeId from,
         PeerMessage.Question question,
-        Consumer<PeerMessage.Reply> reply) {
+        ActorRef<PeerMessage.Reply> reply) {
       if (question instanceof PeerMessage.OfRaft ofLog
           && RaftMessages.of(ofLog).body() instanceof Message.Append append
           && RaftMessages.of(ofLog).epoch()

@@ -7,8 +7,9 @@ import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.node.LocalAnswers;
 import aitta.server.strong.table.RaftMessages;
+import aitta.testing.DirectRef;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Answers questions to a node like production, changed by the run's {@link BugHooks}. */
 final class NodeAnswers implements LocalHandlers {
@@ -34,7 +35,7 @@ final class NodeAnswers implements LocalHandlers {
       NodeId from,
       PeerMessage.Question question,
       long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply) {
+      ActorRef<PeerMessage.Reply> reply) {
     if (question instanceof FeedMessage.Watch watch) {
       node.process().watchers().answer(from, watch, reply);
     } else if (listings != null) {
@@ -60,7 +61,7 @@ final class NodeAnswers implements LocalHandlers {
       NodeId from,
       PeerMessage.Question asked,
       long deadlineNanos,
-      Consumer<PeerMessage.Reply> replied) {
+      ActorRef<PeerMessage.Reply> replied) {
     if (dead.getAsBoolean() || isLost(asked)) {
       return;
     }
@@ -71,12 +72,13 @@ final class NodeAnswers implements LocalHandlers {
           from,
           question,
           deadlineNanos,
-          answer -> {
-            if (!dead.getAsBoolean()) {
-              cluster.answered(node, from, question, answer);
-              replied.accept(cluster.bug().reply(node, from, question, answer));
-            }
-          });
+          DirectRef.of(
+              answer -> {
+                if (!dead.getAsBoolean()) {
+                  cluster.answered(node, from, question, answer);
+                  replied.tell(cluster.bug().reply(node, from, question, answer));
+                }
+              }));
     }
   }
 }

@@ -133,7 +133,7 @@ final class ReplicaBugs {
     return BugHooks.asked(
         (node, question, reply) -> {
           if (question instanceof RangeMessage.StoreSiblings) {
-            reply.accept(new PeerMessage.Stored(question.id(), 0));
+            reply.tell(new PeerMessage.Stored(question.id(), 0));
             return null;
           }
           return question;

@@ -21,6 +21,7 @@ import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.store.feed.Feeds;
 import aitta.server.store.feed.Watchers;
 import aitta.server.strong.routing.WaitingClients;
+import aitta.testing.DirectRef;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,6 +89,7 @@ final class SimulatedProcess {
               }
               return true;
             },
+            DirectRef::of,
             cluster.bug().numbers(random.split()));
     this.parts =
         new NodeParts(
@@ -288,7 +290,7 @@ final class SimulatedProcess {
 
   /** Takes in a question, and gives the reply without the network. */
   void answer(NodeId from, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
-    node.run(() -> answers.answer(from, question, Long.MAX_VALUE, reply));
+    node.run(() -> answers.answer(from, question, Long.MAX_VALUE, DirectRef.of(reply)));
   }
 
   private void receive(Envelope envelope) {

@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Planted bugs of Raft logs and their clients. {@code aitta.core.raft.Flaws} plants more in the
@@ -142,7 +142,7 @@ final class StrongBugs {
         SimulatedNode node,
         NodeId from,
         PeerMessage.Question question,
-        Consumer<PeerMessage.Reply> reply) {
+        ActorRef<PeerMessage.Reply> reply) {
       return question instanceof PeerMessage.OfRaft ofLog
               && RaftMessages.of(ofLog).body() instanceof Message.RecoveryResponse told
           ? RaftMessages.with(
@@ -154,7 +154,7 @@ final class StrongBugs {
   }
 
   private static PeerMessage.Question halving(
-      SimulatedNode node, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+      SimulatedNode node, PeerMessage.Question question, ActorRef<PeerMessage.Reply> reply) {
     if (!(question instanceof PeerMessage.OfRaft ofLog)
         || !(RaftMessages.of(ofLog).body() instanceof Message.Append append)) {
       return question;
@@ -224,7 +224,7 @@ final class StrongBugs {
 
   /** Answers as soon as a request has run, if it has changed nothing. */
   private static final class EarlyRefusals extends BugHooks {
-    private final Map<String, Consumer<PeerMessage.Reply>> waiting = new HashMap<>();
+    private final Map<String, ActorRef<PeerMessage.Reply>> waiting = new HashMap<>();
     private final Map<String, Long> ids = new HashMap<>();
 
     private static String number(Request request) {
@@ -236,7 +236,7 @@ final class StrongBugs {
         SimulatedNode node,
         NodeId from,
         PeerMessage.Question question,
-        Consumer<PeerMessage.Reply> reply) {
+        ActorRef<PeerMessage.Reply> reply) {
       if (question instanceof PeerMessage.AskLeader ask
           && ask.request() instanceof Request.RunCommands) {
         waiting.put(number(ask.request()), reply);
@@ -252,7 +252,7 @@ final class StrongBugs {
         if (outcome instanceof Outcome.CommandsDone done
             && ((StrongJudge) judge).textOf(done).contains("|refused")) {
           String number = number(request);
-          waiting.get(number).accept(new PeerMessage.Forwarded(ids.get(number), outcome));
+          waiting.get(number).tell(new PeerMessage.Forwarded(ids.get(number), outcome));
         }
         return outcome;
       };

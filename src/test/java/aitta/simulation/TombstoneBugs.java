@@ -8,7 +8,7 @@ import aitta.server.cluster.peer.message.PeerMessage.Question;
 import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
-import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Planted bugs that remove tombstones too early. */
 final class TombstoneBugs {
@@ -35,7 +35,7 @@ final class TombstoneBugs {
   static BugHooks collectionsNotCompared() {
     return new BugHooks() {
       @Override
-      Question question(SimulatedNode node, NodeId from, Question question, Consumer<Reply> reply) {
+      Question question(SimulatedNode node, NodeId from, Question question, ActorRef<Reply> reply) {
         if (question instanceof RangeMessage.StoreSiblings store) {
           long own = node.process().ownReplica(store.range()).collections();
           return new RangeMessage.StoreSiblings(
@@ -80,7 +80,7 @@ final class TombstoneBugs {
     return BugHooks.asked(
         (node, question, reply) -> {
           if (question instanceof RangeMessage.HintsAbout about) {
-            reply.accept(new RangeMessage.HeldHints(about.id(), new int[0]));
+            reply.tell(new RangeMessage.HeldHints(about.id(), new int[0]));
             return null;
           }
           return question;

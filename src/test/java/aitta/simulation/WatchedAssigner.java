@@ -2,37 +2,30 @@ package aitta.simulation;
 
 import aitta.core.model.NodeId;
 import aitta.core.version.AssignedVersion;
-import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.coordinator.VersionAssigner;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.WaitingWrite;
+import aitta.testing.DirectRef;
 import java.util.function.Consumer;
 
 /** Reports every version that a node assigns to the checks. */
 record WatchedAssigner(VersionAssigner real, SimulatedNode node, SimulatedCluster cluster)
     implements VersionAssigner {
-  private record Watched(WaitingWrite real, Consumer<AssignedVersion> onAssigned)
-      implements WaitingWrite {
-    @Override
-    public boolean isWanted() {
-      return real.isWanted();
-    }
-
-    @Override
-    public void assigned(WaitingWrite.Assignment reply) {
-      if (reply instanceof WaitingWrite.Assigned assignment
-          && assignment.outcome() instanceof AssignedVersion version) {
-        onAssigned.accept(version);
-      }
-      real.assigned(reply);
-    }
-
-    @Override
-    public void stored(PeerMessage.Reply reply) {
-      real.stored(reply);
-    }
+  private static WaitingWrite watched(WaitingWrite real, Consumer<AssignedVersion> onAssigned) {
+    return new WaitingWrite(
+        real.id(),
+        real.untilNanos(),
+        real.caller(),
+        DirectRef.of(
+            response -> {
+              if (response instanceof WaitingWrite.Assigned assignment
+                  && assignment.outcome() instanceof AssignedVersion version) {
+                onAssigned.accept(version);
+              }
+              real.replyTo().tell(response);
+            }));
   }
 
   @Override
@@ -71,7 +64,7 @@ record WatchedAssigner(VersionAssigner real, SimulatedNode node, SimulatedCluste
             request.write(),
             request.replaced(),
             request.mode(),
-            new Watched(request.waiting(), report)));
+            watched(request.waiting(), report)));
   }
 
   @Override
@@ -88,6 +81,6 @@ record WatchedAssigner(VersionAssigner real, SimulatedNode node, SimulatedCluste
             request.owners(),
             request.write(),
             request.replaced(),
-            new Watched(request.waiting(), report)));
+            watched(request.waiting(), report)));
   }
 }

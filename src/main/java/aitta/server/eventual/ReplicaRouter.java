@@ -16,7 +16,6 @@ import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.RangeReplica.Verdict;
 import aitta.server.eventual.replica.ReplicaStatistics;
-import aitta.server.eventual.replica.WaitingWrite;
 import aitta.server.eventual.replica.table.RecoveryState;
 import java.util.List;
 import java.util.Map;
@@ -75,9 +74,9 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   public void ask(int range, RangeReplica.Answer message) {
     PeerMessage.Reply answer = reads.to(range, message);
     if (answer != null) {
-      message.reply().accept(answer);
+      message.replyTo().tell(answer);
     } else if (!request(range, message)) {
-      message.reply().accept(noReplica(range, message.question()));
+      message.replyTo().tell(noReplica(range, message.question()));
     }
   }
 
@@ -146,7 +145,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   public void assign(int range, RangeReplica.AssignVersion request) {
     if (!request(range, request)) {
       PeerMessage.Reason reason = PeerMessage.Reason.NOT_OWNER;
-      request.waiting().assigned(new WaitingWrite.Refused(reason, noReplicaOf(range)));
+      request.waiting().refuse(reason, noReplicaOf(range));
     }
   }
 

@@ -18,6 +18,7 @@ import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerEndpoint;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.Relays;
+import aitta.server.cluster.peer.Responders;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.ControlMessage;
@@ -57,6 +58,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -118,7 +120,7 @@ final class DataActors {
             new ArteryTransport(self, system, id -> address(views, id)),
             links(views),
             relayed -> node.membership().tell(new Membership.RelayedChanged(relayed)));
-    Peers peers = new Peers(self, clock, answers, relays);
+    Peers peers = new Peers(self, clock, answers, relays, Responders.in(system));
     Owners owners =
         new Owners(self, () -> views.get().knownRing(), id -> views.get().isReachable(id));
     shared = new SharedContext(clock, new SecureRandom(), peers, owners);
@@ -274,17 +276,17 @@ final class DataActors {
       NodeId from,
       PeerMessage.Question question,
       long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply) {
+      ActorRef<PeerMessage.Reply> replyTo) {
     if (question instanceof NodeReport report) {
       reports.put(from, report);
     } else if (question instanceof ListingMessage.OfNode ofNode) {
-      listings.answer(ofNode, deadlineNanos, reply);
+      listings.answer(ofNode, deadlineNanos, replyTo);
     } else if (question instanceof ChannelMessage.OfListeners ofListeners) {
-      channels.answer(from, ofListeners, reply);
+      channels.answer(from, ofListeners, replyTo);
     } else if (question instanceof FeedMessage.OfFeeds ofFeeds) {
-      feeds.answer(from, ofFeeds, reply);
+      feeds.answer(from, ofFeeds, replyTo);
     } else if (question instanceof ControlMessage.Ask ask) {
-      control.answer(ask, reply);
+      control.answer(ask, replyTo);
     }
   }
 

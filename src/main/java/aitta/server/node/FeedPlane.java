@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -128,8 +127,8 @@ final class FeedPlane {
   }
 
   /** Answers a node that wants to know when something changes here. */
-  void answer(NodeId from, FeedMessage.OfFeeds question, Consumer<PeerMessage.Reply> reply) {
-    watchers.answer(from, (FeedMessage.Watch) question, reply);
+  void answer(NodeId from, FeedMessage.OfFeeds question, ActorRef<PeerMessage.Reply> replyTo) {
+    watchers.answer(from, (FeedMessage.Watch) question, replyTo);
   }
 
   FeedStatistics statistics() {

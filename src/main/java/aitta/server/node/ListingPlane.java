@@ -159,7 +159,8 @@ final class ListingPlane {
 
   /** Answers a question of another node, or of this one. */
   void answer(
-      ListingMessage.OfNode question, long deadlineNanos, Consumer<PeerMessage.Reply> reply) {
+      ListingMessage.OfNode question, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo) {
+    Consumer<PeerMessage.Reply> reply = replyTo::tell;
     if (question instanceof ListingMessage.ListRows list && list.ledOnly()) {
       listLed(list, deadlineNanos, reply);
     } else if (question instanceof ListingMessage.ListRows list) {

@@ -37,7 +37,7 @@ public final class LocalAnswers implements LocalHandlers {
       ActorRef<HintStore.Command> hints,
       Consumer<Coordinators.Accept> coordinators,
       RepairAnswers repairs,
-      BiPredicate<PeerMessage.Question, Consumer<PeerMessage.Reply>> owners,
+      BiPredicate<PeerMessage.Question, ActorRef<PeerMessage.Reply>> owners,
       ServedTransfers served,
       Runnable asked,
       Predicate<RangeMessage.ApproveCollection> saving) {}
@@ -65,11 +65,11 @@ public final class LocalAnswers implements LocalHandlers {
       NodeId from,
       PeerMessage.Question question,
       long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply) {
+      ActorRef<PeerMessage.Reply> replyTo) {
     DataParts parts = data;
     if (parts == null
-        || parts.repairs.to(from, question, reply)
-        || parts.owners.test(question, reply)) {
+        || parts.repairs.to(from, question, replyTo)
+        || parts.owners.test(question, replyTo)) {
       return;
     }
     if (question instanceof PeerMessage.OfReplica ofReplica) {
@@ -77,31 +77,34 @@ public final class LocalAnswers implements LocalHandlers {
       if (!from.equals(parts.replicas.self())) {
         parts.asked.run();
       }
-      parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, reply));
+      parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, replyTo));
     } else if (question instanceof PeerMessage.Forward forward) {
-      parts.coordinators.accept(new Coordinators.Accept(forward, deadlineNanos, reply));
-    } else if (parts.logs.answer(from, question, deadlineNanos, reply)) {
+      parts.coordinators.accept(new Coordinators.Accept(forward, deadlineNanos, replyTo));
+    } else if (parts.logs.answer(from, question, deadlineNanos, replyTo::tell)) {
       return;
     } else if (question instanceof RangeMessage.HintsAbout about) {
-      parts.hints.tell(new HintStore.About(about, deadlineNanos, reply));
+      parts.hints.tell(new HintStore.About(about, deadlineNanos, replyTo));
     } else if (question instanceof PeerMessage.OfHints ofHints) {
-      parts.hints.tell(new HintStore.Answer(ofHints, deadlineNanos, reply));
+      parts.hints.tell(new HintStore.Answer(ofHints, deadlineNanos, replyTo));
     } else if (question instanceof RangeMessage.ApproveCollection approve
         && parts.saving.test(approve)) {
-      reply.accept(
+      replyTo.tell(
           new PeerMessage.Refused(
               question.id(), PeerMessage.Reason.NOT_CAUGHT_UP, "a backup has not saved them"));
     } else if (question instanceof OwnerMessage.OfOwners ofOwners) {
       int range = ofOwners.range();
-      parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, reply));
+      parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, replyTo));
     } else if (isToBeFilledWith(question) && !from.equals(parts.replicas.self())) {
       parts.served.answer(
-          () -> give(parts, from, (RangeMessage.OfRange) question, deadlineNanos, reply));
+          () ->
+              parts.replicas.ask(
+                  ((RangeMessage.OfRange) question).range(),
+                  new RangeReplica.Answer(from, question, deadlineNanos, replyTo)));
     } else if (question instanceof RangeMessage.OfRange ofRange) {
       int range = ofRange.range();
-      parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, reply));
+      parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, replyTo));
     } else {
-      others.answer(from, question, deadlineNanos, reply);
+      others.answer(from, question, deadlineNanos, replyTo);
     }
   }
 
@@ -110,18 +113,11 @@ public final class LocalAnswers implements LocalHandlers {
         || question instanceof RangeMessage.ListKeys;
   }
 
-  private static void give(
-      DataParts parts,
-      NodeId from,
-      RangeMessage.OfRange question,
-      long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply) {
-    Consumer<PeerMessage.Reply> counted =
-        answer -> {
-          parts.served.sent(PeerFormat.sizeOf(answer));
-          reply.accept(answer);
-        };
-    parts.replicas.ask(
-        question.range(), new RangeReplica.Answer(from, question, deadlineNanos, counted));
+  /** Counts the responses whose rate is limited, see {@link #isToBeFilledWith}. */
+  @Override
+  public void responded(PeerMessage.Reply response) {
+    if (response instanceof RangeMessage.SiblingsPage || response instanceof RangeMessage.KeyList) {
+      data.served.sent(PeerFormat.sizeOf(response));
+    }
   }
 }

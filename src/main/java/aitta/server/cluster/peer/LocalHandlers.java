@@ -2,12 +2,12 @@ package aitta.server.cluster.peer;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.PeerMessage;
-import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Answers questions of peers and of this node itself. */
 public interface LocalHandlers {
   /**
-   * Calls {@code reply} once, or never if {@code deadlineNanos} passes first.
+   * Responds to {@code replyTo}, or not at all if {@code deadlineNanos} passes first.
    *
    * @param from node that asks
    * @param deadlineNanos on this node's monotonic clock
@@ -16,5 +16,8 @@ public interface LocalHandlers {
       NodeId from,
       PeerMessage.Question question,
       long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply);
+      ActorRef<PeerMessage.Reply> replyTo);
+
+  /** Observes a response on its way to another node, for example to limit a transfer rate. */
+  default void responded(PeerMessage.Reply response) {}
 }

@@ -12,9 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,9 @@ public final class Peers {
   private final NodeClock clock;
   private final LocalHandlers local;
   private final PeerTransport transport;
+  private final Responders responders;
+  private final Map<NodeId, ActorRef<PeerMessage.Reply>> responderByNode =
+      new ConcurrentHashMap<>();
   private final long startMillis;
   private final long startNanos;
   private final AtomicLong lastId;
@@ -53,8 +58,13 @@ public final class Peers {
   private final ToIntFunction<PeerMessage> levelOf;
   private final Map<NodeId, Integer> levels = new ConcurrentHashMap<>(); // as the handshake told
 
-  public Peers(NodeId self, NodeClock clock, LocalHandlers local, PeerTransport transport) {
-    this(self, clock, local, transport, new SecureRandom());
+  public Peers(
+      NodeId self,
+      NodeClock clock,
+      LocalHandlers local,
+      PeerTransport transport,
+      Responders responders) {
+    this(self, clock, local, transport, responders, new SecureRandom());
   }
 
   /**
@@ -66,8 +76,9 @@ public final class Peers {
       NodeClock clock,
       LocalHandlers local,
       PeerTransport transport,
+      Responders responders,
       RandomGenerator random) {
-    this(self, clock, local, transport, random, PeerFormat::levelOf);
+    this(self, clock, local, transport, responders, random, PeerFormat::levelOf);
   }
 
   /**
@@ -78,6 +89,7 @@ public final class Peers {
       NodeClock clock,
       LocalHandlers local,
       PeerTransport transport,
+      Responders responders,
       RandomGenerator random,
       ToIntFunction<PeerMessage> levelOf) {
     this.levelOf = levelOf;
@@ -86,6 +98,7 @@ public final class Peers {
     this.clock = clock;
     this.local = local;
     this.transport = transport;
+    this.responders = responders;
     this.startMillis = clock.millis();
     this.startNanos = clock.nanos();
   }
@@ -105,6 +118,16 @@ public final class Peers {
     return id;
   }
 
+  /**
+   * Returns an id for requests whose responses go to an actor, until {@link #close}.
+   *
+   * @param adapt wraps a response and its sender in a message of the actor, as in {@code
+   *     ActorContext.ask}; must not touch the state of the actor
+   */
+  public <M> long open(ActorRef<M> replyTo, BiFunction<NodeId, PeerMessage.Reply, M> adapt) {
+    return open((from, reply) -> replyTo.tell(adapt.apply(from, reply)));
+  }
+
   public void close(long id) {
     open.remove(id);
   }
@@ -122,8 +145,7 @@ public final class Peers {
    */
   public void ask(NodeId to, PeerMessage.Question question, int budgetMillis) {
     if (to.equals(self)) {
-      long deadline = deadline(budgetMillis, 0);
-      local.answer(self, question, deadline, reply -> deliver(self, reply));
+      askSelf(question, budgetMillis, responderFor(self));
     } else if (!knows(to, question)) {
       deliver(to, notUnderstood(question.id(), "node " + to + " does not know this question yet"));
     } else {
@@ -230,8 +252,30 @@ public final class Peers {
       tell(from, notUnderstood(question.id(), "node " + self + " got " + unreadable.why()));
       return;
     }
-    local.answer(
-        from, question, deadline(envelope.budgetMillis(), lateMillis), reply -> tell(from, reply));
+    local.answer(from, question, deadline(envelope.budgetMillis(), lateMillis), responderFor(from));
+  }
+
+  /** Sends a request to this node. The response goes straight to {@code replyTo}. */
+  public void askSelf(
+      PeerMessage.Question question, int budgetMillis, ActorRef<PeerMessage.Reply> replyTo) {
+    local.answer(self, question, deadline(budgetMillis, 0), replyTo);
+  }
+
+  private ActorRef<PeerMessage.Reply> responderFor(NodeId node) {
+    ActorRef<PeerMessage.Reply> responder = responderByNode.get(node);
+    return responder != null
+        ? responder
+        : responderByNode.computeIfAbsent(node, this::startResponder);
+  }
+
+  private ActorRef<PeerMessage.Reply> startResponder(NodeId node) {
+    return responders.start(
+        response -> {
+          if (!node.equals(self)) {
+            local.responded(response);
+          }
+          tell(node, response);
+        });
   }
 
   private void send(NodeId to, Envelope envelope) {

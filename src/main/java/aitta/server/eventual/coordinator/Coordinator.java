@@ -20,9 +20,9 @@ public interface Coordinator {
   /**
    * Reply of this node's own replica, or of its hint store if it coordinates as a fallback node.
    *
-   * @param by who has asked for the version
+   * @param id of the request for the version
    */
-  record StoredHere(PeerMessage.Reply reply, WaitingWrite by) implements Event {}
+  record StoredHere(long id, PeerMessage.Reply reply) implements Event {}
 
   /** The wake-up time has come. */
   enum Wake implements Event {

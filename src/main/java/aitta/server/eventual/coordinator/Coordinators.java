@@ -8,6 +8,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.HotKeys;
 import aitta.server.eventual.coordinator.CoordinatorPool.Admission;
+import aitta.server.eventual.replica.WaitingWrite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -43,10 +45,10 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   /**
    * Runs a write that another node forwarded to this owner.
    *
-   * @param reply called once
+   * @param replyTo receives progress reports, then the outcome or a refusal
    */
   public record Accept(
-      PeerMessage.Forward forward, long deadlineNanos, Consumer<PeerMessage.Reply> reply)
+      PeerMessage.Forward forward, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
       implements Command {}
 
   /**
@@ -57,6 +59,8 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
 
   /** Requests and events have arrived. */
   record Arrived(Inbox<Command> inbox) implements Command {}
+
+  private record FromAssigner(WaitingWrite.Response response) implements Command {}
 
   private enum Sweep implements Command {
     INSTANCE
@@ -82,6 +86,9 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
   private final Admission admission;
   private final Set<RunningRequest> running = new LinkedHashSet<>();
   private final Map<Settle, List<RunningRequest>> settling = new HashMap<>(); // not answered then
+  private final Map<Long, RunningRequest> byId = new HashMap<>();
+  private final ActorRef<WaitingWrite.Response> assignments;
+  private long lastId;
   private int lingering;
   private long sweepAtNanos; // if the timer is active
 
@@ -93,6 +100,8 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
     super(context);
     context.setLoggerName(Coordinators.class);
     this.events = new Inbox<>(context.getSelf(), Arrived::new);
+    this.assignments = context.messageAdapter(WaitingWrite.Response.class, FromAssigner::new);
+    this.lastId = shared.clock().nanos();
     this.shared = shared;
     this.timers = timers;
     this.admission = admission;
@@ -119,6 +128,7 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
     return newReceiveBuilder()
         .onMessage(Submit.class, this::onSubmit)
         .onMessage(Accept.class, this::onAccept)
+        .onMessage(FromAssigner.class, this::onFromAssigner)
         .onMessage(Settle.class, this::onSettle)
         .onMessage(Arrived.class, this::onArrived)
         .onMessage(Sweep.class, message -> onSweep())
@@ -184,7 +194,7 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
       start(
           Caller.THIS_NODE,
           shared.clock().nanos() + forward.write().timeout().toNanos(),
-          outcome -> message.reply().accept(new PeerMessage.Forwarded(forward.id(), outcome)),
+          outcome -> message.replyTo().tell(new PeerMessage.Forwarded(forward.id(), outcome)),
           running -> ForwardedWrite.create(shared, message, route, running));
     }
     return this;
@@ -192,8 +202,8 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
 
   private void refuse(Accept message, PeerMessage.Reason reason) {
     message
-        .reply()
-        .accept(new PeerMessage.Refused(message.forward().id(), reason, "node " + shared.self()));
+        .replyTo()
+        .tell(new PeerMessage.Refused(message.forward().id(), reason, "node " + shared.self()));
   }
 
   private Behavior<Command> onSettle(Settle message) {
@@ -225,12 +235,32 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
             caller,
             deadlineNanos,
             done,
-            (running, event) -> events.tell(new ForRequest(running, event)));
+            (running, event) -> events.tell(new ForRequest(running, event)),
+            running -> {
+              byId.put(++lastId, running);
+              return lastId;
+            },
+            assignments);
     running.add(one);
     if (!timers.isTimerActive(Sweep.INSTANCE)) { // idle nodes are not woken
       sweepAfter(SWEEP_NANOS);
     }
     run(one, () -> one.become(coordinator.apply(one)));
+  }
+
+  private Behavior<Command> onFromAssigner(FromAssigner message) {
+    RunningRequest one = byId.get(message.response().id());
+    if (one != null) {
+      run(
+          one,
+          () ->
+              one.on(
+                  message.response() instanceof WaitingWrite.Stored stored
+                      ? new Coordinator.StoredHere(stored.id(), stored.reply())
+                      : new Coordinator.VersionAssigned(
+                          (WaitingWrite.Assignment) message.response())));
+    }
+    return this;
   }
 
   private void sweepAfter(long nanos) {
@@ -265,6 +295,7 @@ public final class Coordinators extends AbstractBehavior<Coordinators.Command> {
       sweepAfter(SWEEP_NANOS);
     }
     if (one.hasEnded() && running.remove(one)) {
+      one.ids.forEach(byId::remove);
       if (one.isAnswered()) {
         lingering--;
       } else {

@@ -51,12 +51,12 @@ final class ForwardedWrite extends WriteCoordinator {
 
   private static Coordinator refuse(Coordinators.Accept from, WaitingWrite.Refused refused) {
     long id = from.forward().id();
-    from.reply().accept(new PeerMessage.Refused(id, refused.reason(), refused.detail()));
+    from.replyTo().tell(new PeerMessage.Refused(id, refused.reason(), refused.detail()));
     return ENDED;
   }
 
   private void tell(long replyId, ClientContext made) {
-    from.reply().accept(new PeerMessage.Underway(from.forward().id(), replyId, made));
+    from.replyTo().tell(new PeerMessage.Underway(from.forward().id(), replyId, made));
   }
 
   @Override

@@ -3,8 +3,13 @@ package aitta.server.eventual.coordinator;
 import aitta.core.quorum.Outcome;
 import aitta.server.cluster.request.Caller;
 import aitta.server.eventual.coordinator.Coordinator.Event;
+import aitta.server.eventual.replica.WaitingWrite;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Request in progress: its client and deadline, its coordinator, and when to wake that. One actor
@@ -20,6 +25,9 @@ public final class RunningRequest {
   private final long deadlineNanos;
   private final Consumer<Outcome> done;
   private final BiConsumer<RunningRequest, Event> mailbox;
+  private final Function<RunningRequest, Long> versionIds;
+  private final ActorRef<WaitingWrite.Response> assignments;
+  final List<Long> ids = new ArrayList<>(1);
   private Coordinator coordinator = Coordinator.ENDED;
   private long wakeAtNanos = NEVER;
   private boolean answered;
@@ -32,7 +40,11 @@ public final class RunningRequest {
       Caller caller,
       long deadlineNanos,
       Consumer<Outcome> done,
-      BiConsumer<RunningRequest, Event> mailbox) {
+      BiConsumer<RunningRequest, Event> mailbox,
+      Function<RunningRequest, Long> versionIds,
+      ActorRef<WaitingWrite.Response> assignments) {
+    this.versionIds = versionIds;
+    this.assignments = assignments;
     this.caller = caller;
     this.deadlineNanos = deadlineNanos;
     this.done = done;
@@ -60,6 +72,13 @@ public final class RunningRequest {
   /** Opens an id for questions whose replies go to the coordinator. */
   public long open(CoordinatorContext shared) {
     return shared.peers().open((from, reply) -> tell(new Coordinator.Replied(from, reply)));
+  }
+
+  /** Returns the return address for a request that assigns a version before {@code untilNanos}. */
+  WaitingWrite awaitVersion(long untilNanos) {
+    long id = versionIds.apply(this);
+    ids.add(id);
+    return new WaitingWrite(id, untilNanos, caller, assignments);
   }
 
   public void wakeAt(long nanos) {

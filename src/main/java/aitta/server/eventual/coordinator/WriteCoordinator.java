@@ -23,25 +23,6 @@ class WriteCoordinator implements Coordinator {
   /** Continues the request when this node cannot assign a version. */
   interface OnRefusal extends Function<WaitingWrite.Refused, Coordinator> {}
 
-  /** This write, as the replica sees it that assigns its version. */
-  private final class Waiting implements WaitingWrite {
-    /** The client may have written something newer elsewhere since it gave this one up. */
-    @Override
-    public boolean isWanted() {
-      return now() - assignUntil < 0 && running.isWanted();
-    }
-
-    @Override
-    public void assigned(WaitingWrite.Assignment reply) {
-      running.tell(new VersionAssigned(reply));
-    }
-
-    @Override
-    public void stored(PeerMessage.Reply reply) {
-      running.tell(new StoredHere(reply, this));
-    }
-  }
-
   final CoordinatorContext shared;
   final Request.Write request;
   final RunningRequest running;
@@ -49,8 +30,8 @@ class WriteCoordinator implements Coordinator {
   private final long assignUntil;
   private final PlainWrite write;
   private final RoutedWrite task;
-  private Waiting waiting; // for the version that was asked for last
-  private Waiting storing; // for the version that was sent last; null unless it was stored so
+  private long assignment; // for the version that was asked for last
+  private long storing; // for the version that was sent last; 0 unless it was stored so
   private SentVersion sent; // the newest one; null before the first
   private ContextReader reader; // null unless the context is being read
 
@@ -121,7 +102,7 @@ class WriteCoordinator implements Coordinator {
       if (step instanceof WriteRound.Send send) {
         sent.send(send);
       } else if (step instanceof WriteStep.Replicate next) {
-        storing = next.isStored() ? waiting : null;
+        storing = next.isStored() ? assignment : 0;
         replicate(next.version());
       } else if (step instanceof WriteStep.Assign next) {
         assign(next.replaced());
@@ -195,7 +176,8 @@ class WriteCoordinator implements Coordinator {
     if (isOwner()) {
       assignAsOwner(replaced, RangeReplica.Mode.Store.INSTANCE);
     } else {
-      waiting = new Waiting();
+      WaitingWrite waiting = running.awaitVersion(assignUntil);
+      assignment = waiting.id();
       shared
           .assigner()
           .assign(new HintStore.AssignVersion(write.route().owners(), request, replaced, waiting));
@@ -204,7 +186,8 @@ class WriteCoordinator implements Coordinator {
 
   /** See {@link RangeReplica.AssignVersion}. */
   final void assignAsOwner(ClientContext replaced, RangeReplica.Mode mode) {
-    waiting = new Waiting();
+    WaitingWrite waiting = running.awaitVersion(assignUntil);
+    assignment = waiting.id();
     Route route = write.route();
     shared
         .assigner()
@@ -245,7 +228,7 @@ class WriteCoordinator implements Coordinator {
   }
 
   final Coordinator refuse(PeerMessage.Reason reason) {
-    return refused(new WaitingWrite.Refused(reason, "range " + write.route().range()));
+    return refused(new WaitingWrite.Refused(0, reason, "range " + write.route().range()));
   }
 
   private Coordinator refused(WaitingWrite.Refused refused) {
@@ -304,7 +287,7 @@ class WriteCoordinator implements Coordinator {
 
   @Override
   public Coordinator onStoredHere(StoredHere message) {
-    if (message.by() != storing) {
+    if (message.id() != storing) {
       return this;
     }
     trace("on disk of", shared.self());

@@ -40,7 +40,7 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
    * @param reply called once, from this actor's thread
    */
   public record Answer(
-      PeerMessage.OfHints question, long deadlineNanos, Consumer<PeerMessage.Reply> reply)
+      PeerMessage.OfHints question, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
       implements Command {}
 
   /**
@@ -57,7 +57,7 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
   }
 
   public record About(
-      RangeMessage.HintsAbout question, long deadlineNanos, Consumer<PeerMessage.Reply> reply)
+      RangeMessage.HintsAbout question, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
       implements Command {}
 
   /**
@@ -169,9 +169,9 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
 
   private Behavior<Command> onAnswer(Answer message) {
     if (hints == null) {
-      message.reply().accept(isStarting(message.question().id()));
+      message.replyTo().tell(isStarting(message.question().id()));
     } else {
-      hints.answer(message.question(), message.deadlineNanos(), message.reply());
+      hints.answer(message.question(), message.deadlineNanos(), message.replyTo()::tell);
     }
     return this;
   }
@@ -182,8 +182,8 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
 
   private Behavior<Command> onAbout(About message) {
     message
-        .reply()
-        .accept(
+        .replyTo()
+        .tell(
             hints == null
                 ? isStarting(message.question().id())
                 : hints.about(message.question(), message.deadlineNanos()));
@@ -197,7 +197,7 @@ public final class HintStore extends AbstractBehavior<HintStore.Command> impleme
 
   private Behavior<Command> onAssignVersion(AssignVersion message) {
     if (hints == null) {
-      message.waiting().assigned(new WaitingWrite.Refused(Reason.STARTING, "hints"));
+      message.waiting().refuse(Reason.STARTING, "hints");
     } else {
       hints.assign(message);
     }

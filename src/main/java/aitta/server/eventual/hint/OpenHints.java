@@ -124,7 +124,7 @@ final class OpenHints {
     Reason reason = tables.isSalvaging() ? Reason.STARTING : admission.refusalOfWrite();
     if (reason != null) {
       String detail = admission.refused(0, reason).detail();
-      message.waiting().assigned(new WaitingWrite.Refused(reason, detail));
+      message.waiting().refuse(reason, detail);
       return;
     }
     try {
@@ -132,7 +132,7 @@ final class OpenHints {
     } catch (StorageException | MalformedException e) {
       logger.error("hints of key {}: {}", message.write().key(), e.getMessage());
       Reason why = HintAdmission.reasonOf(e);
-      message.waiting().assigned(new WaitingWrite.Refused(why, e.getMessage()));
+      message.waiting().refuse(why, e.getMessage());
     }
   }
 
@@ -143,8 +143,8 @@ final class OpenHints {
     long above = Math.max(message.replaced().timestamp(), setup.clock().hybrid());
     long now = setup.clock().millis();
     Siblings current = HintLookup.joined(key, message.owners(), lookup::newest);
-    if (!waiting.isWanted()) {
-      waiting.assigned(new WaitingWrite.Refused(Reason.LATE, "hints"));
+    if (!waiting.isWanted(setup.clock().nanos())) {
+      waiting.refuse(Reason.LATE, "hints");
       return;
     }
     HintWriters writers = state.writers();
@@ -152,7 +152,7 @@ final class OpenHints {
     NextVersion outcome =
         VersionAssignment.onFallback(
             writer, current, write, message.replaced(), above, now, setup.limits().ofKey());
-    waiting.assigned(new WaitingWrite.Assigned(outcome));
+    waiting.assigned(outcome);
     if (outcome instanceof AssignedVersion assigned) {
       writers.assigned(key, assigned.dot());
       setup.clock().observe(assigned.timestamp());

@@ -9,7 +9,6 @@ import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -33,13 +32,13 @@ public record OwnershipAnswers(
    *
    * @return false if it is of another kind
    */
-  public boolean to(PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+  public boolean to(PeerMessage.Question question, ActorRef<PeerMessage.Reply> replyTo) {
     if (question instanceof OwnerMessage.Decided decided) {
       owners.learn(decided.replicaSet());
     } else if (question instanceof OwnerMessage.Fill fill) {
-      supervisor.tell(new ReplicaSupervisor.Fill(fill, reply));
+      supervisor.tell(new ReplicaSupervisor.Fill(fill, replyTo));
     } else if (question instanceof OwnerMessage.AskStands ask) {
-      reply.accept(stands(ask));
+      replyTo.tell(stands(ask));
     } else {
       return false;
     }

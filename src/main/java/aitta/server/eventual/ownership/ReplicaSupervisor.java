@@ -51,7 +51,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
    *
    * @param reply called once, from this actor's thread
    */
-  public record Fill(OwnerMessage.Fill question, Consumer<PeerMessage.Reply> reply)
+  public record Fill(OwnerMessage.Fill question, ActorRef<PeerMessage.Reply> replyTo)
       implements Command {}
 
   /** Learn that this replica set was decided. */
@@ -242,8 +242,8 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     owners.learn(fill.replicaSet());
     boolean filled = isFilled(fill);
     message
-        .reply()
-        .accept(
+        .replyTo()
+        .tell(
             filled || !setup.diskFull().getAsBoolean()
                 ? new OwnerMessage.FillIs(fill.id(), filled)
                 : new PeerMessage.Refused(

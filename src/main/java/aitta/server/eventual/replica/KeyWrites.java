@@ -76,8 +76,8 @@ final class KeyWrites {
     // version is still older than whatever the client writes once it has given up.
     long above = Math.max(message.replaced().timestamp(), shared.clock().hybrid());
     long now = shared.clock().millis();
-    if (!waiting.isWanted()) {
-      waiting.assigned(new WaitingWrite.Refused(Reason.LATE, "range " + range));
+    if (!waiting.isWanted(shared.clock().nanos())) {
+      waiting.refuse(Reason.LATE, "range " + range);
       return;
     }
     Siblings current = siblings.newest(write.key());
@@ -98,7 +98,7 @@ final class KeyWrites {
         store(write.key(), current, assigned, waiting);
       }
     }
-    waiting.assigned(new WaitingWrite.Assigned(outcome));
+    waiting.assigned(outcome);
   }
 
   private void store(Key key, Siblings current, AssignedVersion assigned, WaitingWrite waiting) {

@@ -216,7 +216,7 @@ final class OpenReplica {
   void assign(RangeReplica.AssignVersion message) {
     PeerMessage.Reply refusal = epoch.refusal(0, message.epoch());
     if (refusal != null) {
-      message.waiting().assigned(new WaitingWrite.Refused(reasonOf(refusal), refusal.toString()));
+      message.waiting().refuse(reasonOf(refusal), refusal.toString());
       return;
     }
     writes.assign(message);

@@ -19,6 +19,7 @@ import aitta.server.persistence.state.table.TableMark;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -48,7 +49,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
       NodeId from,
       PeerMessage.Question question,
       long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply)
+      ActorRef<PeerMessage.Reply> replyTo)
       implements Command {}
 
   /**
@@ -215,11 +216,11 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
     }
     try {
       if (question instanceof PeerMessage.OfReplica ofKey) {
-        replica.answer(message.from(), ofKey, message.reply());
+        replica.answer(message.from(), ofKey, message.replyTo()::tell);
       } else if (question instanceof OwnerMessage.OfOwners ofOwners) {
-        replica.vote(ofOwners, message.reply());
+        replica.vote(ofOwners, message.replyTo()::tell);
       } else {
-        replica.answer(message.from(), (RangeMessage.OfRange) question, message.reply());
+        replica.answer(message.from(), (RangeMessage.OfRange) question, message.replyTo()::tell);
         if (replica.outdatedBy() > 0) {
           replaceOutdated(replica.outdatedBy());
         }
@@ -232,19 +233,19 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   }
 
   private void refuse(Answer message, Reason reason, String detail) {
-    message.reply().accept(new PeerMessage.Refused(message.question().id(), reason, detail));
+    message.replyTo().tell(new PeerMessage.Refused(message.question().id(), reason, detail));
   }
 
   private Behavior<Command> onAssignVersion(AssignVersion message) {
     Reason reason = replica == null ? Reason.STARTING : shared.disk().refusal();
     if (reason != null) {
-      message.waiting().assigned(new WaitingWrite.Refused(reason, "range " + range));
+      message.waiting().refuse(reason, "range " + range);
       return this;
     }
     try {
       replica.assign(message);
     } catch (StorageException | MalformedException e) {
-      message.waiting().assigned(new WaitingWrite.Refused(Refusals.of(e), e.getMessage()));
+      message.waiting().refuse(Refusals.of(e), e.getMessage());
       onStorageError(e);
     }
     return this;

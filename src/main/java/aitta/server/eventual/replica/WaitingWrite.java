@@ -2,31 +2,49 @@ package aitta.server.eventual.replica;
 
 import aitta.core.version.NextVersion;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Write that waits for its version, as the replica or the hint store sees it that assigns one.
- * Called on their threads; must not block.
+ * Identifies the write for which a coordinator requests a version from its replica or hint store.
+ *
+ * @param id repeated in the responses
+ * @param untilNanos time on the monotonic clock from which no version may be assigned
+ * @param caller cancellation token of the client
  */
-public interface WaitingWrite {
-  /** Reply to {@link RangeReplica.AssignVersion}. */
-  sealed interface Assignment {}
+public record WaitingWrite(long id, long untilNanos, Caller caller, ActorRef<Response> replyTo) {
+  /** An {@link Assignment}, followed by {@link Stored} if the version was to be stored. */
+  public sealed interface Response {
+    long id();
+  }
 
-  record Assigned(NextVersion outcome) implements Assignment {}
+  /** The version, or why there is none. Sent before anything is on disk. */
+  public sealed interface Assignment extends Response {}
 
-  record Refused(PeerMessage.Reason reason, String detail) implements Assignment {}
+  public record Assigned(long id, NextVersion outcome) implements Assignment {}
 
-  /**
-   * Whether anybody still waits for the outcome. Asked once it is known which versions will be
-   * replaced. If not, nothing is done: the write may be long given up, and must not replace newer
-   * ones.
-   */
-  boolean isWanted();
+  public record Refused(long id, PeerMessage.Reason reason, String detail) implements Assignment {}
 
-  /** Takes the version, or why there is none. Called before anything is on disk. */
-  void assigned(Assignment reply);
+  /** The acknowledgement that the version is on this node's disk, or why it will not be. */
+  public record Stored(long id, PeerMessage.Reply reply) implements Response {}
 
   /**
-   * Takes the acknowledgement that the version is on disk here, or the reason why it will not be.
+   * Whether the client still waits. To be checked after it is known which versions the write will
+   * replace: a write that was given up must not replace what was written since (guarantee 8).
    */
-  void stored(PeerMessage.Reply reply);
+  public boolean isWanted(long nowNanos) {
+    return nowNanos - untilNanos < 0 && caller.isWaiting().getAsBoolean();
+  }
+
+  public void assigned(NextVersion outcome) {
+    replyTo.tell(new Assigned(id, outcome));
+  }
+
+  public void refuse(PeerMessage.Reason reason, String detail) {
+    replyTo.tell(new Refused(id, reason, detail));
+  }
+
+  public void stored(PeerMessage.Reply reply) {
+    replyTo.tell(new Stored(id, reply));
+  }
 }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,16 +34,16 @@ public final class ControlPlane implements BackupNodes {
     topics.put(topic, answer);
   }
 
-  public void answer(ControlMessage.Ask ask, Consumer<PeerMessage.Reply> reply) {
+  public void answer(ControlMessage.Ask ask, ActorRef<PeerMessage.Reply> replyTo) {
     Function<String, CompletionStage<String>> topic = topics.get(ask.topic());
     if (topic == null) {
       String why = "topic '" + ask.topic() + "' is unknown here";
-      reply.accept(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.NOT_UNDERSTOOD, why));
+      replyTo.tell(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.NOT_UNDERSTOOD, why));
       return;
     }
     CompletableFuture.completedStage(ask.document())
         .thenCompose(topic)
-        .thenAccept(document -> reply.accept(new ControlMessage.Told(ask.id(), document)))
+        .thenAccept(document -> replyTo.tell(new ControlMessage.Told(ask.id(), document)))
         .exceptionally(
             failure -> {
               LOG.error("Cannot answer '{}'", ask.topic(), failure);

@@ -10,7 +10,6 @@ import aitta.server.eventual.antientropy.VerificationAnswer;
 import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.strong.replica.RaftRouter;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,23 +37,24 @@ public record RepairAnswers(
    *
    * @return false if it is of another kind
    */
-  public boolean to(NodeId from, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+  public boolean to(
+      NodeId from, PeerMessage.Question question, ActorRef<PeerMessage.Reply> replyTo) {
     if (question instanceof RangeMessage.StartRepair start) {
       repairs.tell(new RepairScheduler.Begin(start.range()));
-      reply.accept(new RangeMessage.Started(start.id()));
+      replyTo.tell(new RangeMessage.Started(start.id()));
     } else if (question instanceof RangeMessage.FetchCaughtUp fetch) {
-      reply.accept(new RangeMessage.CaughtUp(fetch.id(), caughtUp(), logs.waiting()));
+      replyTo.tell(new RangeMessage.CaughtUp(fetch.id(), caughtUp(), logs.waiting()));
     } else if (question instanceof RangeMessage.AcceptLoss accept) {
-      reply.accept(acceptLoss(accept));
+      replyTo.tell(acceptLoss(accept));
     } else if (question instanceof RangeMessage.RepairProgress progress) {
       repairs.tell(
           new RepairScheduler.Report(
-              ranges -> reply.accept(new RangeMessage.Progress(progress.id(), ranges))));
+              ranges -> replyTo.tell(new RangeMessage.Progress(progress.id(), ranges))));
     } else if (question instanceof RangeMessage.Confirm confirm) {
       VerificationAnswer answer =
           VerificationAnswer.to(
               confirm.incarnations(), replicas, range -> positions.of(range, from));
-      reply.accept(new RangeMessage.Confirmed(confirm.id(), answer.confirmed(), answer.denied()));
+      replyTo.tell(new RangeMessage.Confirmed(confirm.id(), answer.confirmed(), answer.denied()));
     } else {
       return false;
     }

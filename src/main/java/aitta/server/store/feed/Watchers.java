@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Nodes that want to know what changes here, this one among them. Each has one question open, which
@@ -41,10 +41,10 @@ public final class Watchers implements ChangeSignals.Listener {
     private boolean sentLost;
     private long askedNanos;
     private long id;
-    private Consumer<PeerMessage.Reply> reply; // null if no question is open
+    private ActorRef<PeerMessage.Reply> reply; // null if no question is open
 
     synchronized void asked(
-        FeedMessage.Watch watch, long nowNanos, Consumer<PeerMessage.Reply> to) {
+        FeedMessage.Watch watch, long nowNanos, ActorRef<PeerMessage.Reply> to) {
       if (watch.heard() != number) { // the last answer has not come, or not yet
         changes.addAll(sent);
         lost |= sentLost || watch.heard() != number - 1;
@@ -78,14 +78,14 @@ public final class Watchers implements ChangeSignals.Listener {
 
     private void answer() {
       long[] told = changes.stream().mapToLong(Long::longValue).toArray();
-      Consumer<PeerMessage.Reply> to = reply;
+      ActorRef<PeerMessage.Reply> to = reply;
       FeedMessage.Noticed answer = new FeedMessage.Noticed(id, ++number, lost, told);
       sent = changes;
       sentLost = lost;
       changes = new HashSet<>();
       lost = false;
       reply = null;
-      to.accept(answer);
+      to.tell(answer);
     }
 
     /** Answers a question that is open for long. Returns whether the node still asks. */
@@ -117,7 +117,7 @@ public final class Watchers implements ChangeSignals.Listener {
 
   /** Answers a node once there is something to tell. */
   public synchronized void answer(
-      NodeId from, FeedMessage.Watch watch, Consumer<PeerMessage.Reply> reply) {
+      NodeId from, FeedMessage.Watch watch, ActorRef<PeerMessage.Reply> reply) {
     signals.listen(this);
     byNode.computeIfAbsent(from, node -> new Watcher()).asked(watch, nanos.getAsLong(), reply);
   }

@@ -18,6 +18,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.KnownReplicas;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,9 +27,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -139,7 +140,8 @@ class RebalancerTest {
               (to, envelope) -> {
                 peers.get(to).received(envelope);
                 return true;
-              }));
+              },
+              DirectRef::of));
     }
     kit.spawn(
         Rebalancer.create(
@@ -147,7 +149,7 @@ class RebalancerTest {
   }
 
   private void answer(
-      NodeId node, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+      NodeId node, PeerMessage.Question question, ActorRef<PeerMessage.Reply> reply) {
     if (silent.contains(node)) {
       return;
     }
@@ -155,17 +157,16 @@ class RebalancerTest {
       ReplicaSet list = owners.replicaSet(ask.range());
       boolean sealed =
           statistics.of(ask.range()).filter(ReplicaStatistics.ReplicaSummary::sealed).isPresent();
-      reply.accept(
-          new OwnerMessage.Stands(ask.id(), list, sealed, true, 1, 1, List.of(SELF, B, C)));
+      reply.tell(new OwnerMessage.Stands(ask.id(), list, sealed, true, 1, 1, List.of(SELF, B, C)));
     } else if (question instanceof OwnerMessage.Fill fill) {
-      reply.accept(
+      reply.tell(
           full.contains(node)
               ? new PeerMessage.Refused(fill.id(), PeerMessage.Reason.DISK, "full")
               : new OwnerMessage.FillIs(fill.id(), true));
     } else if (question instanceof OwnerMessage.Prepare prepare) {
-      reply.accept(new OwnerMessage.Voted(prepare.id(), new Acceptor.Promised(null)));
+      reply.tell(new OwnerMessage.Voted(prepare.id(), new Acceptor.Promised(null)));
     } else if (question instanceof OwnerMessage.Accept accept) {
-      reply.accept(new OwnerMessage.Voted(accept.id(), new Acceptor.Sealed()));
+      reply.tell(new OwnerMessage.Voted(accept.id(), new Acceptor.Sealed()));
     }
   }
 }

@@ -11,6 +11,7 @@ import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -41,7 +42,8 @@ class StrongHandoffTest {
           C,
           new NodeClock(() -> 1, () -> 1, Duration.ofDays(1)),
           (from, question, deadline, reply) -> {},
-          this::answer);
+          this::answer,
+          DirectRef::of);
   private final StrongHandoff handoff =
       new StrongHandoff(new Owners(C, () -> RING, reachable::contains), peers::request);
 

@@ -9,6 +9,7 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +32,10 @@ class PeersTest {
           clock,
           (from, question, deadline, reply) -> {
             deadlines.add(deadline);
-            reply.accept(new PeerMessage.GoOn(question.id()));
+            reply.tell(new PeerMessage.GoOn(question.id()));
           },
-          (to, envelope) -> sent.add(envelope));
+          (to, envelope) -> sent.add(envelope),
+          DirectRef::of);
 
   private static PeerMessage.Fetch question(long id) {
     return new PeerMessage.Fetch(id, Key.of("b", "k"), true);
@@ -70,7 +72,9 @@ class PeersTest {
   /** A write from before a crash may be acknowledged after it. */
   @Test
   void aReplyToAQuestionFromBeforeARestartIsDropped() {
-    Peers again = new Peers(A, clock, (from, question, deadline, reply) -> {}, (to, e) -> true);
+    Peers again =
+        new Peers(
+            A, clock, (from, question, deadline, reply) -> {}, (to, e) -> true, DirectRef::of);
     List<PeerMessage.Reply> taken = new ArrayList<>();
     long earlier = peers.open((from, reply) -> {});
     again.open((from, reply) -> taken.add(reply));
@@ -107,8 +111,9 @@ class PeersTest {
         A,
         clock,
         (from, question, deadline, reply) ->
-            reply.accept(new PeerMessage.DataReply(question.id(), Siblings.EMPTY, true)),
+            reply.tell(new PeerMessage.DataReply(question.id(), Siblings.EMPTY, true)),
         (to, envelope) -> sent.add(envelope),
+        DirectRef::of,
         new Random(1),
         message ->
             message instanceof PeerMessage.Fetch || message instanceof PeerMessage.DataReply

@@ -17,6 +17,7 @@ import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Node with one simulated replica, which stands for every range that the node owns. Records its
@@ -115,7 +117,8 @@ final class ExchangingNode implements LocalHandlers {
             (to, envelope) -> {
               cluster.node(to.value()).peers.received(envelope);
               return true;
-            });
+            },
+            DirectRef::of);
     be(RANGE, RecoveryState.CAUGHT_UP);
   }
 
@@ -141,29 +144,29 @@ final class ExchangingNode implements LocalHandlers {
       NodeId from,
       PeerMessage.Question question,
       long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply) {
+      ActorRef<PeerMessage.Reply> reply) {
     asked.add(question);
     if (silent) {
       return;
     }
     if (busy > 0) {
       busy--;
-      reply.accept(new PeerMessage.Refused(question.id(), Reason.OVERLOADED, "busy"));
+      reply.tell(new PeerMessage.Refused(question.id(), Reason.OVERLOADED, "busy"));
     } else if (question instanceof RangeMessage.Confirm confirm) {
       VerificationAnswer answer = VerificationAnswer.to(confirm.incarnations(), own, seen::get);
-      reply.accept(new RangeMessage.Confirmed(confirm.id(), answer.confirmed(), answer.denied()));
+      reply.tell(new RangeMessage.Confirmed(confirm.id(), answer.confirmed(), answer.denied()));
     } else if (question instanceof RangeMessage.ApproveCollection approve) {
-      reply.accept(
+      reply.tell(
           new RangeMessage.Approved(
               approve.id(),
               IntStream.range(0, approve.keys().size())
                   .filter(i -> holds(approve.keys().get(i)))
                   .toArray()));
     } else if (question instanceof RangeMessage.HintsAbout about) {
-      reply.accept(new RangeMessage.HeldHints(about.id(), hints));
+      reply.tell(new RangeMessage.HeldHints(about.id(), hints));
     } else if (!(question instanceof RangeMessage.StartRepair)) {
       synchronized (replica) {
-        reply.accept(replica.answer(question));
+        reply.tell(replica.answer(question));
       }
     }
   }

@@ -18,8 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Hint store of one node, durable at once. */
 final class FakeHints {
@@ -42,10 +42,10 @@ final class FakeHints {
     return hints.getOrDefault(target, Map.of()).getOrDefault(key, Siblings.EMPTY);
   }
 
-  synchronized void answer(PeerMessage.OfHints question, Consumer<PeerMessage.Reply> reply) {
+  synchronized void answer(PeerMessage.OfHints question, ActorRef<PeerMessage.Reply> reply) {
     if (question instanceof PeerMessage.FetchHint fetch) {
       Siblings known = known(fetch.key(), fetch.owners());
-      reply.accept(
+      reply.tell(
           fetch.full()
               ? new PeerMessage.DataReply(fetch.id(), known, true)
               : new PeerMessage.DigestReply(fetch.id(), known.digest(), true));
@@ -53,10 +53,10 @@ final class FakeHints {
     }
     PeerMessage.StoreHint storeHint = (PeerMessage.StoreHint) question;
     if (full) {
-      reply.accept(new PeerMessage.Refused(storeHint.id(), Reason.OVERLOADED, "full"));
+      reply.tell(new PeerMessage.Refused(storeHint.id(), Reason.OVERLOADED, "full"));
     } else {
       storeHint.targets().forEach(target -> store(target, storeHint.key(), storeHint.siblings()));
-      reply.accept(new PeerMessage.HintStored(storeHint.id(), storeHint.targets()));
+      reply.tell(new PeerMessage.HintStored(storeHint.id(), storeHint.targets()));
     }
   }
 
@@ -73,7 +73,7 @@ final class FakeHints {
     List<NodeId> owners = message.owners();
     WaitingWrite waiting = message.waiting();
     if (full) {
-      waiting.assigned(new WaitingWrite.Refused(Reason.OVERLOADED, "full"));
+      waiting.refuse(Reason.OVERLOADED, "full");
       return;
     }
     long writer = writers.computeIfAbsent(write.key(), key -> Dot.drawWriter(random));
@@ -86,7 +86,7 @@ final class FakeHints {
             Math.max(message.replaced().timestamp(), clock.hybrid()),
             clock.millis(),
             new ReplicaState.Limits(100, 16L << 20));
-    waiting.assigned(new WaitingWrite.Assigned(outcome));
+    waiting.assigned(outcome);
     if (outcome instanceof AssignedVersion version) {
       owners.forEach(owner -> store(owner, write.key(), version.siblings()));
       waiting.stored(new PeerMessage.HintStored(0, Set.copyOf(owners)));

@@ -14,12 +14,14 @@ import aitta.server.eventual.replica.ReplicaState;
 import aitta.server.eventual.replica.WaitingWrite;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Replica of one owner: assigns and batches versions as in production, with a map as its disk that
@@ -81,23 +83,23 @@ final class FakeReplica {
   }
 
   synchronized void answer(
-      PeerMessage.OfReplica question, long deadlineNanos, Consumer<PeerMessage.Reply> reply) {
+      PeerMessage.OfReplica question, long deadlineNanos, ActorRef<PeerMessage.Reply> reply) {
     Reason reason = deadlineNanos - clock.nanos() < 0 ? Reason.LATE : refusal;
     if (reason != null) {
-      reply.accept(new PeerMessage.Refused(question.id(), reason, "fake"));
+      reply.tell(new PeerMessage.Refused(question.id(), reason, "fake"));
     } else if (question instanceof PeerMessage.Fetch fetch) {
       Siblings found = stored(fetch.key());
-      reply.accept(fetch.answer(found, caughtUp));
+      reply.tell(fetch.answer(found, caughtUp));
     } else if (question instanceof PeerMessage.FetchContext fetch) {
-      reply.accept(fetch.answer(stored(fetch.key()), caughtUp));
+      reply.tell(fetch.answer(stored(fetch.key()), caughtUp));
     } else {
       PeerMessage.Store store = (PeerMessage.Store) question;
       join(store.key(), store.siblings(), store.id(), reply);
     }
   }
 
-  private static void failed(long id, Consumer<PeerMessage.Reply> reply) {
-    reply.accept(new PeerMessage.Refused(id, Reason.DISK, "fake"));
+  private static void failed(long id, ActorRef<PeerMessage.Reply> reply) {
+    reply.tell(new PeerMessage.Refused(id, Reason.DISK, "fake"));
   }
 
   synchronized void assign(RangeReplica.AssignVersion message) {
@@ -105,7 +107,7 @@ final class FakeReplica {
     ClientContext context = message.replaced();
     WaitingWrite waiting = message.waiting();
     if (refusal != null) {
-      waiting.assigned(new WaitingWrite.Refused(refusal, "fake"));
+      waiting.refuse(refusal, "fake");
       return;
     }
     long floor = Math.max(message.replaced().timestamp(), clock.hybrid());
@@ -120,23 +122,23 @@ final class FakeReplica {
       outcome = state.prepare(current, current, write, context, floor, clock.millis());
       stores = message.mode() == RangeReplica.Mode.Store.INSTANCE;
     }
-    waiting.assigned(new WaitingWrite.Assigned(outcome));
+    waiting.assigned(outcome);
     if (stores && outcome instanceof AssignedVersion version) {
       state.store(write.key(), current, version);
       clock.observe(version.timestamp());
       PeerMessage.Stored stored =
           new PeerMessage.Stored(0, version.timestamp(), caughtUp, false, 0, 0);
-      await(() -> waiting.stored(stored), () -> failed(0, waiting::stored));
+      await(() -> waiting.stored(stored), () -> failed(0, DirectRef.of(waiting::stored)));
     }
   }
 
-  private void join(Key key, Siblings incoming, long id, Consumer<PeerMessage.Reply> reply) {
+  private void join(Key key, Siblings incoming, long id, ActorRef<PeerMessage.Reply> reply) {
     clock.observe(incoming.highestTimestamp());
     Siblings joined = state.join(key, newest(key), incoming);
     PeerMessage.Stored stored =
         new PeerMessage.Stored(
             id, joined.timestampToExceed(incoming), caughtUp, joined.versions().size() > 1, 0, 0);
-    await(() -> reply.accept(stored), () -> failed(id, reply));
+    await(() -> reply.tell(stored), () -> failed(id, reply));
   }
 
   private Siblings newest(Key key) {

@@ -26,6 +26,7 @@ import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.WaitingWrite;
 import aitta.server.strong.routing.Leaders;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import com.typesafe.config.ConfigFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -97,7 +98,8 @@ final class FakeReplicas implements AutoCloseable {
               (to, envelope) -> {
                 network.send(to, envelope);
                 return true;
-              });
+              },
+              DirectRef::of);
       restart();
     }
 
@@ -183,27 +185,27 @@ final class FakeReplicas implements AutoCloseable {
         NodeId from,
         PeerMessage.Question question,
         long deadlineNanos,
-        Consumer<PeerMessage.Reply> reply) {
+        ActorRef<PeerMessage.Reply> reply) {
       if (question instanceof PeerMessage.OfReplica ofReplica) {
         PeerMessage.Reply refusal = refusal(question.id(), ofReplica.epoch());
         if (refusal != null) {
-          reply.accept(refusal);
+          reply.tell(refusal);
         } else {
           replica.answer(ofReplica, deadlineNanos, reply);
         }
       } else if (question instanceof PeerMessage.AskLeader ask) {
         if (id.equals(leader)) {
           executedBy.add(id.value());
-          reply.accept(new PeerMessage.Forwarded(ask.id(), LEADERS_OUTCOME));
+          reply.tell(new PeerMessage.Forwarded(ask.id(), LEADERS_OUTCOME));
         } else {
-          reply.accept(new PeerMessage.LeaderIs(ask.id(), Stream.ofNullable(leader).toList()));
+          reply.tell(new PeerMessage.LeaderIs(ask.id(), Stream.ofNullable(leader).toList()));
         }
       } else if (question instanceof PeerMessage.OfHints ofHints) {
         hints.answer(ofHints, reply);
       } else if (question instanceof PeerMessage.Forward forward) {
         coordinators.tell(new Coordinators.Accept(forward, deadlineNanos, reply));
       } else {
-        reply.accept(new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, "fake"));
+        reply.tell(new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, "fake"));
       }
     }
 
@@ -231,11 +233,11 @@ final class FakeReplicas implements AutoCloseable {
             refusal instanceof PeerMessage.Refused refused
                 ? refused.reason()
                 : PeerMessage.Reason.NOT_OWNER;
-        waiting.assigned(new WaitingWrite.Refused(reason, "fake"));
-      } else if (waiting.isWanted()) {
+        waiting.refuse(reason, "fake");
+      } else if (waiting.isWanted(clock.nanos())) {
         replica.assign(request);
       } else {
-        waiting.assigned(new WaitingWrite.Refused(PeerMessage.Reason.LATE, "fake"));
+        waiting.refuse(PeerMessage.Reason.LATE, "fake");
       }
     }
 

@@ -147,7 +147,9 @@ class HistoryCoordinatorTest {
             Caller.THIS_NODE,
             d.clock.nanos() + FakeReplicas.TIMEOUT.toNanos(),
             outcome -> {},
-            (request, event) -> events.add(event));
+            (request, event) -> events.add(event),
+            null,
+            null);
     running.become(Coordinator.of(d.shared, after("new", storedAt("a").seen()), running));
     cluster.passUntil(() -> events.size() == cluster.owners.size());
     running.on(events.get(0));

@@ -21,6 +21,7 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,10 @@ class ReplicaSetChangeTest {
     cluster
         .node("d")
         .replica
-        .answer(new PeerMessage.Store(0, KEY, held), Long.MAX_VALUE / 2, stored::complete);
+        .answer(
+            new PeerMessage.Store(0, KEY, held),
+            Long.MAX_VALUE / 2,
+            DirectRef.of(stored::complete));
     cluster.get(stored);
     for (String node : informed) {
       cluster.node(node).learn(replicaSet);
@@ -124,7 +128,7 @@ class ReplicaSetChangeTest {
     for (String owner : now) {
       CompletableFuture<PeerMessage.Reply> stored = new CompletableFuture<>();
       PeerMessage.Store store = new PeerMessage.Store(0, KEY, newest);
-      cluster.node(owner).replica.answer(store, Long.MAX_VALUE / 2, stored::complete);
+      cluster.node(owner).replica.answer(store, Long.MAX_VALUE / 2, DirectRef.of(stored::complete));
       cluster.get(stored);
       cluster.node(owner).learn(changed);
     }

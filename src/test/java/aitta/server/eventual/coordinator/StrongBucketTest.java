@@ -181,7 +181,9 @@ class StrongBucketTest {
             Caller.THIS_NODE,
             d.clock.nanos() + TIMEOUT.toNanos(),
             outcome -> {},
-            (request, event) -> events.add(event));
+            (request, event) -> events.add(event),
+            null,
+            null);
     running.become(new LeaderCoordinator(d.shared, read(STRONG_KEY, TIMEOUT), running));
     cluster.passUntil(() -> !events.isEmpty());
     d.unreachable.add(new NodeId("a"));

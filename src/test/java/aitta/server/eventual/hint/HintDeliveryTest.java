@@ -14,6 +14,7 @@ import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +52,13 @@ class HintDeliveryTest {
   @BeforeEach
   void open() {
     store = StateStore.open(dir.resolve("state"), StateSettings.defaults());
-    peers = new Peers(new NodeId("self"), clock, (from, question, deadline, reply) -> {}, targets);
+    peers =
+        new Peers(
+            new NodeId("self"),
+            clock,
+            (from, question, deadline, reply) -> {},
+            targets,
+            DirectRef::of);
     targets.answerTo(peers);
   }
 

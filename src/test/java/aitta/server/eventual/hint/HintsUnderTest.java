@@ -17,6 +17,7 @@ import aitta.server.eventual.replica.Writes;
 import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -58,8 +59,9 @@ final class HintsUnderTest {
             SELF,
             clock,
             (from, question, deadline, reply) ->
-                reply.accept(targets.digest(SELF, (PeerMessage.Fetch) question)),
-            targets);
+                reply.tell(targets.digest(SELF, (PeerMessage.Fetch) question)),
+            targets,
+            DirectRef::of);
     targets.answerTo(peers);
     actor =
         system.spawn(
@@ -157,7 +159,9 @@ final class HintsUnderTest {
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
     RangeMessage.HintsAbout about =
         new RangeMessage.HintsAbout(ids.incrementAndGet(), 0, List.of(keys));
-    actor.tell(new HintStore.About(about, clock.nanos() + PATIENCE.toNanos(), reply::complete));
+    actor.tell(
+        new HintStore.About(
+            about, clock.nanos() + PATIENCE.toNanos(), DirectRef.of(reply::complete)));
     return ((RangeMessage.HeldHints) get(reply)).held();
   }
 
@@ -169,13 +173,15 @@ final class HintsUnderTest {
 
   CompletableFuture<PeerMessage.Reply> ask(PeerMessage.OfHints question, long deadlineNanos) {
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
-    actor.tell(new HintStore.Answer(question, deadlineNanos, reply::complete));
+    actor.tell(new HintStore.Answer(question, deadlineNanos, DirectRef.of(reply::complete)));
     return reply;
   }
 
   NewVersion assign(Request.Write write, NodeId... owners) {
     NewVersion assign = new NewVersion(() -> true);
-    actor.tell(new HintStore.AssignVersion(List.of(owners), write, ClientContext.NOTHING, assign));
+    actor.tell(
+        new HintStore.AssignVersion(
+            List.of(owners), write, ClientContext.NOTHING, assign.waiting()));
     return assign;
   }
 

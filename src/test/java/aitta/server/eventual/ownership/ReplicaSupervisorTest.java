@@ -78,8 +78,7 @@ class ReplicaSupervisorTest {
     first.replyTo().tell(new Ended(first.task(), new ExchangeStep.Failed("no word"), 0, 0));
     TestProbe<PeerMessage.Reply> heard = kit.createTestProbe();
     supervisor.tell(
-        new ReplicaSupervisor.Fill(
-            new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()::tell));
+        new ReplicaSupervisor.Fill(new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()));
     heard.receiveMessage(); // so it has taken the result, too
     wallMillis.addAndGet(-Duration.ofHours(1).toMillis());
     repairs.expectMessageClass(RepairScheduler.CatchUp.class, Duration.ofSeconds(2));
@@ -93,8 +92,7 @@ class ReplicaSupervisorTest {
     TestProbe<PeerMessage.Reply> heard = kit.createTestProbe();
     kit.spawn(supervisor())
         .tell(
-            new ReplicaSupervisor.Fill(
-                new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()::tell));
+            new ReplicaSupervisor.Fill(new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()));
     assertThat(heard.receiveMessage()).isInstanceOf(PeerMessage.Refused.class);
   }
 

@@ -14,6 +14,7 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.testing.DirectRef;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,7 @@ class MemoryReadsTest extends ReplicaFixture {
   private PeerMessage.Reply read(PeerMessage.Question question, long nanosLeft) {
     long deadline = replica.clock.nanos() + nanosLeft;
     return new MemoryReads(replica.cache, replica.clock)
-        .to(RANGE, new RangeReplica.Answer(PEER, question, deadline, reply -> {}));
+        .to(RANGE, new RangeReplica.Answer(PEER, question, deadline, DirectRef.of(reply -> {})));
   }
 
   @Test

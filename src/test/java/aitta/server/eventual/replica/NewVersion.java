@@ -2,6 +2,8 @@ package aitta.server.eventual.replica;
 
 import aitta.core.version.AssignedVersion;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import aitta.testing.DirectRef;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -10,25 +12,26 @@ import java.util.function.BooleanSupplier;
 public record NewVersion(
     BooleanSupplier wanted,
     CompletableFuture<WaitingWrite.Assignment> assigned,
-    CompletableFuture<PeerMessage.Reply> stored)
-    implements WaitingWrite {
+    CompletableFuture<PeerMessage.Reply> stored) {
   public NewVersion(BooleanSupplier wanted) {
     this(wanted, new CompletableFuture<>(), new CompletableFuture<>());
   }
 
-  @Override
-  public boolean isWanted() {
-    return wanted.getAsBoolean();
+  /** Returns the part of the request that stands for this write. */
+  public WaitingWrite waiting() {
+    return new WaitingWrite(
+        0,
+        Long.MAX_VALUE / 2,
+        new Caller(Caller.RequestTrace.NONE, wanted),
+        DirectRef.of(this::receive));
   }
 
-  @Override
-  public void assigned(WaitingWrite.Assignment reply) {
-    assigned.complete(reply);
-  }
-
-  @Override
-  public void stored(PeerMessage.Reply reply) {
-    stored.complete(reply);
+  private void receive(WaitingWrite.Response response) {
+    if (response instanceof WaitingWrite.Stored onDisk) {
+      stored.complete(onDisk.reply());
+    } else {
+      assigned.complete((WaitingWrite.Assignment) response);
+    }
   }
 
   public AssignedVersion outcome() {

@@ -18,6 +18,7 @@ import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -238,7 +239,8 @@ public final class ReplicaUnderTest {
 
   CompletableFuture<PeerMessage.Reply> ask(PeerMessage.Question question, long deadlineNanos) {
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
-    inbox.tell(new RangeReplica.Answer(PEER, question, deadlineNanos, reply::complete));
+    inbox.tell(
+        new RangeReplica.Answer(PEER, question, deadlineNanos, DirectRef.of(reply::complete)));
     return reply;
   }
 
@@ -261,7 +263,9 @@ public final class ReplicaUnderTest {
   private NewVersion assign(
       int epoch, Request.Write write, RangeReplica.Mode mode, BooleanSupplier isWanted) {
     NewVersion version = new NewVersion(isWanted);
-    inbox.tell(new RangeReplica.AssignVersion(epoch, write, ClientContext.NOTHING, mode, version));
+    inbox.tell(
+        new RangeReplica.AssignVersion(
+            epoch, write, ClientContext.NOTHING, mode, version.waiting()));
     return version;
   }
 

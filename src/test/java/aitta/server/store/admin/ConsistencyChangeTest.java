@@ -25,6 +25,7 @@ import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.frontend.backend.NodeReply;
 import aitta.server.store.admin.ConsistencyChange.Keys;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,10 +37,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,7 +94,8 @@ class ConsistencyChangeTest {
               (to, envelope) -> {
                 nodes.get(to).peers.received(envelope);
                 return true;
-              });
+              },
+              DirectRef::of);
       Owners owners = new Owners(id, () -> ring, nodes::containsKey);
       control = new ControlPlane(new SharedContext(clock, null, peers, owners));
       BucketSnapshot snapshot = new BucketSnapshot();
@@ -119,9 +121,9 @@ class ConsistencyChangeTest {
               PATIENCE);
     }
 
-    private void answer(ControlMessage.Ask ask, Consumer<PeerMessage.Reply> reply) {
+    private void answer(ControlMessage.Ask ask, ActorRef<PeerMessage.Reply> reply) {
       if (isDeaf) { // as silence, without the wait
-        reply.accept(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.LATE, "deaf"));
+        reply.tell(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.LATE, "deaf"));
       } else {
         control.answer(ask, reply);
       }

@@ -9,6 +9,7 @@ import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.node.BackupPlane;
 import aitta.server.store.backup.restore.RestoreIntake;
+import aitta.testing.DirectRef;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,8 +36,9 @@ class ControlPlaneTest {
     control.on("echo", CompletableFuture::completedStage);
     List<PeerMessage.Reply> replies = new CopyOnWriteArrayList<>();
     String secrets = Json.text(new RestoreIntake.Secrets(List.of(new byte[16])));
-    control.answer(new ControlMessage.Ask(1, RestoreIntake.SECRETS, secrets), replies::add);
-    control.answer(new ControlMessage.Ask(2, "echo", "well"), replies::add);
+    control.answer(
+        new ControlMessage.Ask(1, RestoreIntake.SECRETS, secrets), DirectRef.of(replies::add));
+    control.answer(new ControlMessage.Ask(2, "echo", "well"), DirectRef.of(replies::add));
     assertThat(replies).containsExactly(new ControlMessage.Told(2, "well"));
     keeper.expectMessageClass(RingKeeper.AddSecrets.class).replyTo().tell("");
     await().until(() -> replies.contains(new ControlMessage.Told(1, "{}")));
@@ -45,7 +47,8 @@ class ControlPlaneTest {
   @Test
   void aQuestionOfALaterVersionIsRefused() {
     List<PeerMessage.Reply> replies = new CopyOnWriteArrayList<>();
-    new ControlPlane(null).answer(new ControlMessage.Ask(3, "songs", "{}"), replies::add);
+    new ControlPlane(null)
+        .answer(new ControlMessage.Ask(3, "songs", "{}"), DirectRef.of(replies::add));
     assertThat(replies)
         .singleElement()
         .isInstanceOfSatisfying(

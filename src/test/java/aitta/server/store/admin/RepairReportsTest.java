@@ -15,6 +15,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +86,7 @@ class RepairReportsTest {
             new NodeClock(() -> 0, () -> 0, Duration.ofSeconds(1)),
             (from, question, deadline, reply) -> {
               if (question instanceof RangeMessage.FetchCaughtUp) {
-                reply.accept(new RangeMessage.CaughtUp(question.id(), new int[0], new int[0]));
+                reply.tell(new RangeMessage.CaughtUp(question.id(), new int[0], new int[0]));
               } else if (question instanceof RangeMessage.AcceptLoss accept) {
                 accepted.add(accept.range());
               }
@@ -97,7 +98,8 @@ class RepairReportsTest {
                 peers[0].received(new Envelope(N2, 0, 0, 0, reply));
               }
               return true;
-            });
+            },
+            DirectRef::of);
     RepairReports reports =
         new RepairReports(peers[0], new Owners(N1, () -> ring, node -> true), Set::of);
 
@@ -122,7 +124,7 @@ class RepairReportsTest {
             new NodeClock(() -> 0, () -> 0, Duration.ofSeconds(1)),
             (from, question, deadline, reply) -> {
               if (question instanceof RangeMessage.FetchCaughtUp) {
-                reply.accept(new RangeMessage.CaughtUp(question.id(), all, new int[] {5}));
+                reply.tell(new RangeMessage.CaughtUp(question.id(), all, new int[] {5}));
               } else if (question instanceof RangeMessage.AcceptLoss accept) {
                 accepted.add(accept.range());
               }
@@ -135,7 +137,8 @@ class RepairReportsTest {
                         to, 0, 0, 0, new RangeMessage.CaughtUp(fetch.id(), all, forgetful)));
               }
               return true;
-            });
+            },
+            DirectRef::of);
     RepairReports reports =
         new RepairReports(peers[0], new Owners(N1, () -> ring, node -> true), Set::of);
     assertThat(reports.acceptLoss(RepairAnswers.ALL).toCompletableFuture().join().accepted())
@@ -151,8 +154,9 @@ class RepairReportsTest {
             N1,
             new NodeClock(() -> 0, () -> 0, Duration.ofSeconds(1)),
             (from, question, deadline, reply) ->
-                reply.accept(new RangeMessage.Progress(question.id(), List.of())),
-            (to, envelope) -> true);
+                reply.tell(new RangeMessage.Progress(question.id(), List.of())),
+            (to, envelope) -> true,
+            DirectRef::of);
     RepairReports alone = new RepairReports(peers, new Owners(N1, () -> ring, N1::equals), Set::of);
     assertThat(alone.report().toCompletableFuture().join().heldUpBy())
         .containsExactly(

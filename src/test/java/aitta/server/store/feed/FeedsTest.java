@@ -15,6 +15,7 @@ import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage.FetchChanges;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +46,8 @@ class FeedsTest {
           SELF,
           clock,
           (from, question, deadline, reply) -> answer(question, reply),
-          (to, envelope) -> false);
+          (to, envelope) -> false,
+          DirectRef::of);
   private volatile PeerMessage.Reason refusal;
   private volatile boolean isStrong;
 
@@ -73,14 +74,14 @@ class FeedsTest {
   }
 
   private synchronized void answer(
-      PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
+      PeerMessage.Question question, ActorRef<PeerMessage.Reply> reply) {
     if (question instanceof FeedMessage.Watch watch) {
       watchers.answer(SELF, watch, reply);
     } else if (refusal != null) {
-      reply.accept(new PeerMessage.Refused(question.id(), refusal, "for a test"));
+      reply.tell(new PeerMessage.Refused(question.id(), refusal, "for a test"));
     } else {
       asked.incrementAndGet();
-      reply.accept(owner.answer((FetchChanges) question));
+      reply.tell(owner.answer((FetchChanges) question));
     }
   }
 

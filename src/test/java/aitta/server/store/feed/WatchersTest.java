@@ -6,6 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.peer.message.FeedMessage;
+import aitta.testing.DirectRef;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +36,8 @@ class WatchersTest {
   private void ask() {
     answer = null;
     watched.ask(slots);
-    watchers.answer(NODE, watched.message(1), reply -> answer = (FeedMessage.Noticed) reply);
+    watchers.answer(
+        NODE, watched.message(1), DirectRef.of(reply -> answer = (FeedMessage.Noticed) reply));
   }
 
   private Map<Integer, BitSet> news() {

@@ -13,6 +13,7 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.strong.routing.Leaders;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ class ListingsTest {
             clock,
             (from, question, deadline, reply) -> {
               boolean refuses = asked.getAndIncrement() < refusals;
-              reply.accept(
+              reply.tell(
                   new ListingMessage.Rows(
                       question.id(),
                       refuses ? List.of() : List.of(new ListEntry("b\0k", List.of(), List.of())),
@@ -73,7 +74,8 @@ class ListingsTest {
             (to, envelope) -> {
               askedNodes.add(to);
               return true;
-            });
+            },
+            DirectRef::of);
     var listings =
         kit.spawn(
             Listings.create(

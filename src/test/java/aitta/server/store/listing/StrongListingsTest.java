@@ -14,6 +14,7 @@ import aitta.server.cluster.peer.message.ListingMessage.ListRows;
 import aitta.server.cluster.peer.message.ListingMessage.Rows;
 import aitta.server.strong.routing.Leaders;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,9 +56,10 @@ class StrongListingsTest {
             (from, question, deadline, reply) -> {
               ListRows rows = (ListRows) question;
               asked.add(rows);
-              reply.accept(new Rows(rows.id(), List.of(), "", missing.apply(rows), List.of()));
+              reply.tell(new Rows(rows.id(), List.of(), "", missing.apply(rows), List.of()));
             },
-            (to, envelope) -> true);
+            (to, envelope) -> true,
+            DirectRef::of);
     List<Route> routes =
         IntStream.range(0, RANGES)
             .mapToObj(range -> new Route(range, owners, 1, Set.copyOf(owners), List.of()))

@@ -13,6 +13,7 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.eventual.coordinator.Coordinators;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +37,12 @@ class WaitingClientsTest {
   private final NodeClock clock =
       new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
   private final Peers peers =
-      new Peers(SELF, clock, (from, question, deadline, reply) -> {}, (to, envelope) -> true);
+      new Peers(
+          SELF,
+          clock,
+          (from, question, deadline, reply) -> {},
+          (to, envelope) -> true,
+          DirectRef::of);
   private final Leaders leaders = new Leaders(1);
   private final BlockingQueue<Coordinators.Submit> asked = new LinkedBlockingQueue<>();
   private final BlockingQueue<Outcome> answers = new LinkedBlockingQueue<>();

@@ -30,6 +30,7 @@ import aitta.server.strong.replica.RaftSetup;
 import aitta.server.strong.replica.RaftStates;
 import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,7 +126,8 @@ public final class RaftReplicaUnderTest {
             SELF,
             clock,
             (from, question, deadline, reply) -> {},
-            (to, envelope) -> sent.add(envelope.message()));
+            (to, envelope) -> sent.add(envelope.message()),
+            DirectRef::of);
     RaftSetup setup =
         new RaftSetup(
             SELF,

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Passes messages from all who publish to all who listen, at any node. Safe for use by many
@@ -171,13 +171,13 @@ public final class Channels {
 
   /** Answers another node. */
   public void answer(
-      NodeId from, ChannelMessage.OfListeners question, Consumer<PeerMessage.Reply> reply) {
+      NodeId from, ChannelMessage.OfListeners question, ActorRef<PeerMessage.Reply> replyTo) {
     if (question instanceof ChannelMessage.Deliver deliver) {
       long[] counts = deliver.messages().stream().mapToLong(listeners::deliver).toArray();
-      reply.accept(new ChannelMessage.Delivered(deliver.id(), counts));
+      replyTo.tell(new ChannelMessage.Delivered(deliver.id(), counts));
     } else if (question instanceof ChannelMessage.Want want) {
       wanted.note(from, want);
-      reply.accept(new ChannelMessage.Delivered(want.id(), new long[0]));
+      replyTo.tell(new ChannelMessage.Delivered(want.id(), new long[0]));
     } else {
       ChannelMessage.AskListeners ask = (ChannelMessage.AskListeners) question;
       byte[] pattern = ask.pattern().getBytes(StandardCharsets.ISO_8859_1);
@@ -185,7 +185,7 @@ public final class Channels {
       listeners
           .find(ask.bucket(), Kind.values()[ask.kind()], ask.names(), new Glob(pattern))
           .forEach((name, count) -> heard.add(new ChannelMessage.Heard(name, count)));
-      reply.accept(new ChannelMessage.Listeners(ask.id(), heard));
+      replyTo.tell(new ChannelMessage.Listeners(ask.id(), heard));
     }
   }
 

@@ -6,6 +6,7 @@ import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,8 @@ public final class ConnectedChannels implements AutoCloseable {
             clock,
             (from, question, deadline, reply) ->
                 channels[0].answer(from, (ChannelMessage.OfListeners) question, reply),
-            (to, envelope) -> pass(self, to, envelope));
+            (to, envelope) -> pass(self, to, envelope),
+            DirectRef::of);
     channels[0] =
         new Channels(
             peers,

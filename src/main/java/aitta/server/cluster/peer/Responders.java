@@ -1,0 +1,42 @@
+package aitta.server.cluster.peer;
+
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.concurrent.Supervision;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/**
+ * Starts the actors that stand for other nodes as the {@code replyTo} of their requests.
+ *
+ * <p>A request between nodes carries an id instead of an actor path, which is shorter and stays
+ * valid when a relay is used. The receiving node has one long-lived responder for each peer, which
+ * sends whatever it is told to that peer.
+ */
+@FunctionalInterface
+public interface Responders {
+  /** Starts a responder that passes each response to {@code send}. Called by any thread. */
+  ActorRef<PeerMessage.Reply> start(Consumer<PeerMessage.Reply> send);
+
+  /** Returns responders that live as long as the actor system. */
+  static Responders in(ActorSystem<?> system) {
+    AtomicInteger count = new AtomicInteger();
+    return send ->
+        system.systemActorOf(
+            Supervision.restarting(responder(send)),
+            "responder-" + count.incrementAndGet(),
+            Props.empty());
+  }
+
+  private static Behavior<PeerMessage.Reply> responder(Consumer<PeerMessage.Reply> send) {
+    return Behaviors.receiveMessage(
+        response -> {
+          send.accept(response);
+          return Behaviors.same();
+        });
+  }
+}
