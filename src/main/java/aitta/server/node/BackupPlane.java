@@ -13,7 +13,6 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.cluster.settings.SettingsTable;
-import aitta.server.frontend.backend.Administration;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.store.admin.ControlPlane;
 import aitta.server.store.backup.BackupCoordinator;
@@ -39,7 +38,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /** Connects backups and restores to the other parts of a node. */
-public final class BackupPlane implements Administration {
+public final class BackupPlane {
   private static final Duration KEEPER_ANSWERS = Duration.ofSeconds(5);
 
   private final ActorSystem<?> system;
@@ -155,12 +154,10 @@ public final class BackupPlane implements Administration {
     return intake;
   }
 
-  @Override
   public CompletionStage<BackupCoordinator.Started> startBackup(String name) {
     return lead.begin(name);
   }
 
-  @Override
   public CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule) {
     BackupSchedule now = context.runtimeSettings().backupSchedule();
     if (now != null && !now.name().equals(name)) {
@@ -175,17 +172,14 @@ public final class BackupPlane implements Administration {
         .thenApply(report -> BackupCoordinator.started(name, report));
   }
 
-  @Override
   public CompletionStage<BackupReport> backup(String name) {
     return lead.report(name);
   }
 
-  @Override
   public Map<String, String> settings() {
     return context.runtimeSettings().values();
   }
 
-  @Override
   public CompletionStage<Map<String, String>> changeSettings(Map<String, String> changes) {
     return AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(
             context.settingsKeeper(),
@@ -195,7 +189,6 @@ public final class BackupPlane implements Administration {
         .thenApply(said -> settings());
   }
 
-  @Override
   public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch, boolean merge) {
     return intake.restore(batch, merge);
   }

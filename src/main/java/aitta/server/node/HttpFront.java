@@ -1,5 +1,7 @@
 package aitta.server.node;
 
+import aitta.api.BackupReport;
+import aitta.api.BackupSchedule;
 import aitta.api.BucketProperty;
 import aitta.api.ClusterReport;
 import aitta.api.DeletionReport;
@@ -21,25 +23,27 @@ import aitta.core.version.ContextTokens;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
-import aitta.server.frontend.backend.Administration;
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.MemberOutcome;
-import aitta.server.frontend.backend.NodeReply;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.http.HttpEdge;
 import aitta.server.frontend.http.message.EdgeSettings;
 import aitta.server.frontend.http.message.ServerNames;
-import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.store.Store;
+import aitta.server.store.admin.Administration;
 import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.admin.MemberAdmin;
+import aitta.server.store.admin.MemberOutcome;
 import aitta.server.store.admin.Reports;
+import aitta.server.store.backup.BackupCoordinator;
+import aitta.server.store.backup.restore.RestoreBatch;
+import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Settings;
 import aitta.server.support.metrics.MetricsHistory;
+import aitta.server.support.security.Protection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +59,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Servers of a node for clients: HTTP, and Redis if wanted. Pass requests to the other parts. */
-public final class HttpFront implements Part, Backend {
+public final class HttpFront implements Part, Store, Administration {
   private static final Duration STOPS = Duration.ofMillis(3500);
 
   private record Tokens(List<byte[]> secrets, ContextTokens codec, FeedCursors cursors) {}
@@ -123,7 +127,14 @@ public final class HttpFront implements Part, Backend {
               edge = bound;
               redis =
                   RedisPorts.bind(
-                      system, settings, this, protection, node.view(), this::leaders, metrics);
+                      system,
+                      settings,
+                      this,
+                      () -> data().channels(),
+                      protection,
+                      node.view(),
+                      this::leaders,
+                      metrics);
               metrics.observe(
                   () -> new NodeReadings(node, bound, redis.traffic(), system, dataPlane.get()),
                   system.dispatchers().lookup(DispatcherSelector.blocking()));
@@ -290,12 +301,37 @@ public final class HttpFront implements Part, Backend {
 
   @Override
   public Administration administration() {
-    return data().administration();
+    return this;
   }
 
   @Override
-  public Channels channels() {
-    return data().channels();
+  public CompletionStage<BackupCoordinator.Started> startBackup(String name) {
+    return data().administration().startBackup(name);
+  }
+
+  @Override
+  public CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule) {
+    return data().administration().schedule(name, schedule);
+  }
+
+  @Override
+  public CompletionStage<BackupReport> backup(String name) {
+    return data().administration().backup(name);
+  }
+
+  @Override
+  public Map<String, String> settings() {
+    return data().administration().settings();
+  }
+
+  @Override
+  public CompletionStage<Map<String, String>> changeSettings(Map<String, String> changes) {
+    return data().administration().changeSettings(changes);
+  }
+
+  @Override
+  public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch, boolean merge) {
+    return data().administration().restore(batch, merge);
   }
 
   @Override

@@ -1,10 +1,10 @@
 package aitta.server.node;
 
 import aitta.server.cluster.membership.directory.DataDirectory;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.AuditLog;
 import aitta.server.support.security.Credentials;
+import aitta.server.support.security.Protection;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;

@@ -3,13 +3,14 @@ package aitta.server.node;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.redis.ClusterNodes;
 import aitta.server.frontend.redis.RedisServer;
 import aitta.server.frontend.redis.RedisTraffic;
+import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.store.Store;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
+import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -64,7 +65,8 @@ final class RedisPorts {
   static RedisPorts bind(
       ActorSystem<?> system,
       Settings settings,
-      Backend backend,
+      Store backend,
+      Supplier<Channels> channels,
       Protection protection,
       Supplier<ClusterView> view,
       Supplier<List<NodeId>> leaders,
@@ -85,7 +87,14 @@ final class RedisPorts {
           try {
             bound.servers.add(
                 RedisServer.bind(
-                    system, address, settings, backend, protection, nodes, bound.traffic));
+                    system,
+                    address,
+                    settings,
+                    backend,
+                    channels,
+                    protection,
+                    nodes,
+                    bound.traffic));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

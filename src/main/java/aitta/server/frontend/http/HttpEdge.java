@@ -1,8 +1,5 @@
 package aitta.server.frontend.http;
 
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.Protection;
-import aitta.server.frontend.backend.Telemetry;
 import aitta.server.frontend.connection.ConnectionServer;
 import aitta.server.frontend.connection.WaitingLine;
 import aitta.server.frontend.http.bucket.OpenFeeds;
@@ -13,7 +10,10 @@ import aitta.server.frontend.http.message.EdgeSettings;
 import aitta.server.frontend.http.message.InFlightRequests;
 import aitta.server.frontend.http.message.LargeAnswers;
 import aitta.server.frontend.http.message.RawContentTypes;
+import aitta.server.frontend.http.message.Telemetry;
 import aitta.server.frontend.http.object.BatchRoutes;
+import aitta.server.store.Store;
+import aitta.server.support.security.Protection;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -87,7 +87,7 @@ public final class HttpEdge {
   public static CompletionStage<HttpEdge> bind(
       ClassicActorSystemProvider provider,
       EdgeSettings settings,
-      Backend backend,
+      Store backend,
       Telemetry telemetry,
       Protection protection) {
     ActorSystem system = provider.classicSystem();

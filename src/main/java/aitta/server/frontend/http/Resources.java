@@ -1,8 +1,6 @@
 package aitta.server.frontend.http;
 
 import aitta.core.model.PartKind;
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.Telemetry;
 import aitta.server.frontend.http.bucket.BucketRoutes;
 import aitta.server.frontend.http.bucket.DeletionRoutes;
 import aitta.server.frontend.http.bucket.FeedRoutes;
@@ -17,9 +15,11 @@ import aitta.server.frontend.http.cluster.SettingsRoutes;
 import aitta.server.frontend.http.message.BackendCall;
 import aitta.server.frontend.http.message.BodyReader;
 import aitta.server.frontend.http.message.EdgeSettings;
+import aitta.server.frontend.http.message.Telemetry;
 import aitta.server.frontend.http.object.BatchRoutes;
 import aitta.server.frontend.http.object.FieldRoutes;
 import aitta.server.frontend.http.object.ObjectRoutes;
+import aitta.server.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -31,12 +31,12 @@ final class Resources {
 
   private final List<Resource> all = new ArrayList<>();
   private final LongSupplier clock = System::currentTimeMillis;
-  private final Backend backend;
+  private final Store backend;
   private final EdgeSettings settings;
   private final BodyReader bodies;
   private final BackendCall backendCall;
 
-  Resources(Backend backend, EdgeSettings settings, BodyReader bodies, BackendCall backendCall) {
+  Resources(Store backend, EdgeSettings settings, BodyReader bodies, BackendCall backendCall) {
     this.backend = backend;
     this.settings = settings;
     this.bodies = bodies;
@@ -93,20 +93,21 @@ final class Resources {
   }
 
   private void cluster() {
-    ClusterRoutes cluster = new ClusterRoutes(backend, backendCall);
+    ClusterRoutes cluster =
+        new ClusterRoutes(backend.administration(), backend::ranges, backendCall);
     always("GET HEAD", "/v1/cluster", cluster::cluster);
     always("GET HEAD", "/v1/cluster/ring", cluster::ring);
     always("GET HEAD", "/v1/cluster/locate", cluster::locate);
     always("GET HEAD", "/v1/cluster/metrics", cluster::metrics);
     whenReady("GET HEAD POST", "/v1/cluster/repair", cluster::repair);
-    MemberRoutes members = new MemberRoutes(backend, backendCall);
+    MemberRoutes members = new MemberRoutes(backend.administration(), backendCall);
     whenReady("POST", "/v1/cluster/nodes/{id}/leave", members::leave);
     whenReady("POST", "/v1/cluster/nodes/{id}/remove", members::remove);
-    BackupRoutes backups = new BackupRoutes(backend, bodies, backendCall);
+    BackupRoutes backups = new BackupRoutes(backend.administration(), bodies, backendCall);
     whenReady("POST", "/v1/cluster/backup", backups::start);
     whenReady("GET HEAD", "/v1/cluster/backup/{name}", backups::report);
     whenReady("POST", "/v1/cluster/restore", backups::restore);
-    SettingsRoutes runtime = new SettingsRoutes(backend, bodies, backendCall);
+    SettingsRoutes runtime = new SettingsRoutes(backend.administration(), bodies, backendCall);
     whenReady("GET HEAD PUT", "/v1/cluster/settings", runtime::answer);
     ConsoleRoutes console = new ConsoleRoutes();
     always("GET HEAD", "/", console::page);

@@ -1,12 +1,12 @@
 package aitta.server.frontend.http;
 
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AccessGuard;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BodyReader;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import aitta.server.support.security.AccessRules;
 import aitta.server.support.security.RequiredAccess;
 import java.util.HashMap;
@@ -39,11 +39,11 @@ final class Router {
     }
   }
 
-  private final Backend backend;
+  private final Store backend;
   private final AccessGuard guard;
   private final List<Place> places;
 
-  Router(Backend backend, AccessGuard guard, List<Resource> resources) {
+  Router(Store backend, AccessGuard guard, List<Resource> resources) {
     this.backend = backend;
     this.guard = guard;
     this.places = resources.stream().map(Place::of).toList();

@@ -1,6 +1,6 @@
 /**
- * HTTP API of a node: translates requests to calls of {@link
- * aitta.server.frontend.backend.Backend}, and outcomes to answers. Decides nothing about data.
+ * HTTP API of a node: translates requests to calls of {@link aitta.server.store.Store}, and
+ * outcomes to answers. Decides nothing about data.
  *
  * <p>The way of a request: {@code RequestHandler} takes it and turns any failure into an answer;
  * {@code Router} finds the routes of its path; these read parameters, headers and body, call the

@@ -75,13 +75,13 @@ final class ChannelCommands {
     call.arguments().forEach(call::checkSize);
     Notice.Published message =
         new Notice.Published(call.session().bucket(), isSharded, call.bytes(1), call.bytes(2));
-    return call.backend().channels().publish(message).thenApply(Reply::of);
+    return call.channels().publish(message).thenApply(Reply::of);
   }
 
   /** The client listens from the moment on in which it is told so. */
   private static CompletionStage<Reply> subscribe(Invocation call, Kind kind) {
     Session session = call.session();
-    Channels channels = call.backend().channels();
+    Channels channels = call.channels();
     List<byte[]> names = call.from(1);
     if (kind == Kind.SHARDED) {
       call.placeOf(names);
@@ -153,8 +153,7 @@ final class ChannelCommands {
         isOfNames ? call.from(2).stream().map(ChannelCommands::text).toList() : List.of();
     byte[] pattern = !isOfNames && call.size() == 3 ? call.bytes(2) : ascii("*");
     boolean isEverywhere = !call.session().isOfCluster();
-    return call.backend()
-        .channels()
+    return call.channels()
         .find(call.session().bucket(), kind, names, pattern, isEverywhere)
         .thenApply(
             found ->

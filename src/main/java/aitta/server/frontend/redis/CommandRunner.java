@@ -1,12 +1,13 @@
 package aitta.server.frontend.redis;
 
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.connection.WaitingLine;
 import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.security.Principal;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,8 @@ import org.slf4j.LoggerFactory;
  */
 record CommandRunner(
     CommandTable table,
-    Backend backend,
+    Store backend,
+    Supplier<Channels> channels,
     WaitingLine line,
     Duration timeout,
     int maxValueBytes,

@@ -1,10 +1,10 @@
 package aitta.server.frontend.redis;
 
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespReader;
 import aitta.server.frontend.redis.protocol.RespWriter;
+import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

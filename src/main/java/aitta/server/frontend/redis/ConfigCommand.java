@@ -1,11 +1,11 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.cluster.settings.RuntimeSetting;
-import aitta.server.frontend.backend.Administration;
 import aitta.server.frontend.redis.channel.KeyEvents;
 import aitta.server.frontend.redis.command.Glob;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.store.admin.Administration;
 import aitta.server.support.security.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;

@@ -149,7 +149,7 @@ final class InfoCommand {
 
   private static List<String> statistics(Invocation call) {
     RedisTraffic traffic = call.session().traffic();
-    Channels channels = call.backend().notReadyBecause() == null ? call.backend().channels() : null;
+    Channels channels = call.backend().notReadyBecause() == null ? call.channels() : null;
     return List.of(
         "total_connections_received:" + traffic.opened(),
         "total_commands_processed:" + traffic.commands(),

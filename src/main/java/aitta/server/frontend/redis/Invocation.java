@@ -4,13 +4,14 @@ import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.connection.WaitingLine;
+import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,12 @@ final class Invocation extends Arguments {
     return session;
   }
 
-  Backend backend() {
+  /** The Pub/Sub channels. To be called only while the node is ready. */
+  Channels channels() {
+    return runner.channels().get();
+  }
+
+  Store backend() {
     return runner.backend();
   }
 
@@ -117,7 +123,7 @@ final class Invocation extends Arguments {
         false,
         List.of(),
         commands,
-        backend().channels().hasSeldomEvents(session.bucket()));
+        channels().hasSeldomEvents(session.bucket()));
   }
 
   /** Finds any key for a command on some. Those of a cluster client have to share a slot. */

@@ -1,10 +1,11 @@
 package aitta.server.frontend.redis;
 
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.connection.ConnectionServer;
 import aitta.server.frontend.connection.WaitingLine;
+import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.store.Store;
 import aitta.server.support.config.Settings;
+import aitta.server.support.security.Protection;
 import aitta.server.support.security.TokenTable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -69,7 +70,8 @@ public final class RedisServer {
       ClassicActorSystemProvider provider,
       InetSocketAddress address,
       Settings settings,
-      Backend backend,
+      Store backend,
+      Supplier<Channels> channels,
       Protection protection,
       Supplier<ClusterNodes> nodes,
       RedisTraffic traffic)
@@ -81,6 +83,7 @@ public final class RedisServer {
         new CommandRunner(
             CommandTable.all(),
             backend,
+            channels,
             new WaitingLine(system.dispatcher(), System::nanoTime, timeout.toNanos() / 2),
             timeout,
             settings.limits().maxValueBytes(),

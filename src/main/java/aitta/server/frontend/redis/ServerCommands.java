@@ -2,13 +2,13 @@ package aitta.server.frontend.redis;
 
 import aitta.api.LocateReport;
 import aitta.core.model.Key;
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.NodeReply;
+import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.store.Store;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -76,9 +76,10 @@ final class ServerCommands {
 
   /** Number of other nodes that surely have each write. */
   private static CompletionStage<Integer> others(Invocation call) {
-    Backend backend = call.backend();
+    Store backend = call.backend();
     String bucket = call.session().bucket();
     return backend
+        .administration()
         .locate(Key.of(bucket, bucket))
         .thenApply(
             reply -> {

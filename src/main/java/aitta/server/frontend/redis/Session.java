@@ -2,7 +2,6 @@ package aitta.server.frontend.redis;
 
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.redis.channel.Topic.Kind;
 import aitta.server.frontend.redis.command.CommandRequest.Watched;
@@ -10,6 +9,7 @@ import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.support.security.AuditEvent;
 import aitta.server.support.security.Principal;
+import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
 import java.net.InetSocketAddress;

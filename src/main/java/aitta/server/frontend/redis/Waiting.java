@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis;
 
 import aitta.core.quorum.Request.Waiter;
-import aitta.server.frontend.backend.Backend;
+import aitta.server.store.Store;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Whether a connection waits until there is something for its command, and how that ends. */
@@ -18,7 +18,7 @@ final class Waiting {
 
   private final long id = ThreadLocalRandom.current().nextLong();
   private long number;
-  private Backend backend; // null while it does not wait
+  private Store backend; // null while it does not wait
   private Reason reason = Reason.TIME;
   private boolean hasClientEnded; // its side of the connection
   private boolean isClientGone;
@@ -29,7 +29,7 @@ final class Waiting {
   }
 
   /** Notes that the command was submitted. */
-  synchronized void begin(Backend submittedTo) {
+  synchronized void begin(Store submittedTo) {
     backend = submittedTo;
     reason = Reason.TIME;
     if (hasClientEnded) {

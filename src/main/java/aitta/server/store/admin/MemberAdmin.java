@@ -7,7 +7,6 @@ import aitta.core.ring.Moves;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.ring.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
-import aitta.server.frontend.backend.MemberOutcome;
 import aitta.server.node.NodeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -3,8 +3,8 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Outcome;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.support.security.AuditSink;
+import aitta.server.support.security.Protection;
 import aitta.server.support.security.TestAuthority;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,20 @@
 package aitta.server.frontend.http;
 
+import static aitta.server.frontend.http.FakeBackend.given;
+
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
-import aitta.server.frontend.backend.Administration;
+import aitta.api.ClusterReport;
+import aitta.api.LocateReport;
+import aitta.api.LossReport;
+import aitta.api.MetricsReport;
+import aitta.api.MovePlan;
+import aitta.api.RepairReport;
+import aitta.api.RingReport;
+import aitta.core.model.Key;
+import aitta.server.cluster.request.NodeReply;
+import aitta.server.store.admin.Administration;
+import aitta.server.store.admin.MemberOutcome;
 import aitta.server.store.backup.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
@@ -15,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import org.apache.pekko.Done;
 
 /** Fake with backups of one node that end at once. */
 public final class FakeAdministration implements Administration {
@@ -26,6 +39,116 @@ public final class FakeAdministration implements Administration {
   public volatile RuntimeException changesFail;
   public volatile RestoreIntake.Outcome restore = new RestoreIntake.Outcome.Done(0);
   public volatile Function<RestoreBatch, CompletionStage<RestoreIntake.Outcome>> intake;
+
+  private final FakeBackend store;
+
+  FakeAdministration(FakeBackend store) {
+    this.store = store;
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ClusterReport>> cluster() {
+    ClusterReport.Node node =
+        new ClusterReport.Node(
+            "n1",
+            "127.0.0.1:7600",
+            "127.0.0.1:8080",
+            "default",
+            1.0,
+            ClusterReport.Status.UP,
+            128,
+            3,
+            4,
+            0,
+            Map.of("n2", 17L),
+            0,
+            false,
+            0,
+            null);
+    return given(new ClusterReport("n1", 3, 128, 7, List.of(node), List.of(), List.of()));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<RingReport>> ring() {
+    if (store.notReady != null) {
+      return CompletableFuture.completedFuture(new NodeReply.NotReady<>(store.notReady));
+    }
+    RingReport.Range range =
+        new RingReport.Range(17, "0".repeat(32), "f".repeat(32), List.of("n1"), List.of(), 4);
+    return given(new RingReport("ring", 7, 3, List.of(range)));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<LocateReport>> locate(Key key) {
+    String hash = key.token().toString();
+    return given(new LocateReport(hash, key.range(128), List.of("n1", "n2", "n3"), List.of("n4")));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MetricsReport>> metrics(String node, int count) {
+    return given(
+        node == null || node.equals("n2")
+            ? new MetricsReport(9, List.of("x"), List.of(List.of(7.0, (double) count)))
+            : null);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MemberOutcome>> leave(
+      String node, boolean force, boolean dryRun) {
+    return change("leave " + node, force, dryRun);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MemberOutcome>> remove(
+      String node, boolean force, boolean dryRun) {
+    return change("remove " + node, force, dryRun);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<Done>> repair(int range) {
+    store.repairs.add("" + range);
+    return given(Done.getInstance());
+  }
+
+  @Override
+  public CompletionStage<NodeReply<LossReport>> acceptLoss(int range) {
+    store.repairs.add(range + " accept loss");
+    return given(new LossReport(1, List.of("n3")));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<RepairReport>> lostRanges(int range) {
+    return given(
+        new RepairReport(
+            List.of(new RepairReport.Range(range, null, 0, 0, false, List.of("n2"))), List.of()));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<RepairReport>> repairs() {
+    return given(
+        new RepairReport(
+            List.of(
+                new RepairReport.Range(0, "2026-11-22T10:00:00Z", 7, 2, true, List.of()),
+                new RepairReport.Range(1, null, 0, 0, false, List.of())),
+            List.of()));
+  }
+
+  private CompletionStage<NodeReply<MemberOutcome>> change(
+      String what, boolean force, boolean dryRun) {
+    store.memberChanges.add(what + (force ? " by force" : "") + (dryRun ? ", dry" : ""));
+    if (what.endsWith("nobody")) {
+      return given(new MemberOutcome.Unknown("no node is named nobody"));
+    }
+    if (!force && what.endsWith("alive")) {
+      return given(new MemberOutcome.Conflict("it is alive"));
+    }
+    return given(
+        dryRun
+            ? new MemberOutcome.Planned(
+                new MovePlan(
+                    List.of(new MovePlan.Move(3, "n1", "n2"), new MovePlan.Move(4, null, "n2"))))
+            : MemberOutcome.Begun.INSTANCE);
+  }
 
   @Override
   public CompletionStage<BackupCoordinator.Started> startBackup(String name) {

@@ -1,14 +1,7 @@
 package aitta.server.frontend.http;
 
-import aitta.api.ClusterReport;
 import aitta.api.DeletionReport;
 import aitta.api.ExplainReport;
-import aitta.api.LocateReport;
-import aitta.api.LossReport;
-import aitta.api.MetricsReport;
-import aitta.api.MovePlan;
-import aitta.api.RepairReport;
-import aitta.api.RingReport;
 import aitta.core.feed.FeedCursors;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
@@ -29,14 +22,12 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.cluster.settings.BucketUpdate;
-import aitta.server.frontend.backend.Administration;
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.MemberOutcome;
-import aitta.server.frontend.backend.NodeReply;
-import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.store.Store;
+import aitta.server.store.admin.Administration;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
 import java.nio.charset.StandardCharsets;
@@ -51,13 +42,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import org.apache.pekko.Done;
 
 /**
- * Backend in memory that fails on demand. Eventual buckets are one replica with real versions, and
+ * Store in memory that fails on demand. Eventual buckets are one replica with real versions, and
  * strong buckets are executed by the real {@link ObjectRequestExecutor}.
  */
-public final class FakeBackend implements Backend {
+public final class FakeBackend implements Store {
   static final long WRITER = Dot.FIRST_RANDOM + 7;
   private static final byte[] SECRET = "sixteen bytes at least".getBytes(StandardCharsets.US_ASCII);
 
@@ -80,8 +70,7 @@ public final class FakeBackend implements Backend {
   final Queue<ListRequest> lists = new ConcurrentLinkedQueue<>();
   public volatile Function<ListRequest, CompletionStage<ListOutcome>> listScript;
   public volatile Function<FeedRequest, FeedOutcome> feeds;
-  public final FakeAdministration administration = new FakeAdministration();
-  public volatile Channels channels; // null if the test needs none
+  public final FakeAdministration administration = new FakeAdministration(this);
   volatile int ranges = 128;
   public volatile String notReady;
   public volatile String stoodStill;
@@ -271,14 +260,6 @@ public final class FakeBackend implements Backend {
   }
 
   @Override
-  public CompletionStage<NodeReply<MetricsReport>> metrics(String node, int count) {
-    return given(
-        node == null || node.equals("n2")
-            ? new MetricsReport(9, List.of("x"), List.of(List.of(7.0, (double) count)))
-            : null);
-  }
-
-  @Override
   public NodeReply<DeletionReport> startDeletion(String bucket, String prefix, String to) {
     if (stoodStill != null) {
       return new NodeReply.NotReady<>(stoodStill);
@@ -329,109 +310,8 @@ public final class FakeBackend implements Backend {
   }
 
   @Override
-  public CompletionStage<NodeReply<ClusterReport>> cluster() {
-    ClusterReport.Node node =
-        new ClusterReport.Node(
-            "n1",
-            "127.0.0.1:7600",
-            "127.0.0.1:8080",
-            "default",
-            1.0,
-            ClusterReport.Status.UP,
-            128,
-            3,
-            4,
-            0,
-            Map.of("n2", 17L),
-            0,
-            false,
-            0,
-            null);
-    return given(new ClusterReport("n1", 3, 128, 7, List.of(node), List.of(), List.of()));
-  }
-
-  @Override
-  public CompletionStage<NodeReply<RingReport>> ring() {
-    if (notReady != null) {
-      return CompletableFuture.completedFuture(new NodeReply.NotReady<>(notReady));
-    }
-    RingReport.Range range =
-        new RingReport.Range(17, "0".repeat(32), "f".repeat(32), List.of("n1"), List.of(), 4);
-    return given(new RingReport("ring", 7, 3, List.of(range)));
-  }
-
-  @Override
-  public CompletionStage<NodeReply<LocateReport>> locate(Key key) {
-    String hash = key.token().toString();
-    return given(new LocateReport(hash, key.range(128), List.of("n1", "n2", "n3"), List.of("n4")));
-  }
-
-  @Override
-  public CompletionStage<NodeReply<MemberOutcome>> leave(
-      String node, boolean force, boolean dryRun) {
-    return change("leave " + node, force, dryRun);
-  }
-
-  @Override
-  public CompletionStage<NodeReply<MemberOutcome>> remove(
-      String node, boolean force, boolean dryRun) {
-    return change("remove " + node, force, dryRun);
-  }
-
-  private CompletionStage<NodeReply<MemberOutcome>> change(
-      String what, boolean force, boolean dryRun) {
-    memberChanges.add(what + (force ? " by force" : "") + (dryRun ? ", dry" : ""));
-    if (what.endsWith("nobody")) {
-      return given(new MemberOutcome.Unknown("no node is named nobody"));
-    }
-    if (!force && what.endsWith("alive")) {
-      return given(new MemberOutcome.Conflict("it is alive"));
-    }
-    return given(
-        dryRun
-            ? new MemberOutcome.Planned(
-                new MovePlan(
-                    List.of(new MovePlan.Move(3, "n1", "n2"), new MovePlan.Move(4, null, "n2"))))
-            : MemberOutcome.Begun.INSTANCE);
-  }
-
-  @Override
   public int ranges() {
     return ranges;
-  }
-
-  @Override
-  public CompletionStage<NodeReply<Done>> repair(int range) {
-    repairs.add("" + range);
-    return given(Done.getInstance());
-  }
-
-  @Override
-  public CompletionStage<NodeReply<LossReport>> acceptLoss(int range) {
-    repairs.add(range + " accept loss");
-    return given(new LossReport(1, List.of("n3")));
-  }
-
-  @Override
-  public CompletionStage<NodeReply<RepairReport>> lostRanges(int range) {
-    return given(
-        new RepairReport(
-            List.of(new RepairReport.Range(range, null, 0, 0, false, List.of("n2"))), List.of()));
-  }
-
-  @Override
-  public CompletionStage<NodeReply<RepairReport>> repairs() {
-    return given(
-        new RepairReport(
-            List.of(
-                new RepairReport.Range(0, "2026-11-22T10:00:00Z", 7, 2, true, List.of()),
-                new RepairReport.Range(1, null, 0, 0, false, List.of())),
-            List.of()));
-  }
-
-  @Override
-  public Channels channels() {
-    return channels;
   }
 
   @Override
@@ -453,7 +333,7 @@ public final class FakeBackend implements Backend {
                 new ExplainReport.Replica("n2", "stand-in", false, true, List.of()))));
   }
 
-  private static <T> CompletionStage<NodeReply<T>> given(T report) {
+  static <T> CompletionStage<NodeReply<T>> given(T report) {
     return CompletableFuture.completedFuture(new NodeReply.Given<>(report));
   }
 }

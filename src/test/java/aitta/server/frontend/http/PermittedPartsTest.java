@@ -3,9 +3,9 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.support.security.AuditEvent;
 import aitta.server.support.security.Grant;
+import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
 import aitta.server.support.security.TokenText;

@@ -1,12 +1,12 @@
 package aitta.server.frontend.http;
 
 import aitta.core.version.ContextTokens;
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.Protection;
-import aitta.server.frontend.backend.RequestKind;
-import aitta.server.frontend.backend.Telemetry;
 import aitta.server.frontend.http.message.EdgeSettings;
+import aitta.server.frontend.http.message.RequestKind;
 import aitta.server.frontend.http.message.ServerNames;
+import aitta.server.frontend.http.message.Telemetry;
+import aitta.server.store.Store;
+import aitta.server.support.security.Protection;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -75,11 +75,11 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
             .join();
   }
 
-  private static Backend watched(Backend backend, Queue<String> asked) {
-    return (Backend)
+  private static Store watched(Store backend, Queue<String> asked) {
+    return (Store)
         Proxy.newProxyInstance(
-            Backend.class.getClassLoader(),
-            new Class<?>[] {Backend.class},
+            Store.class.getClassLoader(),
+            new Class<?>[] {Store.class},
             (proxy, method, arguments) -> {
               asked.add(method.getName());
               try {

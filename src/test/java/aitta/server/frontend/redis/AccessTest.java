@@ -2,9 +2,9 @@ package aitta.server.frontend.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.frontend.backend.Protection;
 import aitta.server.support.security.AuditEvent;
 import aitta.server.support.security.Grant;
+import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
 import aitta.server.support.security.TokenText;

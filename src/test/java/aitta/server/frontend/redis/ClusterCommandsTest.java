@@ -3,8 +3,8 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.support.config.HostPort;
+import aitta.server.support.security.Protection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -3,10 +3,10 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.connection.ConnectionServer;
 import aitta.server.frontend.connection.WaitingLine;
 import aitta.server.frontend.http.RunningEdge;
+import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -36,7 +36,14 @@ class CommandsInLineTest {
     last.leave();
     CommandRunner runner =
         new CommandRunner(
-            CommandTable.all(), REDIS.backend, line, timeout, 1000, null, Runnable::run);
+            CommandTable.all(),
+            REDIS.backend,
+            () -> REDIS.channels.of(0),
+            line,
+            timeout,
+            1000,
+            null,
+            Runnable::run);
     server =
         ConnectionServer.bind(
             new InetSocketAddress("127.0.0.1", 0),

@@ -3,9 +3,9 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Outcome;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.redis.CommandRunner.RefusedCommands;
 import aitta.server.frontend.redis.command.Keys;
+import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

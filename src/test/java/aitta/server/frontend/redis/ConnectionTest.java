@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.frontend.backend.Protection;
+import aitta.server.support.security.Protection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -3,8 +3,8 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.server.frontend.backend.Protection;
 import aitta.server.support.config.Settings;
+import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

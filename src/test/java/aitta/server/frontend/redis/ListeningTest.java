@@ -2,7 +2,7 @@ package aitta.server.frontend.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.frontend.backend.Protection;
+import aitta.server.support.security.Protection;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;

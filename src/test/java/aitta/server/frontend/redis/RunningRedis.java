@@ -1,11 +1,11 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.cluster.settings.RuntimeSetting;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.http.FakeBackend;
 import aitta.server.frontend.http.RunningEdge;
 import aitta.server.frontend.redis.channel.ConnectedChannels;
 import aitta.server.support.config.Settings;
+import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   }
 
   RunningRedis(Protection protection, Supplier<ClusterNodes> nodes, Settings settings) {
-    backend.channels = channels.of(0);
+
     channels.events =
         bucket -> backend.administration.settings.getOrDefault(RuntimeSetting.KEY_EVENTS.key(), "");
     traffic = new RedisTraffic(settings.http(), (family, result, nanos) -> {});
@@ -49,6 +49,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
               new InetSocketAddress("127.0.0.1", 0),
               settings,
               backend,
+              () -> channels.of(0),
               protection,
               nodes,
               traffic);

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.server.frontend.backend.Protection;
+import aitta.server.support.security.Protection;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
-import aitta.server.frontend.backend.MemberOutcome;
 import aitta.server.node.InProcessCluster;
 import aitta.server.node.InProcessNode;
 import java.nio.file.Path;

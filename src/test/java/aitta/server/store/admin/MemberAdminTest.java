@@ -14,7 +14,6 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.Readiness;
-import aitta.server.frontend.backend.MemberOutcome;
 import aitta.server.node.Decommission;
 import aitta.server.node.NodeContext;
 import java.time.Duration;

@@ -3,7 +3,6 @@ package aitta.server.frontend.http.bucket;
 import aitta.api.BucketProperty;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
@@ -11,6 +10,7 @@ import aitta.server.frontend.http.message.BodyReader;
 import aitta.server.frontend.http.message.EdgeSettings;
 import aitta.server.frontend.http.message.JsonBodies;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/buckets/{bucket}}: the properties of a bucket. */
 public record BucketRoutes(
-    Backend backend, EdgeSettings settings, BodyReader bodies, BackendCall backendCall) {
+    Store backend, EdgeSettings settings, BodyReader bodies, BackendCall backendCall) {
   /** Longest accepted body, in bytes: some hundred times what is needed. */
   private static final int MAX_BODY = 64 * 1024;
 

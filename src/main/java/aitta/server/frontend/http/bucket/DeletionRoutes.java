@@ -2,8 +2,7 @@ package aitta.server.frontend.http.bucket;
 
 import aitta.api.DeletionReport;
 import aitta.api.ProblemType;
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.NodeReply;
+import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
@@ -12,6 +11,7 @@ import aitta.server.frontend.http.message.InFlightRequests;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Query;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * {@code DELETE /v1/buckets/{bucket}/keys?prefix=}, or {@code ?all=true}, and {@code
  * /v1/buckets/{bucket}/deletions/{id}}, where its progress is told.
  */
-public record DeletionRoutes(Backend backend, EdgeSettings settings, BackendCall backendCall) {
+public record DeletionRoutes(Store backend, EdgeSettings settings, BackendCall backendCall) {
   private static final List<String> OF_START = List.of("prefix", "all");
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

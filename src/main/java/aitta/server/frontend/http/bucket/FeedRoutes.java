@@ -2,7 +2,6 @@ package aitta.server.frontend.http.bucket;
 
 import aitta.api.Problem;
 import aitta.core.feed.FeedCursors;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.EdgeSettings;
@@ -10,6 +9,7 @@ import aitta.server.frontend.http.message.EventStreams;
 import aitta.server.frontend.http.message.InFlightRequests;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import aitta.server.store.feed.Feed;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
@@ -40,7 +40,7 @@ import org.apache.pekko.util.ByteStringBuilder;
  * @param clock wall clock, ms since 1970
  */
 public record FeedRoutes(
-    Backend backend,
+    Store backend,
     EdgeSettings settings,
     InFlightRequests inFlight,
     OpenFeeds open,

@@ -4,7 +4,6 @@ import aitta.api.ProblemType;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
 import aitta.server.frontend.http.message.EdgeSettings;
@@ -12,6 +11,7 @@ import aitta.server.frontend.http.message.MediaRanges;
 import aitta.server.frontend.http.message.PercentText;
 import aitta.server.frontend.http.message.Query;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,7 +26,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * @param clock wall clock, ms since 1970
  */
 public record ListRoutes(
-    Backend backend, EdgeSettings settings, BackendCall backendCall, LongSupplier clock) {
+    Store backend, EdgeSettings settings, BackendCall backendCall, LongSupplier clock) {
   private static final List<String> OF_BUCKETS =
       List.of("prefix", "after", "cursor", "limit", "include", "timeout");
   private static final List<String> OF_CONFLICTS = List.of("bucket", "cursor", "limit", "timeout");

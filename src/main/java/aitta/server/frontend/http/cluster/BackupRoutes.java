@@ -7,7 +7,6 @@ import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.RestoreReport;
 import aitta.core.codec.MalformedException;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
@@ -16,6 +15,7 @@ import aitta.server.frontend.http.message.JsonBodies;
 import aitta.server.frontend.http.message.PercentText;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.admin.Administration;
 import aitta.server.store.backup.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
@@ -31,7 +31,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * {@code /v1/cluster/backup} and {@code /v1/cluster/backup/{name}} make and report backups; {@code
  * /v1/cluster/restore} takes one back in batch by batch.
  */
-public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backendCall) {
+public record BackupRoutes(Administration admin, BodyReader bodies, BackendCall backendCall) {
   private static final List<String> FIELDS = List.of("name", "every", "keep", "stop");
   private static final int MAX_BODY = 4 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -48,8 +48,8 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
               TIMEOUT,
               () ->
                   wanted.isContinuous()
-                      ? backend.administration().schedule(wanted.name(), wanted.schedule())
-                      : backend.administration().startBackup(wanted.name()),
+                      ? admin.schedule(wanted.name(), wanted.schedule())
+                      : admin.startBackup(wanted.name()),
               begun -> started(wanted.name(), begun));
         });
   }
@@ -111,8 +111,7 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
     if (!BackupName.isLegal(name)) {
       throw Refusal.invalid("the name of a backup must be " + BackupName.RULE);
     }
-    return backendCall.run(
-        TIMEOUT, () -> backend.administration().backup(name), report -> shown(name, report));
+    return backendCall.run(TIMEOUT, () -> admin.backup(name), report -> shown(name, report));
   }
 
   private static HttpResponse shown(String name, BackupReport report) {
@@ -130,9 +129,7 @@ public record BackupRoutes(Backend backend, BodyReader bodies, BackendCall backe
         bytes -> {
           RestoreBatch batch = batchIn(bytes);
           return backendCall.run(
-              TIMEOUT,
-              () -> backend.administration().restore(batch, merge),
-              BackupRoutes::restored);
+              TIMEOUT, () -> admin.restore(batch, merge), BackupRoutes::restored);
         });
   }
 

@@ -3,8 +3,7 @@ package aitta.server.frontend.http.cluster;
 import aitta.api.MetricsReport;
 import aitta.api.ProblemType;
 import aitta.core.model.Key;
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.NodeReply;
+import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
@@ -12,9 +11,11 @@ import aitta.server.frontend.http.message.PercentText;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Query;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.admin.Administration;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -23,7 +24,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * /v1/cluster/metrics}, {@code /v1/cluster/repair}: reports about the cluster, and repair on
  * demand.
  */
-public record ClusterRoutes(Backend backend, BackendCall backendCall) {
+public record ClusterRoutes(Administration admin, IntSupplier ranges, BackendCall backendCall) {
   private static final List<String> OF_REPAIR = List.of("range", "accept-loss", "dry-run");
   private static final List<String> OF_METRICS = List.of("node", "last");
   private static final List<String> OF_LOCATE = List.of("bucket", "key");
@@ -32,19 +33,19 @@ public record ClusterRoutes(Backend backend, BackendCall backendCall) {
 
   public CompletionStage<HttpResponse> cluster(ApiCall call) throws Refusal {
     call.query(List.of());
-    return report(backend::cluster);
+    return report(admin::cluster);
   }
 
   public CompletionStage<HttpResponse> ring(ApiCall call) throws Refusal {
     call.query(List.of());
-    return report(backend::ring);
+    return report(admin::ring);
   }
 
   public CompletionStage<HttpResponse> locate(ApiCall call) throws Refusal {
     Query query = call.query(OF_LOCATE);
     String bucket = query.required("bucket");
     Key key = PercentText.key(bucket, PercentText.bytes(query.required("key")));
-    return report(() -> backend.locate(key));
+    return report(() -> admin.locate(key));
   }
 
   public CompletionStage<HttpResponse> metrics(ApiCall call) throws Refusal {
@@ -53,7 +54,7 @@ public record ClusterRoutes(Backend backend, BackendCall backendCall) {
     String node = query.text("node");
     return backendCall.run(
         TIMEOUT,
-        () -> backend.metrics(node, last),
+        () -> admin.metrics(node, last),
         reply -> AnswerBuilder.of(reply, report -> shown(node, report)));
   }
 
@@ -66,23 +67,23 @@ public record ClusterRoutes(Backend backend, BackendCall backendCall) {
   public CompletionStage<HttpResponse> repair(ApiCall call) throws Refusal {
     if (call.isRead()) {
       call.query(List.of());
-      return report(backend::repairs);
+      return report(admin::repairs);
     }
     Query query = call.query(OF_REPAIR);
-    int range = query.number("range", 0, backend.ranges() - 1, ALL_RANGES);
+    int range = query.number("range", 0, ranges.getAsInt() - 1, ALL_RANGES);
     boolean acceptLoss = query.flag("accept-loss", false);
     if (query.flag("dry-run", false)) {
       if (!acceptLoss) {
         throw Refusal.invalid("parameter 'dry-run' goes with accept-loss=true alone");
       }
-      return report(() -> backend.lostRanges(range));
+      return report(() -> admin.lostRanges(range));
     }
     if (acceptLoss) {
-      return report(202, () -> backend.acceptLoss(range));
+      return report(202, () -> admin.acceptLoss(range));
     }
     return backendCall.run(
         TIMEOUT,
-        () -> backend.repair(range),
+        () -> admin.repair(range),
         reply -> AnswerBuilder.of(reply, begun -> AnswerBuilder.empty(202)));
   }
 

@@ -1,9 +1,7 @@
 package aitta.server.frontend.http.cluster;
 
 import aitta.api.ProblemType;
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.MemberOutcome;
-import aitta.server.frontend.backend.NodeReply;
+import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
@@ -11,6 +9,8 @@ import aitta.server.frontend.http.message.PercentText;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Query;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.admin.Administration;
+import aitta.server.store.admin.MemberOutcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * {@code /v1/cluster/nodes/{id}/leave} and {@code /v1/cluster/nodes/{id}/remove}: membership
  * changes.
  */
-public record MemberRoutes(Backend backend, BackendCall backendCall) {
+public record MemberRoutes(Administration admin, BackendCall backendCall) {
   private static final List<String> PARAMETERS = List.of("force", "dry-run");
 
   /**
@@ -33,12 +33,12 @@ public record MemberRoutes(Backend backend, BackendCall backendCall) {
 
   /** Makes a node hand off its data and stop. */
   public CompletionStage<HttpResponse> leave(ApiCall call) throws Refusal {
-    return change(call, backend::leave);
+    return change(call, admin::leave);
   }
 
   /** Removes a dead node. */
   public CompletionStage<HttpResponse> remove(ApiCall call) throws Refusal {
-    return change(call, backend::remove);
+    return change(call, admin::remove);
   }
 
   private interface Change {

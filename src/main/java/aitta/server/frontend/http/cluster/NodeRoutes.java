@@ -1,11 +1,11 @@
 package aitta.server.frontend.http.cluster;
 
-import aitta.server.frontend.backend.Backend;
-import aitta.server.frontend.backend.Telemetry;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.message.Telemetry;
+import aitta.server.store.Store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ import org.apache.pekko.util.ByteString;
  * /metrics} for Prometheus, and {@code /v1/openapi.json}, the description of this API for programs.
  * All but the last are answered even under overload.
  */
-public record NodeRoutes(Backend backend, Telemetry telemetry) {
+public record NodeRoutes(Store backend, Telemetry telemetry) {
   private static final ContentType METRICS =
       ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
   private static final ByteString API = read("/aitta/http/openapi.json");

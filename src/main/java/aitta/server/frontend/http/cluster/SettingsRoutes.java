@@ -1,13 +1,13 @@
 package aitta.server.frontend.http.cluster;
 
 import aitta.server.cluster.settings.RuntimeSetting;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
 import aitta.server.frontend.http.message.BodyReader;
 import aitta.server.frontend.http.message.JsonBodies;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.admin.Administration;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -19,14 +19,14 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/cluster/settings}: runtime settings. */
-public record SettingsRoutes(Backend backend, BodyReader bodies, BackendCall backendCall) {
+public record SettingsRoutes(Administration admin, BodyReader bodies, BackendCall backendCall) {
   private static final int MAX_BODY = 16 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
     call.query(List.of());
     if (call.isRead()) {
-      return CompletableFuture.completedFuture(shown(backend.administration().settings()));
+      return CompletableFuture.completedFuture(shown(admin.settings()));
     }
     JsonBodies.checkType(call);
     return bodies.with(
@@ -35,9 +35,7 @@ public record SettingsRoutes(Backend backend, BodyReader bodies, BackendCall bac
         bytes -> {
           Map<String, String> changes = changes(JsonBodies.object(bytes));
           return backendCall.run(
-              TIMEOUT,
-              () -> backend.administration().changeSettings(changes),
-              SettingsRoutes::shown);
+              TIMEOUT, () -> admin.changeSettings(changes), SettingsRoutes::shown);
         });
   }
 

@@ -1,11 +1,11 @@
 package aitta.server.frontend.http.message;
 
 import aitta.api.ProblemType;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.support.security.Access;
 import aitta.server.support.security.AuditEvent;
 import aitta.server.support.security.AuditSink;
 import aitta.server.support.security.Principal;
+import aitta.server.support.security.Protection;
 import aitta.server.support.security.RequiredAccess;
 import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;

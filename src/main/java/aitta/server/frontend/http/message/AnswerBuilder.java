@@ -3,7 +3,7 @@ package aitta.server.frontend.http.message;
 import aitta.api.Json;
 import aitta.core.version.ClientView;
 import aitta.core.version.Version;
-import aitta.server.frontend.backend.NodeReply;
+import aitta.server.cluster.request.NodeReply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

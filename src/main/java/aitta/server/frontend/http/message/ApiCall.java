@@ -3,7 +3,6 @@ package aitta.server.frontend.http.message;
 import aitta.core.model.Key;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
-import aitta.server.frontend.backend.RequestKind;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.support.security.Principal;
 import java.net.InetSocketAddress;

@@ -6,7 +6,6 @@ import aitta.core.model.Spread;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AccessGuard;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
@@ -15,6 +14,7 @@ import aitta.server.frontend.http.message.BatchItem;
 import aitta.server.frontend.http.message.InFlightRequests;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall
         throw refusal.ofOperation(i);
       }
     }
-    Backend backend = requests.backend();
+    Store backend = requests.backend();
     return backendCall.run(
         timeout,
         () -> backend.submit(new Request.Several(all, timeout), call.caller()),

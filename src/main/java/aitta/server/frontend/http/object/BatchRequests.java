@@ -10,13 +10,13 @@ import aitta.core.strong.DecimalText;
 import aitta.core.version.Version;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.BatchItem;
 import aitta.server.frontend.http.message.BodySink;
 import aitta.server.frontend.http.message.ContentTypeText;
 import aitta.server.frontend.http.message.EdgeSettings;
 import aitta.server.frontend.http.message.PercentText;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
  * @param clock wall clock, ms since 1970
  */
 record BatchRequests(
-    Backend backend,
+    Store backend,
     EdgeSettings settings,
     RequestOptions options,
     FieldRoutes fields,

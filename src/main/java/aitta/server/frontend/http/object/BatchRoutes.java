@@ -1,6 +1,5 @@
 package aitta.server.frontend.http.object;
 
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
@@ -10,6 +9,7 @@ import aitta.server.frontend.http.message.EdgeSettings;
 import aitta.server.frontend.http.message.JsonBodies;
 import aitta.server.frontend.http.message.Query;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * @param clock wall clock, ms since 1970
  */
 public record BatchRoutes(
-    Backend backend,
+    Store backend,
     EdgeSettings settings,
     BodyReader bodies,
     BackendCall backendCall,

@@ -8,7 +8,6 @@ import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AccessGuard;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
@@ -17,6 +16,7 @@ import aitta.server.frontend.http.message.EdgeSettings;
 import aitta.server.frontend.http.message.InFlightRequests;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -172,7 +172,7 @@ final class BatchRun {
   }
 
   private BatchAnswer.Result result(Step step, Outcome outcome) {
-    Backend backend = requests.backend();
+    Store backend = requests.backend();
     BucketProperties bucket = backend.properties(step.key().bucket());
     return new ObjectAnswers(step.key(), bucket, backend.tokens(), requests.clock())
         .toOperation(outcome, step.operation().kind());

@@ -9,7 +9,6 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.DecimalText;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
 import aitta.server.frontend.http.message.Cursor;
@@ -18,6 +17,7 @@ import aitta.server.frontend.http.message.PercentText;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Query;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * {@code /v1/buckets/{bucket}/keys/{key}/map}, and {@code set} and {@code ranking}: reads pages of
  * an object's fields in a strong bucket.
  */
-public record FieldRoutes(Backend backend, EdgeSettings settings, BackendCall backendCall) {
+public record FieldRoutes(Store backend, EdgeSettings settings, BackendCall backendCall) {
   private static final List<String> PARAMETERS =
       List.of("after", "cursor", "limit", "r", "strict", "timeout");
   private static final List<String> OF_RANKING =

@@ -7,7 +7,6 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecimalText;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.backend.Backend;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BackendCall;
@@ -17,6 +16,7 @@ import aitta.server.frontend.http.message.EdgeSettings;
 import aitta.server.frontend.http.message.PercentText;
 import aitta.server.frontend.http.message.Query;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.store.Store;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +31,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * @param clock wall clock, ms since 1970
  */
 public record ObjectRoutes(
-    Backend backend,
+    Store backend,
     EdgeSettings settings,
     BodyReader bodies,
     BackendCall backendCall,

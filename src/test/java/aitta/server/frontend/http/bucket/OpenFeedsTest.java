@@ -2,10 +2,10 @@ package aitta.server.frontend.http.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.http.message.AccessGuard;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.support.security.Grant;
+import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
 import aitta.server.support.security.TokenText;

@@ -3,9 +3,9 @@ package aitta.server.frontend.redis.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.Installed;
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
+import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;

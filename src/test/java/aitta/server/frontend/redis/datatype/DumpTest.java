@@ -2,10 +2,10 @@ package aitta.server.frontend.redis.datatype;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
 import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.support.security.Protection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

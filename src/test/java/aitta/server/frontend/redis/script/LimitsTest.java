@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
 import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.support.security.Protection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -2,10 +2,10 @@ package aitta.server.frontend.redis.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
 import aitta.server.frontend.redis.Transcript;
+import aitta.server.support.security.Protection;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package aitta.server.frontend.redis.script;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.frontend.backend.Protection;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
+import aitta.server.support.security.Protection;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -1,4 +1,4 @@
-package aitta.server.frontend.backend;
+package aitta.server.frontend.http.message;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -1,10 +1,10 @@
-package aitta.server.frontend.backend;
+package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.request.Caller.RequestTrace;
-import aitta.server.frontend.http.RawConnection;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.message.RequestKind;
+import aitta.server.frontend.http.message.Telemetry;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;

@@ -1,7 +1,5 @@
-package aitta.server.frontend.backend;
+package aitta.server.support.security;
 
-import aitta.server.support.security.AuditSink;
-import aitta.server.support.security.TokenTable;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 

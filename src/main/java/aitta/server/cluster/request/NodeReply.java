@@ -1,4 +1,4 @@
-package aitta.server.frontend.backend;
+package aitta.server.cluster.request;
 
 /** Reply of a node, or the reason why it cannot give one while it starts or leaves. */
 public sealed interface NodeReply<T> {

@@ -1,4 +1,4 @@
-package aitta.server.frontend.backend;
+package aitta.server.store.admin;
 
 import aitta.api.MovePlan;
 

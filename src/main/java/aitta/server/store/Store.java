@@ -1,13 +1,7 @@
-package aitta.server.frontend.backend;
+package aitta.server.store;
 
-import aitta.api.ClusterReport;
 import aitta.api.DeletionReport;
 import aitta.api.ExplainReport;
-import aitta.api.LocateReport;
-import aitta.api.LossReport;
-import aitta.api.MetricsReport;
-import aitta.api.RepairReport;
-import aitta.api.RingReport;
 import aitta.core.feed.FeedCursors;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListOutcome;
@@ -16,21 +10,26 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.ContextTokens;
 import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.cluster.settings.TooManySettingsException;
-import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.store.admin.Administration;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 
 /**
- * The rest of the node, as the HTTP edge sees it. Called from many threads; nothing here may block.
- * A stage that fails and a call that throws are both answered as an internal error.
+ * The data of the cluster, as the HTTP and Redis front ends see it. Callers do not know which
+ * engine serves a bucket, or which nodes own a key.
+ *
+ * <p>All methods are thread-safe and do not block. Expected failures are outcomes; a stage that
+ * fails is a bug, except for the exceptions that a method names. While {@link #notReadyBecause} is
+ * not null, only {@link #submit}, {@link #release}, {@link #properties}, {@link #ranges} and {@link
+ * #administration} may be called.
  */
-public interface Backend {
+public interface Store {
   /**
    * Carries out a request on one key. Ends by the request's timeout; one with a {@link
    * Request.Waiter} once there is something for that.
@@ -87,68 +86,11 @@ public interface Backend {
    */
   String notReadyBecause();
 
-  CompletionStage<NodeReply<ClusterReport>> cluster();
-
-  CompletionStage<NodeReply<RingReport>> ring();
-
-  CompletionStage<NodeReply<LocateReport>> locate(Key key);
-
-  /**
-   * Last readings of the metrics that the console plots.
-   *
-   * @param node as the client gave it; null for this node
-   * @return a reply of null for an unknown node
-   */
-  CompletionStage<NodeReply<MetricsReport>> metrics(String node, int count);
-
-  /**
-   * Makes a node hand off its data and stop.
-   *
-   * @param node an id, as the client gave it
-   * @param force also where fewer nodes than replicas are left
-   * @param dryRun changes nothing, and reports what would move
-   */
-  CompletionStage<NodeReply<MemberOutcome>> leave(String node, boolean force, boolean dryRun);
-
-  /**
-   * Removes a dead node from the cluster for good.
-   *
-   * @param force also where it is alive, fewer nodes than replicas are left, or ranges lose a
-   *     majority of their owners
-   */
-  CompletionStage<NodeReply<MemberOutcome>> remove(String node, boolean force, boolean dryRun);
-
   /** Number of key ranges, Q. */
   int ranges();
 
-  /**
-   * Makes the reachable owners compare their replicas now.
-   *
-   * @param range one of the Q ranges; -1 for all
-   */
-  CompletionStage<NodeReply<Done>> repair(int range);
-
-  /**
-   * Lets a range that waits for lost owners go on with the data that is left.
-   *
-   * @param range one of the Q ranges; -1 for all {@link #lostRanges}
-   */
-  CompletionStage<NodeReply<LossReport>> acceptLoss(int range);
-
-  /**
-   * The ranges of which nobody can be reached who has caught up: a loss can be accepted for them.
-   *
-   * @param range the one to look at; -1 for all
-   */
-  CompletionStage<NodeReply<RepairReport>> lostRanges(int range);
-
-  CompletionStage<NodeReply<RepairReport>> repairs();
-
-  /** Operators' requests about the cluster. Called only while {@link #notReadyBecause} is null. */
+  /** Returns the interface for operators' requests. */
   Administration administration();
-
-  /** Channels of clients of Redis. Called only while {@link #notReadyBecause} is null. */
-  Channels channels();
 
   /**
    * Reports which versions of a key each owner and fallback node holds. Ends by {@code timeout}.
