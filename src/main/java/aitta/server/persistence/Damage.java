@@ -1,0 +1,37 @@
+package aitta.server.persistence;
+
+import aitta.core.codec.MalformedException;
+import aitta.server.persistence.journal.segment.JournalCorruptException;
+import aitta.server.persistence.state.table.CorruptionException;
+import org.jspecify.annotations.Nullable;
+
+/** Tells damaged data, which must be replaced, from failures that a retry may overcome. */
+public final class Damage {
+  private Damage() {}
+
+  /** Returns whether a table or its events are damaged or malformed. */
+  public static boolean isDamage(@Nullable Throwable failure) {
+    return isDamage(failure, true);
+  }
+
+  /**
+   * Returns whether this node's disk has damaged a table or its events. Malformed data does not
+   * count, because a bug may have caused it on all nodes.
+   */
+  public static boolean isDamageOfDisk(@Nullable Throwable failure) {
+    return isDamage(failure, false);
+  }
+
+  private static boolean isDamage(@Nullable Throwable failure, boolean includesMalformed) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CorruptionException corruption) {
+        return !corruption.stopsWrites(); // The table may be intact once the store is reopened.
+      }
+      if (includesMalformed && cause instanceof MalformedException
+          || cause instanceof JournalCorruptException) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
