@@ -409,7 +409,7 @@ final class NodeParts {
                     () -> false,
                     () -> 2,
                     transfers -> {})));
-    part(context, Rebalancer.create(shared(random()), local.statistics()));
+    part(context, Rebalancer.create(shared(random()), local.statistics()::isSealed));
     ownerAnswers =
         new OwnershipAnswers(
             owners,

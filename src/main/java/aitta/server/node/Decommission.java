@@ -4,7 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.Membership;
-import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static aitta.server.support.concurrent.Supervision.restartingAlone;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.handoff.Rebalancer;
-import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.RangeTransfer;
 import aitta.server.cluster.settings.RuntimeSetting;
@@ -122,7 +122,9 @@ final class Healing {
               node.keeper().tell(new RingKeeper.Decided(replicaSet));
             });
     guardian.spawn(
-        restarting(Rebalancer.create(shared, router.statistics())), "rebalancer", STORAGE);
+        restarting(Rebalancer.create(shared, router.statistics()::isSealed)),
+        "rebalancer",
+        STORAGE);
     ownerAnswers =
         new OwnershipAnswers(
             shared.owners(),

@@ -35,7 +35,7 @@ import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.admin.MemberAdmin;
 import aitta.server.store.admin.MemberOutcome;
 import aitta.server.store.admin.Reports;
-import aitta.server.store.backup.BackupCoordinator;
+import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.store.feed.FeedOutcome;
@@ -120,7 +120,7 @@ public final class HttpFront implements Part, Store, Administration {
                 Set.of(settings.cluster().host(), settings.node().id().value()),
                 settings.http().serverNames()));
     ActorSystem<?> system = guardian.getSystem();
-    members = new MemberAdmin(context, system);
+    members = new MemberAdmin(context.view(), context.keeper(), system);
     return HttpEdge.bind(system, edgeSettings, this, metrics, protection)
         .thenApply(
             bound -> {

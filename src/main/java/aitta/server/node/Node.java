@@ -2,11 +2,11 @@ package aitta.server.node;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.RingBootstrap;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.StuckConnections;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.join.JoinTimeouts;
-import aitta.server.cluster.membership.ring.RingBootstrap;
-import aitta.server.cluster.membership.ring.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.LocalNode;

@@ -1,8 +1,8 @@
 package aitta.server.node;
 
 import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.directory.DataDirectory;
-import aitta.server.cluster.membership.ring.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.settings.BucketRegistry;

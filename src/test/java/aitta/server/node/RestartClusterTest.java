@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.directory.DataDirectory;
-import aitta.server.cluster.membership.ring.RingKeeper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,13 +11,13 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
-import aitta.server.eventual.replica.ReplicaStatistics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -72,7 +72,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   private final TimerScheduler<Command> timers;
   private final SharedContext shared;
   private final Owners owners;
-  private final ReplicaStatistics statistics;
+  private final IntPredicate isSealed;
   private final Map<Integer, RangeChange> running = new HashMap<>();
   private final Map<Integer, RangeChange> resting = new HashMap<>(); // made way for others
   private final Map<Integer, Long> sealedSince = new HashMap<>();
@@ -84,22 +84,28 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       SharedContext shared,
-      ReplicaStatistics statistics) {
+      IntPredicate isSealed) {
     super(context);
     this.timers = timers;
     context.setLoggerName(Rebalancer.class);
     this.shared = shared;
     this.owners = shared.owners();
-    this.statistics = statistics;
+    this.isSealed = isSealed;
   }
 
-  public static Behavior<Command> create(SharedContext shared, ReplicaStatistics statistics) {
+  /**
+   * Creates the rebalancer of this node.
+   *
+   * @param isSealed whether this node's replica of a range has accepted a next replica set that is
+   *     not yet decided
+   */
+  public static Behavior<Command> create(SharedContext shared, IntPredicate isSealed) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
-                  return new Rebalancer(context, timers, shared, statistics);
+                  return new Rebalancer(context, timers, shared, isSealed);
                 }));
   }
 
@@ -205,9 +211,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   /** Whether this node's replica has been sealed for so long that this node may end the seal. */
   private boolean isLeftSealed(ReplicaSet replicaSet, long now) {
     int range = replicaSet.range();
-    boolean sealed =
-        statistics.of(range).filter(ReplicaStatistics.ReplicaSummary::sealed).isPresent();
-    if (!sealed) {
+    if (!isSealed.test(range)) {
       sealedSince.remove(range);
       return false;
     }

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /** Tracks the members of this node's cluster. Confined to one actor. */
-public final class MemberWatch {
+final class MemberWatch {
   /** Consecutive observations after which this node accepts that another one holds its id. */
   private static final int CONVINCED = 3;
 
@@ -61,7 +61,7 @@ public final class MemberWatch {
     return member.isSameSystem(self.at(), self.uid());
   }
 
-  public List<ObservedMember> observedMembers() {
+  List<ObservedMember> observedMembers() {
     return observedMembers;
   }
 
@@ -82,7 +82,7 @@ public final class MemberWatch {
     return observedMembers.stream().filter(this::isSelf).map(ObservedMember::status).findFirst();
   }
 
-  public boolean isUp() {
+  boolean isUp() {
     return ownStatus().filter(MemberStage::isUp).isPresent();
   }
 

@@ -7,10 +7,7 @@ import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.join.JoinPlan;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.join.Joiner;
-import aitta.server.cluster.membership.join.PeerProbes;
 import aitta.server.cluster.membership.join.SplitDetector;
-import aitta.server.cluster.membership.ring.RingBootstrap;
-import aitta.server.cluster.membership.ring.RingKeeper;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
@@ -324,7 +321,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private NodeStatus status() {
-    return NodeStatus.of(self, watch, state);
+    return NodeStatus.of(self, watch.isUp(), watch.observedMembers(), state);
   }
 
   private void publish() {

@@ -2,7 +2,6 @@ package aitta.server.cluster.membership;
 
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingFormat;
-import aitta.server.cluster.membership.ring.RingBootstrap;
 import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.RingState;
 import aitta.server.support.serialization.Cbor;

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Remembers names and addresses of all peers, reachable or not. Confined to one actor. */
-public final class PeerDirectory {
+final class PeerDirectory {
   private final NodeId self;
   private final Map<NodeId, KnownPeer> known = new TreeMap<>();
   private Set<NodeId> relayed = Set.of();
@@ -62,7 +62,7 @@ public final class PeerDirectory {
   }
 
   /** Known addresses of all peers, the newest address of each first. */
-  public Set<HostPort> addresses() {
+  Set<HostPort> addresses() {
     Set<HostPort> addresses = new LinkedHashSet<>();
     for (int age = 0; age < KnownPeer.MAX_ADDRESSES; age++) {
       for (KnownPeer peer : known.values()) {

@@ -2,8 +2,6 @@ package aitta.server.cluster.membership;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.server.cluster.membership.directory.DataDirectory;
-import aitta.server.cluster.membership.ring.RingBootstrap;
-import aitta.server.cluster.membership.ring.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;

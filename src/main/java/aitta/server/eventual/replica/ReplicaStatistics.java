@@ -58,6 +58,11 @@ public final class ReplicaStatistics {
     return Optional.ofNullable(ready.get(range));
   }
 
+  /** Whether the replica of a range has accepted a next replica set that is not yet decided. */
+  public boolean isSealed(int range) {
+    return of(range).filter(ReplicaSummary::sealed).isPresent();
+  }
+
   /**
    * Returns the table from which a range can be listed; null if there is none. A replica that is
    * catching up may lack keys, and one that is no longer an owner's gets no writes.

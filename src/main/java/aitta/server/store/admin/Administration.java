@@ -11,7 +11,7 @@ import aitta.api.RingReport;
 import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.TooManySettingsException;
-import aitta.server.store.backup.BackupCoordinator;
+import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import java.util.Map;

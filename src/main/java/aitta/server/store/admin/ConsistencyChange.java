@@ -6,6 +6,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
+import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketNotEmptyException;
 import aitta.server.cluster.settings.BucketProperties;

@@ -5,9 +5,8 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.Moves;
 import aitta.core.ring.Ring;
-import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
-import aitta.server.node.NodeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,13 +14,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out operators' requests to let a node leave or to remove it. Every node can do so. */
-public record MemberAdmin(NodeContext context, ActorSystem<?> system) {
+public record MemberAdmin(
+    Supplier<ClusterView> views, ActorRef<RingKeeper.Command> keeper, ActorSystem<?> system) {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAdmin.class);
   private static final Duration KEPT_WITHIN = Duration.ofSeconds(15);
 
@@ -51,7 +52,7 @@ public record MemberAdmin(NodeContext context, ActorSystem<?> system) {
       return unknown(id);
     }
     NodeId node = new NodeId(id);
-    ClusterView view = context.view().get();
+    ClusterView view = views.get();
     Predicate<NodeId> reachable = view::isReachable;
     DeparturePlan.Verdict verdict = DeparturePlan.judgeRemoval(ring(), node, reachable, force);
     if (dryRun || !(verdict instanceof DeparturePlan.Granted)) {
@@ -73,7 +74,7 @@ public record MemberAdmin(NodeContext context, ActorSystem<?> system) {
   }
 
   private Ring ring() {
-    return context.view().get().knownRing();
+    return views.get().knownRing();
   }
 
   /**
@@ -119,7 +120,7 @@ public record MemberAdmin(NodeContext context, ActorSystem<?> system) {
   private CompletionStage<Ring> change(UnaryOperator<Ring> change) {
     CompletionStage<RingKeeper.Kept> kept =
         AskPattern.ask(
-            context.keeper(),
+            keeper,
             replyTo -> new RingKeeper.Change(change, replyTo),
             KEPT_WITHIN,
             system.scheduler());

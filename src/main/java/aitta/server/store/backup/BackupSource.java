@@ -2,6 +2,7 @@ package aitta.server.store.backup;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlRequests;
 import aitta.server.eventual.hint.SavedHints;
 import aitta.server.node.NodeContext;
 import aitta.server.node.StartupReplay;
@@ -21,7 +22,7 @@ import java.util.SortedMap;
 
 /** Data of this node that backups save. */
 public record BackupSource(
-    StateStore store, NodeContext context, BackupNodes nodes, StartupReplay replay)
+    StateStore store, NodeContext context, ControlRequests nodes, StartupReplay replay)
     implements ContinuousBackup.Source {
   @Override
   public void checkpoint(Path target, Runnable meanwhile) {

@@ -2,10 +2,11 @@
  * Backup of a running cluster, and restore into the same or another cluster. Not in Dynamo.
  *
  * <p>The node that receives the request coordinates. Each node prepares, makes a checkpoint of its
- * state, and once all have done so makes a second one. {@link aitta.server.store.backup.NodeBackup}
- * makes a node's share, {@link aitta.server.store.backup.BackupCoordinator} leads the nodes.
- * Checkpoints are hard links and cost little more than a flush; on another disk the files are
- * copied, which may take hours. A node drops out once its copy stands still.
+ * state, and once all have done so makes a second one. {@link
+ * aitta.server.store.backup.full.NodeBackup} makes a node's share, {@link
+ * aitta.server.store.backup.full.BackupCoordinator} leads the nodes. Checkpoints are hard links and
+ * cost little more than a flush; on another disk the files are copied, which may take hours. A node
+ * drops out once its copy stands still.
  *
  * <p>A continuous backup needs no coordinator: {@link
  * aitta.server.store.backup.continuous.ContinuousBackup} saves what a node's replicas list as

@@ -145,7 +145,8 @@ class RebalancerTest {
     }
     kit.spawn(
         Rebalancer.create(
-            new SharedContext(clock, new Random(1), peers.get(SELF), owners), statistics));
+            new SharedContext(clock, new Random(1), peers.get(SELF), owners),
+            statistics::isSealed));
   }
 
   private void answer(

@@ -14,8 +14,6 @@ import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.join.JoinPlan;
-import aitta.server.cluster.membership.ring.BootstrapVote;
-import aitta.server.cluster.membership.ring.RingBootstrap;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.RingState;

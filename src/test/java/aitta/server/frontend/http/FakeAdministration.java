@@ -15,7 +15,7 @@ import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.store.admin.Administration;
 import aitta.server.store.admin.MemberOutcome;
-import aitta.server.store.backup.BackupCoordinator;
+import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import java.util.List;

@@ -11,6 +11,7 @@ import aitta.core.quorum.ListRequest;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
+import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;

@@ -66,7 +66,7 @@ class DeparturesClusterTest {
   }
 
   private static CompletableFuture<MemberOutcome> leave(InProcessNode asked, String id) {
-    return new MemberAdmin(asked.context(), asked.system())
+    return new MemberAdmin(asked.context().view(), asked.context().keeper(), asked.system())
         .leave(id, false, false)
         .toCompletableFuture();
   }

@@ -9,7 +9,7 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.Membership;
-import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Peer;
@@ -50,7 +50,7 @@ class MemberAdminTest {
               .toList(),
           16,
           3);
-  private final MemberAdmin admin = new MemberAdmin(context(), kit.system());
+  private final MemberAdmin admin = new MemberAdmin(this::view, keeper.ref(), kit.system());
 
   @BeforeAll
   static void start() {

@@ -21,6 +21,8 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.full.BackupSteps;
+import aitta.server.store.backup.full.BackupThreads;
 import aitta.server.store.backup.restore.SavedCluster;
 import aitta.server.strong.table.WrittenRaftLog;
 import aitta.server.support.io.Folders;
@@ -281,7 +283,7 @@ class BackupTest {
   }
 
   private CompletableFuture<String> ask(String topic, String name) {
-    String step = Json.text(new BackupSteps.Step(name, null, null));
+    String step = Json.text(Map.of("name", name));
     return new BackupThreads()
         .answer(() -> BackupSteps.answer(n1.backup, n1.backup::report, topic, step))
         .toCompletableFuture()

@@ -19,6 +19,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.full.NodeBackup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
+import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
@@ -136,7 +137,7 @@ public record JoinPlan(
     }
     for (NodeStatus peer : progress.answers()) {
       if (peer.ring().equals(ring) && peer.removed().getOrDefault(self, 0) >= Math.max(1, entry)) {
-        return new StartOver(removed(peer.node().value()));
+        return new StartOver(ExitReason.removed(peer.node().value()).reason());
       }
     }
     List<NodeStatus> suitable = joined.stream().filter(peer -> refusal(peer).isEmpty()).toList();
@@ -149,11 +150,6 @@ public record JoinPlan(
       }
     }
     return mayFormAlone(progress) ? FormAlone.INSTANCE : Wait.INSTANCE;
-  }
-
-  /** Explains why a removed node joins as a new one. */
-  public static String removed(String knownBy) {
-    return "this node was removed from the ring, as " + knownBy + " knows; it joins as a new one";
   }
 
   /** Reason why this node cannot join the cluster of {@code peer}; empty if it can. */

@@ -1,7 +1,6 @@
 package aitta.server.cluster.membership.view;
 
 import aitta.core.model.NodeId;
-import aitta.server.cluster.membership.join.JoinPlan;
 import aitta.server.support.config.HostPort;
 
 /**
@@ -51,7 +50,8 @@ public sealed interface ExitReason {
    * @param knownBy who reported the removal
    */
   static ExitReason removed(String knownBy) {
-    return Restart.asNew(JoinPlan.removed(knownBy));
+    return Restart.asNew(
+        "this node was removed from the ring, as " + knownBy + " knows; it joins as a new one");
   }
 
   static ExitReason idInUse(NodeId node, HostPort elsewhere) {

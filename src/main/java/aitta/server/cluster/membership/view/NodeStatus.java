@@ -2,7 +2,6 @@ package aitta.server.cluster.membership.view;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
-import aitta.server.cluster.membership.MemberWatch;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.directory.MemberRoles;
@@ -46,18 +45,19 @@ public record NodeStatus(
     members = List.copyOf(members);
   }
 
-  public static NodeStatus of(LocalNode self, MemberWatch watch, Optional<RingState> state) {
+  public static NodeStatus of(
+      LocalNode self, boolean joined, List<ObservedMember> members, Optional<RingState> state) {
     return new NodeStatus(
         self.compat(),
         self.roles(),
         self.at(),
         self.uid(),
-        watch.isUp(),
+        joined,
         RingState.idOf(state),
         RingState.membersOf(state),
         RingState.removedFrom(state),
         state.map(RingState::claims).orElse(DirectoryClaims.NONE),
-        watch.observedMembers(),
+        members,
         state.map(RingState::level).orElse(FeatureLevel.FIRST));
   }
 

@@ -16,7 +16,7 @@ import aitta.server.frontend.http.message.PercentText;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Refusal;
 import aitta.server.store.admin.Administration;
-import aitta.server.store.backup.BackupCoordinator;
+import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -2,10 +2,10 @@ package aitta.server.store.backup.continuous;
 
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.store.backup.NodeBackup;
 import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.full.NodeBackup;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

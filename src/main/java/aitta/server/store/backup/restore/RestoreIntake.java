@@ -6,11 +6,11 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.control.ControlRequests;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.store.backup.BackupNodes;
-import aitta.server.store.backup.BackupSteps;
+import aitta.server.store.backup.full.BackupSteps;
 import aitta.server.support.concurrent.Stages;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  */
 public record RestoreIntake(
     Peers peers,
-    BackupNodes nodes,
+    ControlRequests nodes,
     Function<Key, Route> routes,
     Supplier<List<byte[]>> secrets,
     Function<String, BucketProperties> buckets,

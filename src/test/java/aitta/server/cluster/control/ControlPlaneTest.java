@@ -1,10 +1,10 @@
-package aitta.server.store.admin;
+package aitta.server.cluster.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.Json;
-import aitta.server.cluster.membership.ring.RingKeeper;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.node.BackupPlane;

@@ -1,9 +1,8 @@
-package aitta.server.cluster.membership.ring;
+package aitta.server.cluster.membership;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.directory.RingVote;

@@ -1,10 +1,9 @@
-package aitta.server.store.admin;
+package aitta.server.cluster.control;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.store.backup.BackupNodes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Sends operators' requests between nodes, as JSON documents with a topic. Handlers must not block:
  * what takes long goes to threads of its own, so that one topic never waits for another.
  */
-public final class ControlPlane implements BackupNodes {
+public final class ControlPlane implements ControlRequests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
 
   private final SharedContext shared;

@@ -1,11 +1,12 @@
-package aitta.server.store.backup;
+package aitta.server.store.backup.full;
 
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.Json;
 import aitta.core.model.NodeId;
-import aitta.server.store.backup.BackupSteps.Answer;
-import aitta.server.store.backup.BackupSteps.Step;
+import aitta.server.cluster.control.ControlRequests;
+import aitta.server.store.backup.full.BackupSteps.Answer;
+import aitta.server.store.backup.full.BackupSteps.Step;
 import aitta.server.support.concurrent.Stages;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,13 +48,13 @@ public final class BackupCoordinator {
    */
   public record Started(BackupReport report, String conflict) {}
 
-  private final BackupNodes nodes;
+  private final ControlRequests nodes;
   private final BiConsumer<Duration, Runnable> later;
 
   /**
    * @param later runs a task after a delay
    */
-  public BackupCoordinator(BackupNodes nodes, BiConsumer<Duration, Runnable> later) {
+  public BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runnable> later) {
     this.nodes = nodes;
     this.later = later;
   }

@@ -1,4 +1,4 @@
-package aitta.server.store.backup;
+package aitta.server.store.backup.full;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,9 @@ import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlRequests;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
 import java.io.IOException;
@@ -58,7 +60,7 @@ class BackupCoordinatorTest {
 
   private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
 
-  private final class Network implements BackupNodes {
+  private final class Network implements ControlRequests {
     @Override
     public Set<NodeId> members() {
       return Set.of(N1, N2, N3);

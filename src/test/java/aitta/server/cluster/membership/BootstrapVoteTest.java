@@ -1,12 +1,12 @@
-package aitta.server.cluster.membership.ring;
+package aitta.server.cluster.membership;
 
 import static aitta.server.cluster.membership.MembershipSamples.id;
 import static aitta.server.cluster.membership.MembershipSamples.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.membership.BootstrapVote.Answer;
 import aitta.server.cluster.membership.directory.RingVote;
-import aitta.server.cluster.membership.ring.BootstrapVote.Answer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
-package aitta.server.cluster.membership.join;
+package aitta.server.cluster.membership;
 
-import aitta.server.cluster.membership.Membership;
-import aitta.server.cluster.membership.PeerDirectory;
+import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.NodeStatus;
@@ -20,7 +19,7 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Sends probes to peers and keeps their recent answers. Confined to one actor. */
-public final class PeerProbes {
+final class PeerProbes {
   /** Upper limit of addresses probed in one round. */
   private static final int MAX_PROBES = 64;
 
@@ -40,7 +39,7 @@ public final class PeerProbes {
   /** Newest answer from one address, and when it came. */
   private record ReceivedAnswer(NodeStatus status, long atMillis) {}
 
-  public PeerProbes(
+  PeerProbes(
       ActorSystem<?> system,
       HostPort self,
       JoinTimeouts times,
@@ -54,7 +53,7 @@ public final class PeerProbes {
   }
 
   /** Addresses to probe: seeds, known peers, and nodes that sent a probe; never this node. */
-  public Set<HostPort> candidates() {
+  Set<HostPort> candidates() {
     Set<HostPort> all = new LinkedHashSet<>(seeds);
     all.addAll(knownPeers.addresses());
     all.addAll(strangers);
@@ -68,19 +67,19 @@ public final class PeerProbes {
   }
 
   /** Remembers the address of a node that may belong to this cluster. */
-  public void meet(HostPort stranger) {
+  void meet(HostPort stranger) {
     if (strangers.size() < MAX_STRANGERS) {
       strangers.add(stranger);
     }
   }
 
-  public void ask(Collection<HostPort> whom, NodeStatus own, long nowMillis) {
+  void ask(Collection<HostPort> whom, NodeStatus own, long nowMillis) {
     Membership.Probe question = new Membership.Probe(nowMillis, own);
     whom.forEach(at -> send(at, question));
   }
 
   /** Asks those who are not in this cluster, or out of reach, now and then. */
-  public void askAbsent(MemberDirectory members, NodeStatus own, long nowMillis) {
+  void askAbsent(MemberDirectory members, NodeStatus own, long nowMillis) {
     if (nowMillis >= absentAskedAtMillis + times.splitCheckEvery()) {
       absentAskedAtMillis = nowMillis;
       Set<HostPort> absent = candidates();
@@ -92,7 +91,7 @@ public final class PeerProbes {
     }
   }
 
-  public void answer(Membership.Probe question, NodeStatus own) {
+  void answer(Membership.Probe question, NodeStatus own) {
     send(question.from().at(), new Membership.Answer(question.nonce(), own));
   }
 
@@ -101,7 +100,7 @@ public final class PeerProbes {
   }
 
   /** Takes in an answer. Returns its content, or nothing if it is too old, as after a partition. */
-  public Optional<NodeStatus> accept(Membership.Answer answer, long nowMillis) {
+  Optional<NodeStatus> accept(Membership.Answer answer, long nowMillis) {
     long age = nowMillis - answer.nonce();
     if (age < 0 || age > Math.max(times.splitCheckEvery(), times.answerLifetime())) {
       return Optional.empty();
@@ -112,7 +111,7 @@ public final class PeerProbes {
   }
 
   /** Newest answer of each peer that answered lately. */
-  public List<NodeStatus> recent(long nowMillis) {
+  List<NodeStatus> recent(long nowMillis) {
     forgetOld(nowMillis);
     return answers.values().stream().map(ReceivedAnswer::status).toList();
   }

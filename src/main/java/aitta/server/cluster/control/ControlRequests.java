@@ -1,11 +1,11 @@
-package aitta.server.store.backup;
+package aitta.server.cluster.control;
 
 import aitta.core.model.NodeId;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Lists the nodes of the cluster and sends requests to them. Safe for use by many threads. */
-public interface BackupNodes {
+public interface ControlRequests {
   Set<NodeId> members();
 
   boolean isReachable(NodeId node);

@@ -1,4 +1,4 @@
-package aitta.server.cluster.membership.ring;
+package aitta.server.cluster.membership;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.RingVote;

@@ -1,4 +1,4 @@
-package aitta.server.store.backup;
+package aitta.server.store.backup.full;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

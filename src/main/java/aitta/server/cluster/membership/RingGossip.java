@@ -1,4 +1,4 @@
-package aitta.server.cluster.membership.ring;
+package aitta.server.cluster.membership;
 
 import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.RingState;

@@ -1,10 +1,9 @@
-package aitta.server.cluster.membership.ring;
+package aitta.server.cluster.membership;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
-import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.directory.KnownPeer;
