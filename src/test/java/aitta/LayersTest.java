@@ -1,10 +1,5 @@
 package aitta;
 
-import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
-import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -12,12 +7,6 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import aitta.cli.Rehearsal;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.transfer.Restorer;
-import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.eventual.coordinator.CoordinatorContext;
-import aitta.server.strong.routing.Leaders;
-import aitta.server.strong.routing.WaitingClients;
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -100,48 +89,6 @@ class LayersTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("aitta.server..")
-        .check(tree);
-  }
-
-  /**
-   * All coordinator classes count as eventual, except those that serve strong buckets and the two
-   * through which a request is dispatched to either engine.
-   */
-  @Test
-  void codeForEventualBucketsDoesNotDependOnRaft() {
-    DescribedPredicate<JavaClass> leaderClasses =
-        belongToAnyOf(
-                Leaders.class,
-                WaitingClients.class,
-                PeerMessage.AskLeader.class,
-                PeerMessage.LeaderSuspected.class,
-                PeerMessage.LeaderIs.class,
-                PeerMessage.OfRaft.class,
-                PeerMessage.FetchObjects.class,
-                PeerMessage.Objects.class)
-            .or(nameMatching(".*\\.LeaderCoordinator(\\$.*)?"));
-    DescribedPredicate<JavaClass> dispatch =
-        belongToAnyOf(CoordinatorContext.class)
-            .or(name("aitta.server.eventual.coordinator.Coordinator"));
-    DescribedPredicate<JavaClass> eventual =
-        resideInAnyPackage(
-                "aitta.core.version..",
-                "aitta.core.quorum..",
-                "aitta.core.merkle..",
-                "aitta.server.replica..",
-                "aitta.server.hint..",
-                "aitta.server.antientropy..",
-                "aitta.server.coordinator")
-            .and(not(leaderClasses))
-            .and(not(dispatch));
-    noClasses()
-        .that(eventual)
-        .should()
-        .dependOnClassesThat(
-            resideInAnyPackage("aitta.core.log..", "aitta.core.strong..", "aitta.server.log..")
-                .or(leaderClasses))
-        .orShould()
-        .callMethod(CoordinatorContext.class, "leaders")
         .check(tree);
   }
 

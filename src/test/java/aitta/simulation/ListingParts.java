@@ -15,7 +15,6 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.eventual.antientropy.RepairScheduler;
-import aitta.server.eventual.coordinator.Coordinators;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.admin.NodeReports;
@@ -24,6 +23,7 @@ import aitta.server.store.listing.Listings;
 import aitta.server.store.listing.RowLister;
 import aitta.server.strong.routing.Leaders;
 import aitta.server.strong.table.RaftTables;
+import aitta.testing.DirectRef;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -93,9 +93,7 @@ final class ListingParts {
   }
 
   private CompletionStage<Outcome> submit(Request request) {
-    return outcome(
-        done ->
-            parts.coordinators().tell(new Coordinators.Submit(request, Caller.THIS_NODE, done)));
+    return outcome(done -> parts.engines().tell(request, Caller.THIS_NODE, DirectRef.of(done)));
   }
 
   private boolean isUsed(int range) {

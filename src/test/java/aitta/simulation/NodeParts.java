@@ -22,7 +22,6 @@ import aitta.server.eventual.antientropy.RecoverySupervisor;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.coordinator.CoordinatorContext;
-import aitta.server.eventual.coordinator.Coordinators;
 import aitta.server.eventual.coordinator.ReadMemory;
 import aitta.server.eventual.hint.HintSetup;
 import aitta.server.eventual.hint.HintStatistics;
@@ -39,6 +38,7 @@ import aitta.server.node.LocalAnswers;
 import aitta.server.node.RingTargets;
 import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.Engines;
 import aitta.server.store.admin.RepairAnswers;
 import aitta.server.store.feed.Watchers;
 import aitta.server.strong.replica.RaftReplica;
@@ -48,7 +48,7 @@ import aitta.server.strong.replica.RaftStates;
 import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.replica.RaftSupervisor;
 import aitta.server.strong.routing.Leaders;
-import aitta.server.strong.routing.WaitingClients;
+import aitta.server.support.concurrent.Spawner;
 import aitta.server.support.config.TombstoneSettings;
 import aitta.server.support.throttle.RateLimiter;
 import aitta.server.support.throttle.ServedTransfers;
@@ -95,9 +95,7 @@ final class NodeParts {
   private FeedParts feeds; // null in runs without connected readers
   private RaftRouter logs;
   private ActorRef<HintStore.Command> hints;
-  private ActorRef<Coordinators.Command> coordinators;
-
-  private ActorRef<WaitingClients.Command> waiting;
+  private Engines engines;
   private ActorRef<RepairScheduler.Command> repairs;
   private ActorRef<ReplicaSupervisor.Command> replicaSupervisor; // null if no range ever moves
   private OwnershipAnswers ownerAnswers; // null if no range ever moves
@@ -145,10 +143,13 @@ final class NodeParts {
     startReplicas(context, shared);
     startLogs(context);
     hints = part(context, HintStore.create(hintSetup(), () -> List.of(HintStore.TABLE)));
-    CoordinatorContext coordination = coordination();
-    coordinators = part(context, Coordinators.create(coordination, 1000));
-
-    waiting = part(context, WaitingClients.create(coordination, coordinators::tell));
+    engines =
+        new Engines(
+            spawner(context),
+            context.getSystem(),
+            new Engines.Setup(SimulatedCluster::isStrong, bucket -> false, 1000, 1),
+            coordination(),
+            new Leaders(SimulatedCluster.RANGES));
     startHealing(context);
     if (cluster.isMoving()) {
       startMoving(context, shared);
@@ -180,13 +181,22 @@ final class NodeParts {
         local,
         logs,
         hints,
-        coordinators::tell,
+        engines::accept,
         new RepairAnswers(repairs, localReplicas, local.peerPositions(), logs),
         ownerAnswers == null ? (question, reply) -> false : ownerAnswers::to,
         new ServedTransfers(
             () -> Long.MAX_VALUE, node.clock::nanos, (wait, answer) -> answer.run()),
         () -> {},
         approve -> cluster.bug().savesDeletesFirst() && cluster.needs(node, approve));
+  }
+
+  private Spawner spawner(ActorContext<Nothing> context) {
+    return new Spawner() {
+      @Override
+      public <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+        return part(context, behavior);
+      }
+    };
   }
 
   private <T> ActorRef<T> part(ActorContext<Nothing> context, Behavior<T> behavior) {
@@ -349,9 +359,7 @@ final class NodeParts {
         SimulatedCluster.HEDGE_AFTER,
         SimulatedCluster.FALLBACK_AFTER,
         new CoordinatorStatistics(node.clock),
-        ReadMemory.Budgets.of(BUDGET),
-        new Leaders(SimulatedCluster.RANGES),
-        SimulatedCluster::isStrong);
+        ReadMemory.Budgets.of(BUDGET));
   }
 
   private RepairScheduler.Lane lane() {
@@ -489,12 +497,8 @@ final class NodeParts {
     return hints;
   }
 
-  ActorRef<Coordinators.Command> coordinators() {
-    return coordinators;
-  }
-
-  ActorRef<WaitingClients.Command> waiting() {
-    return waiting;
+  Engines engines() {
+    return engines;
   }
 
   ActorRef<RepairScheduler.Command> repairs() {

@@ -15,12 +15,10 @@ import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.eventual.antientropy.RepairScheduler;
-import aitta.server.eventual.coordinator.Coordinators;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.store.feed.Feeds;
 import aitta.server.store.feed.Watchers;
-import aitta.server.strong.routing.WaitingClients;
 import aitta.testing.DirectRef;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -226,20 +224,18 @@ final class SimulatedProcess {
             done.accept(outcome);
           }
         };
-    parts
-        .coordinators()
-        .tell(new Coordinators.Submit(cluster.bug().request(request), caller, ended));
+    parts.engines().tell(cluster.bug().request(request), caller, DirectRef.of(ended));
   }
 
   /** Runs a request of a client that may wait. */
   void await(Request.RunCommands request, Consumer<Outcome> done) {
     awaiting++;
     parts
-        .waiting()
+        .engines()
         .tell(
-            new WaitingClients.Submit(
-                request,
-                new Caller(RequestTrace.NONE, () -> true),
+            request,
+            new Caller(RequestTrace.NONE, () -> true),
+            DirectRef.of(
                 outcome -> {
                   awaiting--;
                   if (!dead) {
@@ -255,7 +251,7 @@ final class SimulatedProcess {
 
   /** Lets a client wait no longer. */
   void release(long client, boolean isGone) {
-    parts.waiting().tell(new WaitingClients.Release(client, isGone));
+    parts.engines().release(client, isGone);
   }
 
   ActorRef<Feeds.Command> feeds() {

@@ -6,6 +6,8 @@ import aitta.api.Json;
 import aitta.api.MetricsReport;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Route;
 import aitta.server.cluster.control.ControlPlane;
@@ -28,13 +30,18 @@ import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.CoordinatorStatistics;
+import aitta.server.cluster.request.ExplainedReplica;
 import aitta.server.cluster.request.NodeReply;
+import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.RuntimeSetting;
-import aitta.server.eventual.coordinator.CoordinatorContext.ServedBuckets;
+import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.eventual.coordinator.Explanation;
+import aitta.server.eventual.coordinator.ReadMemory;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.persistence.state.StateSettings;
+import aitta.server.store.Engines;
 import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.store.admin.RepairReports;
@@ -42,10 +49,12 @@ import aitta.server.store.reimport.Reimporter;
 import aitta.server.strong.replica.Leadership;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftStatistics;
+import aitta.server.strong.routing.Leaders;
 import aitta.server.strong.routing.StrongExplanation;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.concurrent.Spawner;
 import aitta.server.support.config.Settings;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -54,6 +63,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -65,12 +75,17 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Creates everything that works on data in one actor system, in the order of its dependencies. This
- * constructor and those of {@link LocalData}, {@link Coordination} and {@link Healing} show which
- * part talks to which.
+ * constructor and those of {@link LocalData} and {@link Healing} show which part talks to which.
  */
 final class DataActors {
   private static final String METRICS = "metrics";
   private static final int METRICS_MILLIS = 4_000;
+
+  /** More than there are threads, so that one long step delays few requests. */
+  private static final int ACTORS_PER_PROCESSOR = 4;
+
+  /** Part of the heap for values that are being read; the responses take about as much again. */
+  private static final int HEAP_SHARE_OF_READS = 8;
 
   private final ActorSystem<?> system;
   private final Settings settings;
@@ -88,7 +103,7 @@ final class DataActors {
   private final RaftTables logTables;
   private final StrongHandoff logHandoff;
   private final StartupReplay replay;
-  private final Coordination coordination;
+  private final Engines engines;
   private final ListingPlane listings;
   private final FeedPlane feeds;
   private final Healing healing;
@@ -138,8 +153,7 @@ final class DataActors {
         RaftPlane.start(
             guardian, node, shared, storage, channels, lostLogs, logStatistics, local.signals());
     replay = new StartupReplay(system, owners, local, logs, logTables);
-    coordination =
-        new Coordination(guardian, settings, shared, routes, local.router(), served(), throttling);
+    engines = startEngines(guardian);
     listings =
         new ListingPlane(
             guardian,
@@ -153,8 +167,8 @@ final class DataActors {
             range ->
                 replay.listedTable(range) != null
                     && logTables.isUnused(range, routes.of(range).epoch(), lostLogs),
-            coordination.leaders(),
-            request -> coordination.submit(request, Caller.THIS_NODE),
+            engines.leaders(),
+            this::submit,
             node.buckets()::propertiesOf);
     feeds =
         new FeedPlane(
@@ -172,7 +186,7 @@ final class DataActors {
             self,
             buckets,
             control,
-            coordination.pool()::settled,
+            engines::settled,
             local.hints()::tell,
             listings::list,
             ConsistencyChange.PATIENCE);
@@ -185,14 +199,7 @@ final class DataActors {
                 () -> Json.text(metrics.apply(Integer.parseInt(count))), blocking));
     backups =
         new BackupPlane(
-            system,
-            node,
-            storage.store(),
-            replay,
-            peers,
-            routes,
-            control,
-            request -> coordination.submit(request, Caller.THIS_NODE));
+            system, node, storage.store(), replay, peers, routes, control, this::submit);
     reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
 
     answers.by(answering());
@@ -228,18 +235,34 @@ final class DataActors {
     };
   }
 
-  private ServedBuckets served() {
-    return new ServedBuckets() {
-      @Override
-      public boolean isStrong(String bucket) {
-        return buckets.propertiesOf(bucket).strong();
-      }
+  private Engines startEngines(ActorContext<?> guardian) {
+    Runtime runtime = Runtime.getRuntime();
+    return new Engines(
+        Spawner.restarting(guardian),
+        system,
+        new Engines.Setup(
+            bucket -> buckets.propertiesOf(bucket).strong(),
+            buckets::isClosed,
+            settings.http().maxRequestsInFlight(),
+            ACTORS_PER_PROCESSOR * runtime.availableProcessors()),
+        new CoordinatorContext(
+            shared.self(),
+            shared.peers(),
+            shared.clock(),
+            routes,
+            local.router(),
+            new PeerHealth(() -> ThreadLocalRandom.current().nextLong()),
+            settings.request().hedgeAfterMin(),
+            settings.request().fallbackAfter(),
+            new CoordinatorStatistics(shared.clock()),
+            ReadMemory.Budgets.of(runtime.maxMemory() / HEAP_SHARE_OF_READS)),
+        new Leaders(shared.owners().ranges()));
+  }
 
-      @Override
-      public boolean isClosed(String bucket) {
-        return buckets.isClosed(bucket);
-      }
-    };
+  /** Runs a request of this node itself, such as a delete by prefix. */
+  private CompletionStage<Outcome> submit(Request request) {
+    throttling.requested();
+    return engines.submit(request, Caller.THIS_NODE);
   }
 
   private Reimporter.Setup reimportSetup(
@@ -263,7 +286,7 @@ final class DataActors {
         local.router(),
         logs,
         local.hints(),
-        coordination.pool()::tell,
+        engines::accept,
         healing.answers(),
         healing.ownerAnswers()::to,
         throttling.served(),
@@ -320,8 +343,7 @@ final class DataActors {
   }
 
   /** Reads what each node has of a key; completes within the time. */
-  CompletableFuture<List<Explanation.ExplainedReplica>> explain(
-      Route route, Key key, int timeoutMillis) {
+  CompletableFuture<List<ExplainedReplica>> explain(Route route, Key key, int timeoutMillis) {
     return buckets.propertiesOf(key.bucket()).strong()
         ? strongExplanation.of(route, key, timeoutMillis)
         : Explanation.of(shared.peers(), route, key, timeoutMillis);
@@ -362,8 +384,8 @@ final class DataActors {
     return lostLogs;
   }
 
-  Coordination coordination() {
-    return coordination;
+  Engines engines() {
+    return engines;
   }
 
   RaftStatistics logStatistics() {

@@ -156,16 +156,18 @@ public final class HttpFront implements Part, Store, Administration {
 
   private CompletionStage<Outcome> submitNow(Request request, Caller caller) {
     DataActors data = data();
-    return data == null
-        ? CompletableFuture.completedFuture(new Outcome.NotReady("this node is starting"))
-        : data.coordination().submit(request, caller);
+    if (data == null) {
+      return CompletableFuture.completedFuture(new Outcome.NotReady("this node is starting"));
+    }
+    data.throttling().requested();
+    return data.engines().submit(request, caller);
   }
 
   @Override
   public void release(long client, boolean isGone) {
     DataActors data = data();
     if (data != null) {
-      data.coordination().release(client, isGone);
+      data.engines().release(client, isGone);
     }
   }
 

@@ -7,7 +7,7 @@ import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.ReplicaRouter;
-import aitta.server.eventual.coordinator.Coordinators;
+import aitta.server.eventual.coordinator.CoordinatorActor;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.store.admin.RepairAnswers;
@@ -35,7 +35,7 @@ public final class LocalAnswers implements LocalHandlers {
       ReplicaRouter replicas,
       RaftRouter logs,
       ActorRef<HintStore.Command> hints,
-      Consumer<Coordinators.Accept> coordinators,
+      Consumer<CoordinatorActor.Accept> coordinators,
       RepairAnswers repairs,
       BiPredicate<PeerMessage.Question, ActorRef<PeerMessage.Reply>> owners,
       ServedTransfers served,
@@ -79,7 +79,7 @@ public final class LocalAnswers implements LocalHandlers {
       }
       parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, replyTo));
     } else if (question instanceof PeerMessage.Forward forward) {
-      parts.coordinators.accept(new Coordinators.Accept(forward, deadlineNanos, replyTo));
+      parts.coordinators.accept(new CoordinatorActor.Accept(forward, deadlineNanos, replyTo));
     } else if (parts.logs.answer(from, question, deadlineNanos, replyTo::tell)) {
       return;
     } else if (question instanceof RangeMessage.HintsAbout about) {

@@ -65,7 +65,7 @@ final class NodeReadings extends Readings {
     gauge("aitta_ring_transfers", "Ranges being transferred to this node", own.transfers().size());
     gauges("aitta_hint_held", "Hints stored for each node", "target", own.hintsFor());
     messages(data.shared().peers());
-    coordinators(data.coordination().statistics());
+    coordinators(data.engines().statistics());
     logs(data.logStatistics());
     feeds(data.feeds().statistics());
     hints(data.local().hintStatistics());

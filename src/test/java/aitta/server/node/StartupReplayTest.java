@@ -195,7 +195,7 @@ class StartupReplayTest {
             PATIENCE);
     await()
         .until(
-            () -> get(data.actors().coordination().submit(delete, Caller.THIS_NODE)),
+            () -> get(data.actors().engines().submit(delete, Caller.THIS_NODE)),
             Outcome.PreconditionFailed.class::isInstance);
   }
 

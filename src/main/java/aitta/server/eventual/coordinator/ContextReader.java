@@ -7,6 +7,7 @@ import aitta.core.quorum.PlainWrite;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.RunningRequest;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +54,7 @@ final class ContextReader {
     this.range = route.range();
     this.epoch = route.epoch();
     this.running = running;
-    this.id = running.open(shared);
+    this.id = running.open();
     this.isStrict = write.isStrictQuorum();
     this.latestNanos = latestNanos;
     this.slow = slow;
@@ -89,7 +90,7 @@ final class ContextReader {
   private void ask(NodeId node, int inEpoch) {
     askedNanos.put(node, shared.clock().nanos());
     PeerMessage.Question question = new PeerMessage.FetchContext(id, key, inEpoch);
-    shared.peers().ask(node, question, shared.budgetMillis(running.deadlineNanos()));
+    running.send(node, question);
   }
 
   /** Reads what an owner has that refused because it awaits the decision on the next owners. */

@@ -3,9 +3,9 @@ package aitta.server.eventual.coordinator;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
-import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.ExplainedReplica;
 import aitta.server.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +17,6 @@ import java.util.stream.Stream;
  * a read.
  */
 public final class Explanation {
-  /**
-   * State of the key on one node.
-   *
-   * @param owner false for hints that the node holds for owners
-   * @param siblings null if it did not answer
-   * @param caughtUp whether a strict read may count it
-   */
-  public record ExplainedReplica(NodeId node, boolean owner, Siblings siblings, boolean caughtUp) {}
 
   private Explanation() {}
 

@@ -1,10 +1,13 @@
 package aitta.server.eventual.coordinator;
 
+import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.WaitingWrite;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * and writes x = 2 by way of B. Then A goes on, and replaces 2 with 1.
  */
 final class ForwardedWrite extends WriteCoordinator {
-  private final Coordinators.Accept from;
+  private final CoordinatorActor.Accept origin;
   private final long assignUntil; // then another owner gets the write
   private long id; // of the last question: a repeated answer must not approve the next version
   private AssignedVersion prepared; // waits for the forwarding node; null for none
@@ -25,7 +28,7 @@ final class ForwardedWrite extends WriteCoordinator {
 
   private ForwardedWrite(
       CoordinatorContext shared,
-      Coordinators.Accept from,
+      CoordinatorActor.Accept origin,
       RoutedWrite task,
       long assignUntil,
       RunningRequest running) {
@@ -35,28 +38,36 @@ final class ForwardedWrite extends WriteCoordinator {
         ownReplica(shared, task),
         assignUntil,
         running,
-        refused -> refuse(from, refused));
-    this.from = from;
+        (latest, refused) -> handBack(origin, refused));
+    this.origin = origin;
     this.assignUntil = assignUntil;
   }
 
   static Coordinator create(
-      CoordinatorContext shared, Coordinators.Accept from, Route route, RunningRequest running) {
-    PeerMessage.Forward forward = from.forward();
+      CoordinatorContext shared,
+      CoordinatorActor.Accept origin,
+      Route route,
+      RunningRequest running) {
+    PeerMessage.Forward forward = origin.forward();
     RoutedWrite task = new RoutedWrite(forward.write(), forward.replaced(), route);
     long patience = TimeUnit.MILLISECONDS.toNanos(forward.patienceMillis());
-    return new ForwardedWrite(shared, from, task, from.deadlineNanos() + patience, running)
+    return new ForwardedWrite(shared, origin, task, origin.deadlineNanos() + patience, running)
         .follow();
   }
 
-  private static Coordinator refuse(Coordinators.Accept from, WaitingWrite.Refused refused) {
-    long id = from.forward().id();
-    from.replyTo().tell(new PeerMessage.Refused(id, refused.reason(), refused.detail()));
+  /**
+   * Lets the forwarding node continue. It knows the versions that were made here, and has the next
+   * coordinator replace them.
+   */
+  private static Coordinator handBack(
+      CoordinatorActor.Accept origin, WaitingWrite.Refused refused) {
+    long id = origin.forward().id();
+    origin.replyTo().tell(new PeerMessage.Refused(id, refused.reason(), refused.detail()));
     return ENDED;
   }
 
   private void tell(long replyId, ClientContext made) {
-    from.replyTo().tell(new PeerMessage.Underway(from.forward().id(), replyId, made));
+    origin.replyTo().tell(new PeerMessage.Underway(origin.forward().id(), replyId, made));
   }
 
   @Override
@@ -79,27 +90,18 @@ final class ForwardedWrite extends WriteCoordinator {
     }
     prepared = version;
     Context made = Context.ofDot(version.dot());
-    shared.peers().close(id);
-    id = running.open(shared);
+    running.close(id);
+    id = running.open();
     tell(id, new ClientContext(made, version.timestamp()));
     return this;
   }
 
-  /**
-   * A node that is no owner any more hands the write back: the forwarding node knows the versions
-   * made here, and the next owner's version replaces them.
-   */
   @Override
-  boolean mayHandBack(WaitingWrite.Refused refused) {
-    return refused.reason() == PeerMessage.Reason.NOT_OWNER;
-  }
-
-  @Override
-  public Coordinator onReplied(Replied message) {
-    if (!(message.reply() instanceof PeerMessage.GoOn)) {
-      return super.onReplied(message);
+  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+    if (!(reply instanceof PeerMessage.GoOn)) {
+      return super.onResponse(from, reply);
     }
-    if (prepared == null || message.reply().id() != id) {
+    if (prepared == null) {
       return this;
     }
     approved = prepared;
@@ -118,7 +120,7 @@ final class ForwardedWrite extends WriteCoordinator {
 
   @Override
   public void close() {
-    shared.peers().close(id);
+    running.close(id);
     super.close();
   }
 }

@@ -6,6 +6,8 @@ import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RunningRequest;
 import java.util.List;
 
 /**
@@ -31,7 +33,7 @@ final class HistoryCoordinator implements Coordinator {
     Route route = shared.routes().of(write.key());
     List<NodeId> owners = route.owners().stream().filter(route.reachable()::contains).toList();
     this.round = new HistoryRound(write.seen(), shared.self(), owners);
-    this.id = running.open(shared);
+    this.id = running.open();
   }
 
   static Coordinator create(
@@ -43,12 +45,12 @@ final class HistoryCoordinator implements Coordinator {
   }
 
   @Override
-  public Coordinator onReplied(Replied message) {
-    running.caller().trace().add("history from", message.from());
-    if (message.reply() instanceof PeerMessage.DigestReply reply) {
-      round.replied(message.from(), reply.digest());
+  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+    running.caller().trace().add("history from", from);
+    if (reply instanceof PeerMessage.DigestReply found) {
+      round.replied(from, found.digest());
     } else {
-      round.failed(message.from());
+      round.failed(from);
     }
     return follow();
   }
@@ -59,9 +61,9 @@ final class HistoryCoordinator implements Coordinator {
   }
 
   private Coordinator follow() {
-    int budget = shared.budgetMillis(running.deadlineNanos());
+
     for (NodeId owner : round.asks()) {
-      shared.peers().ask(owner, new PeerMessage.Fetch(id, write.key(), false), budget);
+      running.send(owner, new PeerMessage.Fetch(id, write.key(), false));
     }
     return round.isDone() ? startWrite() : this;
   }
@@ -74,6 +76,6 @@ final class HistoryCoordinator implements Coordinator {
 
   @Override
   public void close() {
-    shared.peers().close(id);
+    running.close(id);
   }
 }

@@ -7,6 +7,8 @@ import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RunningRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,7 +52,7 @@ final class ReadCoordinator implements Coordinator {
     this.route = shared.routes().of(request.key());
     this.round = new ReadRound(plan(), shared.clock().millis());
     this.memory = new ReadMemory(shared.reads());
-    this.id = running.open(shared);
+    this.id = running.open();
   }
 
   static Coordinator create(
@@ -86,37 +88,36 @@ final class ReadCoordinator implements Coordinator {
   }
 
   @Override
-  public Coordinator onReplied(Replied message) {
-    NodeId from = message.from();
+  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
     running.caller().trace().add("answer of", from);
-    if (message.reply().id() != id) {
-      return message.reply().id() == hintsId ? onHints(from, message.reply()) : this;
+    if (reply.id() == hintsId) {
+      return onHints(from, reply);
     }
     Long asked = askedNanos.remove(from);
-    memory.replied(from, message.reply());
+    memory.replied(from, reply);
     if (from.equals(shared.self())) {
       shared.health().answered(from);
     } else if (asked != null) {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
     boolean goesAround =
-        Retry.awaitsDecision(message.reply()) && Retry.hasWaitedEnough(shared, request, running);
-    if (message.reply() instanceof PeerMessage.DataReply data) {
+        Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, request, running);
+    if (reply instanceof PeerMessage.DataReply data) {
       round.replied(from, data.siblings(), data.caughtUp());
-    } else if (message.reply() instanceof PeerMessage.DigestReply digested) {
+    } else if (reply instanceof PeerMessage.DigestReply digested) {
       round.replied(from, digested.digest(), digested.caughtUp());
-    } else if (ReadMemory.isTooLarge(message.reply())) {
+    } else if (ReadMemory.isTooLarge(reply)) {
       ask(new ReadRound.Ask(from, false, true));
       return this;
-    } else if (goesAround && Retry.hasReplica(message.reply())) {
+    } else if (goesAround && Retry.hasReplica(reply)) {
       askForHints(from);
       return this;
     } else if (!goesAround
-        && Retry.isReplicaSetChanging(shared, message.reply())
+        && Retry.isReplicaSetChanging(shared, reply)
         && Retry.isTime(shared, running.deadlineNanos())) {
       return restart();
     } else {
-      if (message.reply() instanceof PeerMessage.Refused refused) {
+      if (reply instanceof PeerMessage.Refused refused) {
         refusals.put(from, refused.reason());
       }
       round.failed(from);
@@ -127,14 +128,9 @@ final class ReadCoordinator implements Coordinator {
   private void askForHints(NodeId owner) {
     sealed.add(owner);
     if (hintsId == 0) {
-      hintsId = running.open(shared);
+      hintsId = running.open();
     }
-    shared
-        .peers()
-        .ask(
-            owner,
-            new PeerMessage.FetchHint(hintsId, request.key(), route.owners(), true),
-            shared.budgetMillis(running.deadlineNanos()));
+    running.send(owner, new PeerMessage.FetchHint(hintsId, request.key(), route.owners(), true));
   }
 
   private Coordinator onHints(NodeId owner, PeerMessage.Reply reply) {
@@ -228,6 +224,7 @@ final class ReadCoordinator implements Coordinator {
     return ENDED;
   }
 
+  /** The fan-out: asks one owner for its value or digest, or a fallback node for its hints. */
   private void ask(ReadRound.Ask ask) {
     int maxBytes = ask.full() && !ask.fallback() ? memory.next(ask.node()) : 0;
     if (maxBytes == 0 && ask.full() && !ask.fallback()) {
@@ -236,28 +233,23 @@ final class ReadCoordinator implements Coordinator {
       running.wakeAt(soon - running.deadlineNanos() < 0 ? soon : running.deadlineNanos());
       return;
     }
-    int budget = shared.budgetMillis(running.deadlineNanos());
+
     running.caller().trace().add(ask.fallback() ? "asked fallback node" : "asked", ask.node());
     if (ask.fallback()) {
       shared.statistics().fallbackAsked();
     }
     askedNanos.put(ask.node(), shared.clock().nanos());
     int epoch = sealed.contains(ask.node()) ? PeerMessage.OfReplica.ANY_EPOCH : route.epoch();
-    shared
-        .peers()
-        .ask(
-            ask.node(),
-            ask.fallback()
-                ? new PeerMessage.FetchHint(id, request.key(), route.owners(), ask.full())
-                : new PeerMessage.Fetch(id, request.key(), maxBytes, epoch),
-            budget);
+    running.send(
+        ask.node(),
+        ask.fallback()
+            ? new PeerMessage.FetchHint(id, request.key(), route.owners(), ask.full())
+            : new PeerMessage.Fetch(id, request.key(), maxBytes, epoch));
   }
 
   private void repair(NodeId stale, Siblings merged) {
     shared.statistics().repaired();
-    shared
-        .peers()
-        .ask(stale, new PeerMessage.Store(0, request.key(), merged), REPAIR_BUDGET_MILLIS);
+    running.send(stale, new PeerMessage.Store(0, request.key(), merged), REPAIR_BUDGET_MILLIS);
   }
 
   private String describe(ReadRound.GiveUp gaveUp) {
@@ -279,8 +271,8 @@ final class ReadCoordinator implements Coordinator {
 
   @Override
   public void close() {
-    shared.peers().close(id);
-    shared.peers().close(hintsId);
+    running.close(id);
+    running.close(hintsId);
     memory.giveBack();
   }
 }

@@ -1,8 +1,11 @@
 package aitta.server.eventual.coordinator;
 
+import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RunningRequest;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -29,9 +32,8 @@ final class Retry implements Coordinator {
     return new Retry(next);
   }
 
-  /** Ignores late replies to the first attempt. */
   @Override
-  public Coordinator onReplied(Replied message) {
+  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
     return this;
   }
 

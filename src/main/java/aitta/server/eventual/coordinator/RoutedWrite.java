@@ -3,6 +3,8 @@ package aitta.server.eventual.coordinator;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
+import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.replica.WaitingWrite;
 
 /**
@@ -29,7 +31,10 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
       return WriteForwarder.create(shared, task, running);
     }
     return WriteCoordinator.create(
-        shared, task, running, refused -> task.afterOwnRefusal(shared, running, refused));
+        shared,
+        task,
+        running,
+        (latest, refused) -> latest.afterOwnRefusal(shared, running, refused));
   }
 
   private Coordinator afterOwnRefusal(
@@ -40,7 +45,7 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
             shared,
             this,
             running,
-            ofHints -> WriteForwarder.create(shared, this, running, ofHints));
+            (latest, ofHints) -> WriteForwarder.create(shared, latest, running, ofHints));
       }
       if (Retry.isTime(shared, running.deadlineNanos())) {
         return Retry.create(
@@ -50,7 +55,7 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
     return WriteForwarder.create(shared, this, running, refused);
   }
 
-  /** Returns the write once an owner was told to go on with a version. */
+  /** Returns the write after a version of it may have been stored. */
   RoutedWrite after(ClientContext made) {
     return new RoutedWrite(request, earlierAttempts.join(made), route);
   }

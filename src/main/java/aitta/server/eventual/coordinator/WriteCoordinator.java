@@ -1,6 +1,7 @@
 package aitta.server.eventual.coordinator;
 
 import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
 import aitta.core.quorum.PlainWrite;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.WriteRound;
@@ -8,20 +9,56 @@ import aitta.core.quorum.WriteStep;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
+import aitta.core.version.Context;
 import aitta.core.version.NextVersion;
+import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.LocalResponse;
+import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.WaitingWrite;
-import java.util.function.Function;
 
 /**
- * Coordinates one plain write, as an owner, or as a fallback node if no owner can be reached: does
- * what {@link PlainWrite} decides, and tells it the replies.
+ * Coordinates one write of an eventual bucket, as an owner, or as a fallback node if no owner can
+ * be reached. Dynamo, SOSP 2007, sections 4.5 and 4.6.
+ *
+ * <ol>
+ *   <li>{@link #assign} asks this node's replica for the next version, which the replica stores.
+ *   <li>{@link #send} fans that version out to the other owners, and hints to fallback nodes.
+ *   <li>{@link #onResponse} counts their acknowledgements, and the client gets its outcome at w.
+ * </ol>
+ *
+ * <p>{@link PlainWrite} makes all decisions; this class carries them out in {@link #follow}.
  */
 class WriteCoordinator implements Coordinator {
-  /** Continues the request when this node cannot assign a version. */
-  interface OnRefusal extends Function<WaitingWrite.Refused, Coordinator> {}
+  /** Continues the request elsewhere or later, because this node cannot assign a version now. */
+  interface OnRefusal {
+    /**
+     * Returns the next coordinator, whose version must replace the earlier attempts of the write.
+     */
+    Coordinator apply(RoutedWrite write, WaitingWrite.Refused refused);
+  }
+
+  /**
+   * A version on its way to the replicas.
+   *
+   * @param own position of this node's replica, which is reported to the other owners
+   * @param storeId id of the requests to owners
+   * @param hintId id of the requests to fallback nodes
+   * @param localId id of the request that has stored it on this node; 0 if it is sent here, too
+   */
+  private record Sent(
+      AssignedVersion version,
+      Route route,
+      ReplicaStatus own,
+      long storeId,
+      long hintId,
+      long localId) {}
+
+  private static final int HINT_BUDGET_MILLIS = 5_000;
 
   final CoordinatorContext shared;
   final Request.Write request;
@@ -29,10 +66,9 @@ class WriteCoordinator implements Coordinator {
   private final OnRefusal onRefusal;
   private final long assignUntil;
   private final PlainWrite write;
-  private final RoutedWrite task;
-  private long assignment; // for the version that was asked for last
-  private long storing; // for the version that was sent last; 0 unless it was stored so
-  private SentVersion sent; // the newest one; null before the first
+  private ClientContext earlierAttempts; // versions of this write that may be stored somewhere
+  private long assignId; // of the last request for a version
+  private Sent sent; // the newest version; null before the first
   private ContextReader reader; // null unless the context is being read
 
   /**
@@ -50,7 +86,7 @@ class WriteCoordinator implements Coordinator {
     this.running = running;
     this.onRefusal = onRefusal;
     this.assignUntil = assignUntil;
-    this.task = task;
+    this.earlierAttempts = task.earlierAttempts();
     long fallbackAfter = shared.fallbackAfter().toNanos();
     this.write =
         new PlainWrite(
@@ -100,14 +136,13 @@ class WriteCoordinator implements Coordinator {
   final Coordinator follow() {
     for (WriteStep step : write.steps()) {
       if (step instanceof WriteRound.Send send) {
-        sent.send(send);
+        send(send);
       } else if (step instanceof WriteStep.Replicate next) {
-        storing = next.isStored() ? assignment : 0;
-        replicate(next.version());
+        replicate(next.version(), next.isStored());
       } else if (step instanceof WriteStep.Assign next) {
         assign(next.replaced());
       } else if (step instanceof WriteStep.Succeed done) {
-        running.answer(sent.done(done.count()));
+        running.answer(succeeded(done.count()));
       } else if (step instanceof WriteStep.Fail failed) {
         running.answer(
             WriteOutcomes.notMet(write.route(), request, failed.count(), failed.catchingUp()));
@@ -176,8 +211,7 @@ class WriteCoordinator implements Coordinator {
     if (isOwner()) {
       assignAsOwner(replaced, RangeReplica.Mode.Store.INSTANCE);
     } else {
-      WaitingWrite waiting = running.awaitVersion(assignUntil);
-      assignment = waiting.id();
+      WaitingWrite waiting = awaitVersion();
       shared
           .assigner()
           .assign(new HintStore.AssignVersion(write.route().owners(), request, replaced, waiting));
@@ -186,8 +220,7 @@ class WriteCoordinator implements Coordinator {
 
   /** See {@link RangeReplica.AssignVersion}. */
   final void assignAsOwner(ClientContext replaced, RangeReplica.Mode mode) {
-    WaitingWrite waiting = running.awaitVersion(assignUntil);
-    assignment = waiting.id();
+    WaitingWrite waiting = awaitVersion();
     Route route = write.route();
     shared
         .assigner()
@@ -196,19 +229,31 @@ class WriteCoordinator implements Coordinator {
             new RangeReplica.AssignVersion(route.epoch(), request, replaced, mode, waiting));
   }
 
+  private WaitingWrite awaitVersion() {
+    if (sent == null || sent.localId() != assignId) {
+      running.close(assignId);
+    }
+    assignId = running.open();
+    return new WaitingWrite(
+        assignId, assignUntil, running.caller(), running.localReplyTo().narrow());
+  }
+
   @Override
-  public Coordinator onVersionAssigned(VersionAssigned message) {
+  public Coordinator onLocalResponse(LocalResponse response) {
+    if (response instanceof WaitingWrite.Stored stored) {
+      return onStoredHere(stored);
+    }
     trace("version assigned by", shared.self());
-    if (message.reply() instanceof WaitingWrite.Refused refused) {
+    if (response instanceof WaitingWrite.Refused refused) {
       return refused(refused);
     }
-    NextVersion outcome = ((WaitingWrite.Assigned) message.reply()).outcome();
+    NextVersion outcome = ((WaitingWrite.Assigned) response).outcome();
     if (outcome instanceof AssignedVersion version) {
       return assigned(version);
     }
     if (write.isPreparing()) {
       running.answer(
-          task.mayBeStored()
+          soFar().mayBeStored()
               ? WriteOutcomes.notMet(write.route(), request, 0)
               : WriteOutcomes.ofRejected(outcome));
       return end();
@@ -231,8 +276,12 @@ class WriteCoordinator implements Coordinator {
     return refused(new WaitingWrite.Refused(0, reason, "range " + write.route().range()));
   }
 
+  /**
+   * Handles the refusal to assign a version. A change of owners never fails a write, whichever of
+   * its versions is refused (guarantee 4): the write starts over and replaces those it has sent.
+   */
   private Coordinator refused(WaitingWrite.Refused refused) {
-    if (!write.isPreparing() && !mayHandBack(refused)) {
+    if (!write.isPreparing() && !Retry.isReplicaSetChanging(refused.reason())) {
       write.at(now()).notAssigned();
       return follow();
     }
@@ -241,38 +290,66 @@ class WriteCoordinator implements Coordinator {
     }
     if (!running.isWanted()) {
       running.answer(
-          task.mayBeStored()
+          soFar().mayBeStored()
               ? WriteOutcomes.notMet(write.route(), request, 0)
               : WriteOutcomes.UNWANTED);
       return end();
     }
     close();
-    return onRefusal.apply(refused);
+    return onRefusal.apply(soFar(), refused);
   }
 
-  /** Whether another node may go on, though a version was sent. */
-  boolean mayHandBack(WaitingWrite.Refused refused) {
-    return false;
+  private RoutedWrite soFar() {
+    return new RoutedWrite(request, earlierAttempts, write.route());
   }
 
-  // Its replicas
+  // The fan-out
 
-  private void replicate(AssignedVersion version) {
+  private void replicate(AssignedVersion version, boolean isStored) {
     closeSent();
-    sent = new SentVersion(shared, request, write.route(), version, running);
+    Route route = write.route();
+    sent =
+        new Sent(
+            version,
+            route,
+            shared.assigner().ownReplica(route.range()),
+            running.open(),
+            running.open(),
+            isStored ? assignId : 0);
+    earlierAttempts =
+        earlierAttempts.join(new ClientContext(Context.ofDot(version.dot()), version.timestamp()));
+  }
+
+  /** Sends the version to one owner's replica, or as a hint to one fallback node. */
+  private void send(WriteRound.Send send) {
+    trace("sent to", send.to());
+    Siblings siblings = sent.version().siblings();
+    if (send instanceof WriteRound.SendHint hint) {
+      shared.statistics().fallbackAsked();
+      running.send(
+          hint.to(),
+          new PeerMessage.StoreHint(sent.hintId(), request.key(), hint.targets(), siblings),
+          HINT_BUDGET_MILLIS);
+    } else {
+      running.send(
+          send.to(),
+          new PeerMessage.Store(
+              sent.storeId(),
+              request.key(),
+              siblings,
+              sent.own().incarnation(),
+              sent.own().seqNr(),
+              sent.route().epoch()));
+    }
   }
 
   @Override
-  public Coordinator onReplied(Replied message) {
-    NodeId from = message.from();
-    PeerMessage.Reply reply = message.reply();
+  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
     if (reader != null && reply.id() == reader.id()) {
       trace("versions of", from);
       return onVersions(from, reply);
     }
-    if (sent == null || !sent.isAnswered(reply)) {
-      return this;
-    }
+
     trace("answer of", from);
     if (isSealedForTooLong(reply)) {
       write.at(now()).replied(new WriteRound.Sealed(from));
@@ -281,18 +358,45 @@ class WriteCoordinator implements Coordinator {
     if (Retry.isReplicaSetChanging(shared, reply) && write.at(now()).waitsForOwners()) {
       return follow();
     }
-    write.at(now()).replied(sent.read(from, reply));
-    return follow();
+    return count(from, reply, reply.id() == sent.hintId());
   }
 
-  @Override
-  public Coordinator onStoredHere(StoredHere message) {
-    if (message.id() != storing) {
+  private Coordinator onStoredHere(WaitingWrite.Stored stored) {
+    if (sent == null || stored.id() != sent.localId()) {
       return this;
     }
     trace("on disk of", shared.self());
-    write.at(now()).replied(sent.read(shared.self(), message.reply(), !isOwner()));
+    return count(shared.self(), stored.reply(), !isOwner());
+  }
+
+  /** Counts a node's acknowledgement or refusal of the version, or of a hint for it. */
+  private Coordinator count(NodeId from, PeerMessage.Reply reply, boolean isHint) {
+    WriteRound.Reply counted;
+    if (reply instanceof PeerMessage.Stored stored) {
+      shared.clock().observe(stored.newestTimestamp());
+      shared
+          .assigner()
+          .recordPosition(sent.route().range(), from, stored.incarnation(), stored.seqNr());
+      counted =
+          new WriteRound.Stored(
+              from, stored.caughtUp(), stored.concurrent(), stored.newestTimestamp());
+    } else if (reply instanceof PeerMessage.HintStored hint) {
+      counted = new WriteRound.HintStored(from, hint.targets());
+    } else {
+      counted = isHint ? new WriteRound.HintNotStored(from) : new WriteRound.NotStored(from);
+    }
+    write.at(now()).replied(counted);
     return follow();
+  }
+
+  private Outcome succeeded(int copies) {
+    AssignedVersion version = sent.version();
+    return new Outcome.WriteDone(
+        version.siblings(),
+        version.dot(),
+        version.siblings().seenByWriterOf(version.dot(), version.superseded()),
+        copies,
+        sent.route().owners().size());
   }
 
   // The end
@@ -319,14 +423,16 @@ class WriteCoordinator implements Coordinator {
 
   private void closeReader() {
     if (reader != null) {
-      shared.peers().close(reader.id());
+      running.close(reader.id());
       reader = null;
     }
   }
 
   private void closeSent() {
     if (sent != null) {
-      sent.close();
+      running.close(sent.storeId());
+      running.close(sent.hintId());
+      running.close(sent.localId());
     }
   }
 
@@ -334,5 +440,6 @@ class WriteCoordinator implements Coordinator {
   public void close() {
     closeReader();
     closeSent();
+    running.close(assignId);
   }
 }

@@ -6,6 +6,8 @@ import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.replica.WaitingWrite;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -78,7 +80,7 @@ final class WriteForwarder implements Coordinator {
     this.trace = running.caller().trace();
     this.running = running;
     this.candidates = new ArrayDeque<>(candidates());
-    this.id = running.open(shared);
+    this.id = running.open();
   }
 
   static Coordinator create(CoordinatorContext shared, RoutedWrite task, RunningRequest running) {
@@ -118,7 +120,7 @@ final class WriteForwarder implements Coordinator {
       return fallback();
     }
     waiting.add(next);
-    int left = shared.budgetMillis(deadlineNanos);
+    int left = running.millisUntil(deadlineNanos);
     int silence = silenceMillis(left);
     int patience = patienceMillis(left, silence);
     long until = shared.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(silence);
@@ -132,7 +134,7 @@ final class WriteForwarder implements Coordinator {
             task.earlierAttempts());
     trace.add("forwarded to", next);
     shared.statistics().forwarded();
-    shared.peers().ask(next, forward, silence);
+    running.send(next, forward, silence);
     wakeBy(until);
     return this;
   }
@@ -157,18 +159,18 @@ final class WriteForwarder implements Coordinator {
 
   /** Coordinates as a fallback node, since no owner is left. */
   private Coordinator fallback() {
-    shared.peers().close(id);
+    running.close(id);
     if (route.isOwner(shared.self())) {
       return end(lastRefusal != null && nothingDone() ? lastRefusal : uncoordinated());
     }
-    return WriteCoordinator.create(
-        shared,
-        task,
-        running,
-        refused ->
-            Retry.isReplicaSetChanging(refused.reason()) && Retry.isTime(shared, deadlineNanos)
-                ? restart()
-                : end(outcomeOf(refused)));
+    return WriteCoordinator.create(shared, task, running, this::afterOwnRefusal);
+  }
+
+  private Coordinator afterOwnRefusal(RoutedWrite latest, WaitingWrite.Refused refused) {
+    task = latest;
+    return Retry.isReplicaSetChanging(refused.reason()) && Retry.isTime(shared, deadlineNanos)
+        ? restart()
+        : end(outcomeOf(refused));
   }
 
   private Outcome uncoordinated() {
@@ -193,41 +195,36 @@ final class WriteForwarder implements Coordinator {
   }
 
   @Override
-  public Coordinator onReplied(Replied message) {
-    if (message.reply().id() != id) {
-      return this; // a late reply to an earlier step of the request
+  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+    trace.add("answer of", from);
+    if (reply instanceof PeerMessage.Underway underway) {
+      return from.equals(asked.owner()) && settled == null ? letWork(underway) : this;
     }
-    trace.add("answer of", message.from());
-    if (message.reply() instanceof PeerMessage.Underway underway) {
-      return message.from().equals(asked.owner()) && settled == null ? letWork(underway) : this;
-    }
-    if (message.reply() instanceof PeerMessage.Forwarded forwarded) {
+    if (reply instanceof PeerMessage.Forwarded forwarded) {
       Outcome outcome = forwarded.outcome();
       boolean nothingDone =
           outcome instanceof Outcome.Overloaded || outcome instanceof Outcome.NotReady;
       if (!nothingDone) {
-        return settle(message.from(), outcome);
+        return settle(from, outcome);
       }
       lastRefusal = outcome;
-    } else if (message.reply() instanceof PeerMessage.Refused refused) {
-      refused(message.from(), refused.reason(), refused.detail());
-      if (refused.reason() == PeerMessage.Reason.OVERLOADED
-          && message.from().equals(asked.owner())) {
+    } else if (reply instanceof PeerMessage.Refused refused) {
+      refused(from, refused.reason(), refused.detail());
+      if (refused.reason() == PeerMessage.Reason.OVERLOADED && from.equals(asked.owner())) {
         task = asked.before(); // what it had prepared is never stored
       }
     }
     if (settled != null) {
-      return message.from().equals(asked.owner()) ? end(settled) : this;
+      return from.equals(asked.owner()) ? end(settled) : this;
     }
-    waiting.remove(message.from());
-    boolean ownersChanged =
-        waiting.isEmpty() && Retry.isReplicaSetChanging(shared, message.reply());
+    waiting.remove(from);
+    boolean ownersChanged = waiting.isEmpty() && Retry.isReplicaSetChanging(shared, reply);
     boolean goesAround =
-        Retry.awaitsDecision(message.reply()) && Retry.hasWaitedEnough(shared, write, running);
+        Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, write, running);
     if (ownersChanged && !goesAround && Retry.isTime(shared, deadlineNanos)) {
       return restart();
     }
-    return message.from().equals(asked.owner()) ? next() : this;
+    return from.equals(asked.owner()) ? next() : this;
   }
 
   /**
@@ -300,6 +297,6 @@ final class WriteForwarder implements Coordinator {
 
   @Override
   public void close() {
-    shared.peers().close(id);
+    running.close(id);
   }
 }

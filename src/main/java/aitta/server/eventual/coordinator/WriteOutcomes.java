@@ -16,10 +16,6 @@ final class WriteOutcomes {
   static final Outcome UNWANTED =
       new Outcome.NotReady("the client ended the connection before the write; nothing was done");
 
-  /** Outcome of requests to a closed bucket. */
-  static final Outcome CLOSED =
-      new Outcome.NotReady("the bucket's consistency is being changed; nothing was done");
-
   private WriteOutcomes() {}
 
   static Outcome ofRejected(NextVersion outcome) {
@@ -29,17 +25,6 @@ final class WriteOutcomes {
     NextVersion.NeverAssigned never = (NextVersion.NeverAssigned) outcome;
     return new Outcome.InvalidContext(
         "names write " + never.counter() + " of a writer that has made only " + never.assigned());
-  }
-
-  /** Outcome of a request that ended with a defect, or with the actor that ran it. */
-  static Outcome aborted(NodeId self) {
-    return new Outcome.QuorumNotMet(
-        1,
-        0,
-        "node "
-            + self
-            + " has given the request up, and its log says why; a write may still take effect:"
-            + " repeat it with the same context");
   }
 
   static Outcome notMet(Route route, Request.Write write, int received) {

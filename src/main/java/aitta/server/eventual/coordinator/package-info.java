@@ -1,15 +1,14 @@
 /**
- * Coordination of reads and writes: asks replicas, counts their replies, and answers each client by
- * its deadline. Dynamo, SOSP 2007, sections 4.5 and 4.6.
+ * Coordinator actors, which fan reads and writes of eventual buckets out to replicas and count
+ * their responses. Dynamo, SOSP 2007, sections 4.5 and 4.6. Start with {@code CoordinatorActor}.
  *
- * <p>Rounds in {@link aitta.core.quorum} decide, coordinators send. An owner coordinates a write:
- * this node if it is one, else the first that can be reached and answers; if there is none, this
- * node coordinates as a fallback node. Requests on strong buckets go to {@link
- * aitta.server.strong.routing.LeaderCoordinator} instead.
+ * <p>The rounds in {@link aitta.core.quorum} decide, and the classes here send. Any node
+ * coordinates a read. An owner coordinates a write: this node if it is one, otherwise the first
+ * that responds. If no owner does, this node coordinates as a fallback node.
  *
- * <p>Invariants: every request ends with one {@link aitta.core.quorum.Outcome} by its timeout;
- * requests in progress are bounded; a write stays in progress after its answer until every owner
- * has the version, or a hint for it is on disk; a write replaces only versions that were known when
- * its client still waited, however late a thread, a message or a whole machine goes on.
+ * <p>Invariants: a write stays in progress after its outcome until every owner has the version or a
+ * hint for it is on disk; a write replaces only versions that were known while its client still
+ * waited (guarantee 8); a change of owners delays a sloppy request but does not fail it (guarantee
+ * 4).
  */
 package aitta.server.eventual.coordinator;

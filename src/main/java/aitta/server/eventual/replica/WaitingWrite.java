@@ -3,6 +3,7 @@ package aitta.server.eventual.replica;
 import aitta.core.version.NextVersion;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.LocalResponse;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -14,9 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public record WaitingWrite(long id, long untilNanos, Caller caller, ActorRef<Response> replyTo) {
   /** An {@link Assignment}, followed by {@link Stored} if the version was to be stored. */
-  public sealed interface Response {
-    long id();
-  }
+  public sealed interface Response extends LocalResponse {}
 
   /** The version, or why there is none. Sent before anything is on disk. */
   public sealed interface Assignment extends Response {}

@@ -19,7 +19,7 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.RangeTransfer;
-import aitta.server.eventual.coordinator.Explanation;
+import aitta.server.cluster.request.ExplainedReplica;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -199,14 +199,13 @@ public final class Reports {
   }
 
   public static ExplainReport explain(
-      Key key, Route route, List<Explanation.ExplainedReplica> explained, long nowMillis) {
+      Key key, Route route, List<ExplainedReplica> explained, long nowMillis) {
     List<ExplainReport.Replica> replicas =
         explained.stream().map(replica -> replica(replica, nowMillis)).toList();
     return new ExplainReport(key.encodedName(), route.range(), replicas);
   }
 
-  private static ExplainReport.Replica replica(
-      Explanation.ExplainedReplica replica, long nowMillis) {
+  private static ExplainReport.Replica replica(ExplainedReplica replica, long nowMillis) {
     List<Version> versions = replica.siblings() == null ? List.of() : replica.siblings().versions();
     return new ExplainReport.Replica(
         replica.node().value(),

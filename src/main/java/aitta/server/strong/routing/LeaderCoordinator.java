@@ -6,9 +6,8 @@ import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller.RequestTrace;
-import aitta.server.eventual.coordinator.Coordinator;
-import aitta.server.eventual.coordinator.CoordinatorContext;
-import aitta.server.eventual.coordinator.RunningRequest;
+import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RunningRequest;
 import aitta.server.strong.execution.RequestExecutor;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.function.Predicate;
  * lost may be decided, and would be done twice. What only reads may ask anybody again, and so may
  * commands, which have a {@link Request.Place} by which the next leader knows them.
  */
-public final class LeaderCoordinator implements Coordinator {
+final class LeaderCoordinator implements Coordinator {
   /** Time without an answer after which the others are told that the leader may be gone. */
   private static final Duration SUSPECT_AFTER = Duration.ofMillis(500);
 
@@ -42,7 +41,7 @@ public final class LeaderCoordinator implements Coordinator {
   /** Time between two checks whether the leader can still be reached. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
-  private final CoordinatorContext shared;
+  private final RoutingContext shared;
   private final Request request;
   private final boolean isChange; // commands that write: may be committed despite a redirect
   private final boolean hasPlace; // by which leaders recognize a repetition, see Request.Place
@@ -55,7 +54,7 @@ public final class LeaderCoordinator implements Coordinator {
   private boolean isRepeated; // as the first question, or its answer, may be lost
   private boolean isClosed;
 
-  public LeaderCoordinator(CoordinatorContext shared, Request request, RunningRequest running) {
+  LeaderCoordinator(RoutingContext shared, Request request, RunningRequest running) {
     this.shared = shared;
     this.isChange = request instanceof Request.RunCommands && !request.isRead();
     this.hasPlace = isChange && ((Request.RunCommands) request).waiter() == null;
@@ -85,12 +84,12 @@ public final class LeaderCoordinator implements Coordinator {
     }
     shared.leaders().learn(route.range(), isGood ? known : null);
     trace.add("asked as leader", asked);
-    shared.peers().close(id);
-    id = running.open(shared);
-    int budget = shared.budgetMillis(deadlineNanos);
+    running.close(id);
+    id = running.open();
+    int budget = running.millisUntil(deadlineNanos);
     Request sent =
         isRepeatedChange() ? ((Request.RunCommands) request).at(place().repeated()) : request;
-    shared.peers().ask(asked, new PeerMessage.AskLeader(id, route.range(), sent), budget);
+    running.send(asked, new PeerMessage.AskLeader(id, route.range(), sent), budget);
     phase = new Asking(route, asked);
     wakeAfter(CHECK_INTERVAL.toNanos());
   }
@@ -120,22 +119,17 @@ public final class LeaderCoordinator implements Coordinator {
   }
 
   @Override
-  public Coordinator onReplied(Replied message) {
-    NodeId from = message.from();
-    PeerMessage.Reply reply = message.reply();
+  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
     trace.add("answer of", from);
     shared.health().answeredAsLeader(from, shared.clock().nanos());
-    if (reply.id() != id) {
-      return this; // a late reply of an owner that was asked before
-    }
     if (reply instanceof PeerMessage.Forwarded answer) {
       shared.leaders().learn(phase.route.range(), from);
       end(isRepeatedChange() ? unlessRefused(answer.outcome()) : answer.outcome());
     } else if (reply instanceof PeerMessage.Underway) {
       extendDeadline();
     } else {
-      shared.peers().close(id); // a question that this refusal has overtaken is void
-      id = 0;
+      running.close(id); // a question that this refusal has overtaken is void
+
       if (phase instanceof Asking asking) {
         asking.refused(reply);
       }
@@ -255,7 +249,7 @@ public final class LeaderCoordinator implements Coordinator {
     private void reportSuspect() {
       for (NodeId owner : route.owners()) {
         if (!owner.equals(asked) && route.reachable().contains(owner)) {
-          shared.peers().ask(owner, new PeerMessage.LeaderSuspected(0, route.range(), asked), 0);
+          running.send(owner, new PeerMessage.LeaderSuspected(0, route.range(), asked), 0);
         }
       }
     }
@@ -299,7 +293,7 @@ public final class LeaderCoordinator implements Coordinator {
       shared.leaders().givePlace(place());
     }
     isClosed = true;
-    shared.peers().close(id);
+    running.close(id);
   }
 
   /** Decides whom to ask, and when, while the leader is unknown. It outlasts the phases. */

@@ -7,7 +7,7 @@ import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.control.ControlPlane;
-import aitta.server.eventual.coordinator.Explanation.ExplainedReplica;
+import aitta.server.cluster.request.ExplainedReplica;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.concurrent.Stages;
 import java.util.ArrayList;

@@ -8,8 +8,8 @@ import aitta.core.ring.Route;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
-import aitta.server.eventual.coordinator.CoordinatorContext;
-import aitta.server.eventual.coordinator.Coordinators;
+import aitta.server.cluster.request.RequestActor;
+import aitta.server.cluster.request.RequestPool;
 import aitta.server.support.clock.NodeClock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -42,9 +41,9 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   /**
    * Runs a request of a client that may wait.
    *
-   * @param done called once, perhaps after hours
+   * @param replyTo receives one outcome, perhaps after hours
    */
-  public record Submit(Request.RunCommands request, Caller caller, Consumer<Outcome> done)
+  public record Submit(Request.RunCommands request, Caller caller, ActorRef<Outcome> replyTo)
       implements Command {}
 
   /**
@@ -55,11 +54,12 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
    */
   public record Release(long client, boolean isGone) implements Command {}
 
-  private record Answered(Waiting one, Outcome outcome) implements Command {}
+  private record Answered(long replyId, Request.RunCommands asked, Outcome outcome)
+      implements Command {}
 
-  private record Replied(Waiting one, PeerMessage.Reply reply) implements Command {}
+  private record Replied(long client, PeerMessage.Reply reply) implements Command {}
 
-  private record Wake(Waiting one) implements Command {}
+  private record Wake(long client, long replyId) implements Command {}
 
   private enum Look implements Command {
     INSTANCE
@@ -70,6 +70,9 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
 
   /** Time for which owners that can't answer are asked again, since all is done once. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** Time beyond the timeout of a request after which its router counts as failed. */
+  private static final Duration ROUTER_GRACE = Duration.ofMinutes(1);
 
   /**
    * Time per blocked client between renewals: questions that are repeated in case an answer was
@@ -88,7 +91,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   private static final class Waiting {
     Request.RunCommands request;
     final Caller caller;
-    final Consumer<Outcome> done;
+    final ActorRef<Outcome> replyTo;
     final long sinceNanos;
     long replyId; // id for replies of the leader
     boolean isAsking; // whether a question has no answer yet
@@ -103,8 +106,12 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
     Waiting(Submit message, long sinceNanos) {
       this.request = message.request();
       this.caller = message.caller();
-      this.done = message.done();
+      this.replyTo = message.replyTo();
       this.sinceNanos = sinceNanos;
+    }
+
+    long client() {
+      return request.waiter().id();
     }
 
     Key key() {
@@ -117,33 +124,31 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   private final NodeClock clock;
   private final Route.Routes routes;
   private final Leaders leaders;
-  private final Consumer<Coordinators.Submit> coordinators;
+  private final RequestPool routers;
   private final Map<Long, Waiting> waiting = new HashMap<>();
   private Set<NodeId> reachable = Set.of();
 
   private WaitingClients(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      CoordinatorContext shared,
-      Consumer<Coordinators.Submit> coordinators) {
+      RoutingContext shared,
+      RequestPool routers) {
     super(context);
     this.timers = timers;
     this.peers = shared.peers();
     this.clock = shared.clock();
     this.routes = shared.routes();
     this.leaders = shared.leaders();
-    this.coordinators = coordinators;
+    this.routers = routers;
   }
 
   /**
-   * @param coordinators run each question to a leader
+   * @param routers send each request to the leader
    */
-  public static Behavior<Command> create(
-      CoordinatorContext shared, Consumer<Coordinators.Submit> coordinators) {
+  public static Behavior<Command> create(RoutingContext shared, RequestPool routers) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
-                timers -> new WaitingClients(context, timers, shared, coordinators)));
+            Behaviors.withTimers(timers -> new WaitingClients(context, timers, shared, routers)));
   }
 
   @Override
@@ -162,9 +167,9 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
 
   private Behavior<Command> onSubmit(Submit message) {
     Waiting one = new Waiting(message, clock.nanos());
-    ActorRef<Command> self = getContext().getSelf();
-    one.replyId = peers.open((from, reply) -> self.tell(new Replied(one, reply)));
-    waiting.put(one.request.waiter().id(), one);
+    long client = one.client();
+    one.replyId = peers.open(getContext().getSelf(), (from, reply) -> new Replied(client, reply));
+    waiting.put(client, one);
     ask(one);
     return this;
   }
@@ -174,18 +179,25 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
     one.isAsking = true;
     one.isRecalled = false;
     one.isLast = one.isDue;
-    ActorRef<Command> self = getContext().getSelf();
-    Request.RunCommands request = one.request;
-    coordinators.accept(
-        new Coordinators.Submit(
-            new Request.RunCommands(
-                request.key(),
-                request.commands(),
-                request.isRead(),
-                timeout(one),
-                state(one, one.isLast ? 0 : one.replyId)),
-            one.caller,
-            outcome -> self.tell(new Answered(one, outcome))));
+    long replyId = one.replyId;
+    Caller caller = one.caller;
+    NodeId self = peers.self();
+    Request.RunCommands asked =
+        new Request.RunCommands(
+            one.key(),
+            one.request.commands(),
+            one.request.isRead(),
+            timeout(one),
+            state(one, one.isLast ? 0 : replyId));
+    getContext()
+        .ask(
+            Outcome.class,
+            routers.actorFor(asked.key()),
+            asked.timeout().plus(ROUTER_GRACE),
+            replyTo -> new RequestActor.Submit(asked, caller, replyTo),
+            (outcome, failure) ->
+                new Answered(
+                    replyId, asked, failure == null ? outcome : RequestActor.aborted(self)));
   }
 
   /**
@@ -211,16 +223,18 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
     return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - one.sinceNanos);
   }
 
-  private boolean isOver(Waiting one) {
-    return waiting.get(one.request.waiter().id()) != one;
+  /** Returns the waiting client, or null if the request with this reply id has ended. */
+  private Waiting find(long client, long replyId) {
+    Waiting one = waiting.get(client);
+    return one != null && one.replyId == replyId ? one : null;
   }
 
   private Behavior<Command> onAnswered(Answered message) {
-    Waiting one = message.one();
+    Waiting one = find(message.asked().waiter().id(), message.replyId());
     Outcome outcome = message.outcome();
-    if (isOver(one)) {
+    if (one == null) {
       if (outcome instanceof Outcome.NothingYet) {
-        tellGone(one); // as it went before the leader had the question
+        tellGone(message.asked()); // as it went before the leader had the question
       }
       return this;
     }
@@ -235,7 +249,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
     } else if (outcome instanceof Outcome.CommandsDone) {
       end(one, outcome);
     } else if (isRetried(one, outcome)) {
-      timers.startSingleTimer(one, new Wake(one), PAUSE);
+      timers.startSingleTimer(one, new Wake(one.client(), one.replyId), PAUSE);
     } else {
       fail(one, outcome);
     }
@@ -245,7 +259,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   /** A refusal of the last question says nothing of earlier ones: a job may have been taken. */
   private void fail(Waiting one, Outcome outcome) {
     if (one.hasWaited) {
-      tellGone(one);
+      tellGone(one.request);
     }
     if (!one.mayBeServed || one.request.isRead() || outcome instanceof Outcome.QuorumNotMet) {
       end(one, outcome);
@@ -281,15 +295,15 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   private void wakeAfter(Duration time, Waiting one) {
     long left = one.request.waiter().maxMillis() - waitedMillis(one);
     long millis = Math.max(0, Math.min(time.toMillis(), left));
-    timers.startSingleTimer(one, new Wake(one), Duration.ofMillis(millis));
+    timers.startSingleTimer(one, new Wake(one.client(), one.replyId), Duration.ofMillis(millis));
     if (!timers.isTimerActive(Look.INSTANCE)) {
       timers.startTimerWithFixedDelay(Look.INSTANCE, Look.INSTANCE, LOOK_INTERVAL);
     }
   }
 
   private Behavior<Command> onWake(Wake message) {
-    Waiting one = message.one();
-    if (!isOver(one) && !one.isAsking) {
+    Waiting one = find(message.client(), message.replyId());
+    if (one != null && !one.isAsking) {
       one.isDue |= waitedMillis(one) >= one.request.waiter().maxMillis();
       ask(one);
     }
@@ -298,8 +312,8 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
 
   /** Takes an answer of the leader, or its wish to be asked again. */
   private Behavior<Command> onReplied(Replied message) {
-    Waiting one = message.one();
-    if (isOver(one)) {
+    Waiting one = find(message.client(), message.reply().id());
+    if (one == null) {
       return this;
     }
     if (message.reply() instanceof PeerMessage.Forwarded answer) {
@@ -346,18 +360,21 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   }
 
   private void giveUp(Waiting one) {
-    tellGone(one);
+    tellGone(one.request);
     end(one, new Outcome.NotReady("the client has gone"));
   }
 
-  private void tellGone(Waiting one) {
-    int range = routes.of(one.key()).range();
+  private void tellGone(Request.RunCommands request) {
+    int range = routes.of(request.key()).range();
     NodeId leader = leaders.of(range);
     if (leader != null) {
-      Request gone =
-          new Request.RunCommands(
-              one.key(), new byte[0], true, one.request.timeout(), state(one, 0));
-      peers.ask(leader, new PeerMessage.AskLeader(0, range, gone), 0);
+      Request.Waiter client = request.waiter();
+      Request.Waiter gone =
+          new Request.Waiter(
+              client.id(), client.number(), client.maxMillis(), client.waitedMillis(), 0);
+      Request last =
+          new Request.RunCommands(request.key(), new byte[0], true, request.timeout(), gone);
+      peers.ask(leader, new PeerMessage.AskLeader(0, range, last), 0);
     }
   }
 
@@ -368,7 +385,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
     if (waiting.isEmpty()) {
       timers.cancel(Look.INSTANCE);
     }
-    one.done.accept(outcome);
+    one.replyTo.tell(outcome);
   }
 
   private Behavior<Command> onEnd() {

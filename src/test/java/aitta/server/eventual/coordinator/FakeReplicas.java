@@ -17,14 +17,17 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.cluster.request.Admission;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
-import aitta.server.eventual.coordinator.CoordinatorPool.Admission;
+import aitta.server.cluster.request.RequestActor;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.strong.routing.LeaderRouter;
 import aitta.server.strong.routing.Leaders;
+import aitta.server.strong.routing.RoutingContext;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import com.typesafe.config.ConfigFactory;
@@ -73,8 +76,11 @@ final class FakeReplicas implements AutoCloseable {
     final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
     volatile ReplicaSet replicaSet; // the newest that this node knows
     volatile boolean sealed;
+    volatile boolean isOpen = true; // false while buckets move between the engines
     private int healths;
-    private volatile ActorRef<Coordinators.Command> coordinators;
+    volatile ActorRef<RequestActor.Command> coordinators;
+    volatile ActorRef<RequestActor.Command> leaderRouter;
+    volatile Leaders leaders;
     private volatile Admission admission;
     volatile CoordinatorContext shared;
     volatile PeerHealth health;
@@ -107,6 +113,7 @@ final class FakeReplicas implements AutoCloseable {
     void restart() {
       if (coordinators != null) {
         kit.stop(coordinators);
+        kit.stop(leaderRouter);
       }
       replica.restart();
       startCoordinators();
@@ -115,6 +122,7 @@ final class FakeReplicas implements AutoCloseable {
     /** Forgets timeouts of peers; running requests end. */
     void forgetHealth() {
       kit.stop(coordinators);
+      kit.stop(leaderRouter);
       startCoordinators();
     }
 
@@ -141,11 +149,16 @@ final class FakeReplicas implements AutoCloseable {
               Duration.ofMillis(20),
               fallbackAfter,
               new CoordinatorStatistics(clock),
-              reads,
-              new Leaders(1),
-              bucket -> bucket.equals(STRONG_KEY.bucket()));
+              reads);
+      leaders = new Leaders(1);
       admission = new Admission(maxRunning);
-      coordinators = kit.spawn(Coordinators.create(shared, admission));
+      RequestActor.Setup setup =
+          new RequestActor.Setup(peers, clock, shared.statistics(), admission, bucket -> isOpen);
+      coordinators = kit.spawn(CoordinatorActor.create(setup, shared));
+      leaderRouter =
+          kit.spawn(
+              LeaderRouter.create(
+                  setup, new RoutingContext(peers, clock, shared.routes(), health, leaders)));
     }
 
     private Route route() {
@@ -203,7 +216,7 @@ final class FakeReplicas implements AutoCloseable {
       } else if (question instanceof PeerMessage.OfHints ofHints) {
         hints.answer(ofHints, reply);
       } else if (question instanceof PeerMessage.Forward forward) {
-        coordinators.tell(new Coordinators.Accept(forward, deadlineNanos, reply));
+        coordinators.tell(new CoordinatorActor.Accept(forward, deadlineNanos, reply));
       } else {
         reply.tell(new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, "fake"));
       }
@@ -264,7 +277,9 @@ final class FakeReplicas implements AutoCloseable {
             answers.incrementAndGet();
             outcome.complete(result);
           };
-      coordinators.tell(new Coordinators.Submit(request, caller, done));
+      boolean isStrong = request.key().bucket().equals(STRONG_KEY.bucket());
+      (isStrong ? leaderRouter : coordinators)
+          .tell(new RequestActor.Submit(request, caller, DirectRef.of(done)));
       return outcome;
     }
 

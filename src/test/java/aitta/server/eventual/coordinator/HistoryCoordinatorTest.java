@@ -17,9 +17,10 @@ import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.RequestActor;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,20 +142,19 @@ class HistoryCoordinatorTest {
   void aLateDigestIsNotTakenForARefusalOfTheForwardedWrite() {
     write("a", putAt("everywhere", ConsistencyLevel.ALL, true));
     FakeReplicas.Node d = cluster.node("d");
-    List<Coordinator.Event> events = new CopyOnWriteArrayList<>();
-    RunningRequest running =
-        new RunningRequest(
-            Caller.THIS_NODE,
-            d.clock.nanos() + FakeReplicas.TIMEOUT.toNanos(),
-            outcome -> {},
-            (request, event) -> events.add(event),
-            null,
-            null);
-    running.become(Coordinator.of(d.shared, after("new", storedAt("a").seen()), running));
-    cluster.passUntil(() -> events.size() == cluster.owners.size());
-    running.on(events.get(0));
-    events.forEach(running::on); // includes a duplicate, so that every owner has a late digest
+    List<RequestActor.FromNode> digests = new CopyOnWriteArrayList<>();
+    cluster.network.holdWhere(
+        (to, envelope) ->
+            envelope.message() instanceof PeerMessage.DigestReply digest
+                && digests.add(new RequestActor.FromNode(envelope.from(), digest)));
+    CompletableFuture<Outcome> outcome = d.submit(after("new", storedAt("a").seen()));
+    cluster.passUntil(() -> digests.size() == cluster.owners.size());
+
+    d.coordinators.tell(digests.get(0));
+    digests.forEach(d.coordinators::tell); // includes a duplicate, so every owner has a late digest
+
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.WriteDone.class);
     assertThat(d.shared.statistics().forwards()).isOne();
-    running.end();
+    cluster.network.lose();
   }
 }

@@ -194,6 +194,37 @@ class ReplicaSetChangeTest {
     }
   }
 
+  /**
+   * The coordinating owner has missed the value that the overwrite must replace, so the write needs
+   * a second version. The owner is sealed before it can assign that.
+   */
+  @ParameterizedTest
+  @CsvSource({"a, true", "a, false", "d, true", "d, false"})
+  void anOverwriteSucceedsIfItsCoordinatorIsSealedBetweenTwoVersions(
+      String through, boolean lasts) {
+    cluster.takeAway("a");
+    cluster.node("b").ask(put("missed"));
+    cluster.settle();
+    cluster.bringBack("a");
+    FakeReplicas.Node a = cluster.node("a");
+    cluster.node("d").unreachable.addAll(List.of(new NodeId("b"), new NodeId("c")));
+    cluster.network.holdWhere((to, envelope) -> FakeNetwork.isStore(envelope));
+    CompletableFuture<Outcome> writing = cluster.node(through).submit(put("new"));
+    cluster.passUntil(() -> cluster.network.heldCount() == 2);
+    cluster.node("d").unreachable.clear();
+
+    a.sealed = true;
+    cluster.network.release();
+    cluster.pass(Duration.ofMillis(200));
+    a.sealed = lasts;
+
+    assertThat(cluster.get(writing)).isInstanceOf(Outcome.WriteDone.class);
+    cluster.settle();
+    Siblings stored = cluster.node("b").replica.stored(KEY);
+    assertThat(valuesOf(stored)).containsExactly("new");
+    assertThat(stored.versions()).hasSize(1);
+  }
+
   @Test
   void aSealedOwnerCountsOnceTowardsW() {
     Stream.of("b", "c", "d").forEach(cluster::takeAway);

@@ -17,13 +17,11 @@ import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.Precondition;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
-import aitta.server.strong.routing.LeaderCoordinator;
+import aitta.server.cluster.request.RequestActor;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,7 +100,7 @@ class StrongBucketTest {
   @Test
   void aLeaderThatIsNoOwnerAnyMoreIsNotAsked() {
     FakeReplicas.Node b = cluster.node("b");
-    b.shared.leaders().learn(0, d.id);
+    b.leaders.learn(0, d.id);
     cluster.network.holdWhere((to, envelope) -> to.equals(d.id));
     assertThat(b.ask(WRITE)).isEqualTo(LEADERS_OUTCOME);
     assertThat(cluster.network.heldCount()).isZero();
@@ -174,23 +172,34 @@ class StrongBucketTest {
   /** The redirect of owner a is already queued when the coordinator moves on to owner b. */
   @Test
   void aLateRedirectFromAnEarlierOwnerIsIgnored() {
-    cluster.elect("c");
-    Deque<Coordinator.Event> events = new ConcurrentLinkedDeque<>();
-    RunningRequest running =
-        new RunningRequest(
-            Caller.THIS_NODE,
-            d.clock.nanos() + TIMEOUT.toNanos(),
-            outcome -> {},
-            (request, event) -> events.add(event),
-            null,
-            null);
-    running.become(new LeaderCoordinator(d.shared, read(STRONG_KEY, TIMEOUT), running));
-    cluster.passUntil(() -> !events.isEmpty());
-    d.unreachable.add(new NodeId("a"));
-    running.on(Coordinator.Wake.INSTANCE);
-    cluster.network.holdWhere((to, envelope) -> true);
-    running.on(events.remove());
-    assertThat(cluster.network.heldCount()).isZero();
-    running.end();
+    NodeId a = new NodeId("a");
+    List<PeerMessage> requests = new CopyOnWriteArrayList<>();
+    cluster.network.holdWhere(
+        (to, envelope) ->
+            envelope.message() instanceof PeerMessage.AskLeader
+                && requests.add(envelope.message()));
+    CompletableFuture<Outcome> outcome = d.submit(read(STRONG_KEY, TIMEOUT));
+    cluster.passUntil(() -> requests.size() == 1);
+    d.unreachable.add(a);
+    cluster.passUntil(() -> requests.size() == 2);
+
+    PeerMessage.Reply redirect =
+        new PeerMessage.LeaderIs(requests.get(0).id(), List.of(new NodeId("c")));
+    d.leaderRouter.tell(new RequestActor.FromNode(a, redirect));
+    cluster.pass(Duration.ofMillis(20));
+
+    assertThat(requests).hasSize(2);
+    cluster.network.release();
+    assertThat(cluster.get(outcome)).isEqualTo(LEADERS_OUTCOME);
+  }
+
+  @Test
+  void neitherEngineBeginsARequestWhileItsBucketMovesBetweenThem() {
+    d.isOpen = false;
+
+    assertThat(d.ask(WRITE)).isInstanceOf(Outcome.NotReady.class);
+    assertThat(d.ask(FakeReplicas.put("value"))).isInstanceOf(Outcome.NotReady.class);
+    assertThat(cluster.executedBy).isEmpty();
+    assertThat(cluster.readAt("a")).isEmpty();
   }
 }

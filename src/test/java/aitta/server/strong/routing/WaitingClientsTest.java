@@ -10,8 +10,8 @@ import aitta.core.ring.Route;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
-import aitta.server.eventual.coordinator.CoordinatorContext;
-import aitta.server.eventual.coordinator.Coordinators;
+import aitta.server.cluster.request.RequestActor;
+import aitta.server.cluster.request.RequestPool;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.time.Duration;
@@ -21,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,13 +45,13 @@ class WaitingClientsTest {
           (to, envelope) -> true,
           DirectRef::of);
   private final Leaders leaders = new Leaders(1);
-  private final BlockingQueue<Coordinators.Submit> asked = new LinkedBlockingQueue<>();
+  private final TestProbe<RequestActor.Command> router = kit.createTestProbe();
   private final BlockingQueue<Outcome> answers = new LinkedBlockingQueue<>();
   private volatile Set<NodeId> reachable = Set.of(SELF, LEADER);
   private final ActorRef<WaitingClients.Command> clients =
-      kit.spawn(WaitingClients.create(shared(), asked::add));
+      kit.spawn(WaitingClients.create(shared(), new RequestPool(List.of(router.ref()))));
 
-  private CoordinatorContext shared() {
+  private RoutingContext shared() {
     Route.Routes routes =
         new Route.Routes() {
           @Override
@@ -64,8 +65,7 @@ class WaitingClientsTest {
           }
         };
     leaders.learn(0, LEADER);
-    return new CoordinatorContext(
-        SELF, peers, clock, routes, null, null, null, null, null, null, leaders, bucket -> true);
+    return new RoutingContext(peers, clock, routes, null, leaders);
   }
 
   @AfterEach
@@ -81,13 +81,14 @@ class WaitingClientsTest {
     Request.Waiter client = new Request.Waiter(5, 1, maxMillis);
     Request.RunCommands request =
         new Request.RunCommands(JOBS, new byte[] {8}, false, timeout, client);
-    clients.tell(new WaitingClients.Submit(request, Caller.THIS_NODE, answers::add));
+    clients.tell(new WaitingClients.Submit(request, Caller.THIS_NODE, DirectRef.of(answers::add)));
   }
 
   /** Answers the next question to the leader, and returns what it was. */
   private Request.RunCommands answer(Outcome outcome) throws InterruptedException {
-    Coordinators.Submit next = asked.poll(30, TimeUnit.SECONDS);
-    next.done().accept(outcome);
+    RequestActor.Submit next =
+        router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
+    next.replyTo().tell(outcome);
     return (Request.RunCommands) next.request();
   }
 
@@ -120,10 +121,11 @@ class WaitingClientsTest {
   @Test
   void theWishToBeAskedAgainMayOvertakeAnAnswer() throws InterruptedException {
     begin(Request.Waiter.FOR_EVER);
-    Coordinators.Submit first = asked.poll(30, TimeUnit.SECONDS);
+    RequestActor.Submit first =
+        router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
     long back = ((Request.RunCommands) first.request()).waiter().back();
     peers.tell(SELF, new PeerMessage.LeaderIs(back, List.of()));
-    first.done().accept(NOTHING);
+    first.replyTo().tell(NOTHING);
     answer(JOB);
     assertThat(told()).isEqualTo(JOB);
   }

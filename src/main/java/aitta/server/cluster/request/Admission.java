@@ -1,0 +1,34 @@
+package aitta.server.cluster.request;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Limits the number of requests in progress on a node, for both engines together. Thread-safe. */
+public final class Admission {
+  private final int max;
+  private final AtomicInteger running = new AtomicInteger();
+
+  public Admission(int max) {
+    this.max = max;
+  }
+
+  int max() {
+    return max;
+  }
+
+  public int running() {
+    return running.get();
+  }
+
+  /** Admits one request unless the limit is reached. If it does, {@link #leave} must follow. */
+  boolean enter() {
+    if (running.incrementAndGet() <= max) {
+      return true;
+    }
+    running.decrementAndGet();
+    return false;
+  }
+
+  void leave() {
+    running.decrementAndGet();
+  }
+}

@@ -1,0 +1,334 @@
+package aitta.server.cluster.request;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.clock.NodeClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Actor that runs many requests at once, each as a {@link Coordinator} state machine. It admits a
+ * request, passes it the responses that carry one of its ids, and wakes it when its alarm is due.
+ * Each engine has a subclass, which says how a request begins.
+ *
+ * <p>An actor per request took a sixth of the CPU time of a read, and a timer per request would
+ * cost about as much as the periodic sweep over all alarms that is used instead.
+ */
+public abstract class RequestActor extends AbstractBehavior<RequestActor.Command> {
+  /** Not sealed, because an engine may add commands. */
+  public interface Command {}
+
+  /** Runs a client's request. Exactly one outcome follows, by the timeout of the request. */
+  public record Submit(Request request, Caller caller, ActorRef<Outcome> replyTo)
+      implements Command {}
+
+  /** Responds once all requests that are running now have their outcome. */
+  public record Settle(ActorRef<Done> replyTo) implements Command {}
+
+  /** Response of a node, which may be this one, to a request that a coordinator has sent. */
+  public record FromNode(NodeId from, PeerMessage.Reply reply) implements Command {}
+
+  private record FromLocalActor(LocalResponse response) implements Command {}
+
+  private enum Sweep implements Command {
+    INSTANCE
+  }
+
+  /**
+   * What the actors of one engine share.
+   *
+   * @param serves whether requests on a bucket may begin in this engine now; false while the bucket
+   *     moves from one engine to the other
+   */
+  public record Setup(
+      Peers peers,
+      NodeClock clock,
+      CoordinatorStatistics statistics,
+      Admission admission,
+      Predicate<String> serves) {}
+
+  private static final Outcome BUCKET_IS_MOVING =
+      new Outcome.NotReady("the bucket's consistency is being changed; nothing was done");
+
+  /** Shortest time between two sweeps, and so the accuracy of all alarms. */
+  private static final long SWEEP_NANOS = Duration.ofMillis(10).toNanos();
+
+  /** Longest time between two sweeps, as when all requests wait for a silent node. */
+  private static final long MAX_SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /**
+   * Limit of answered writes that still wait for an owner, which may hang without being
+   * unreachable. Further ones end at once, and that owner gets the version by anti-entropy.
+   */
+  private static final int MAX_LINGERING = 512;
+
+  private final Setup setup;
+  private final TimerScheduler<Command> timers;
+  private final ActorRef<PeerMessage.Reply> ownNodeResponses;
+  private final ActorRef<LocalResponse> localResponses;
+  private final Set<RunningRequest> running = new LinkedHashSet<>();
+  private final Map<Long, RunningRequest> byOpenId = new HashMap<>();
+  private final Map<Settle, List<RunningRequest>> settling = new HashMap<>();
+  private int lingering;
+  private long sweepAtNanos; // valid while the timer is active
+
+  protected RequestActor(
+      ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
+    super(context);
+    this.timers = timers;
+    this.setup = setup;
+    NodeId self = setup.peers().self();
+    ownNodeResponses =
+        context.messageAdapter(PeerMessage.Reply.class, reply -> new FromNode(self, reply));
+    localResponses = context.messageAdapter(LocalResponse.class, FromLocalActor::new);
+  }
+
+  /** Sends the first messages of a client's request, and returns its coordinator. */
+  protected abstract Coordinator begin(Request request, RunningRequest running);
+
+  /** Adds the handlers for the commands of a subclass. */
+  protected ReceiveBuilder<Command> addHandlers(ReceiveBuilder<Command> builder) {
+    return builder;
+  }
+
+  @Override
+  public final Receive<Command> createReceive() {
+    return addHandlers(
+            newReceiveBuilder()
+                .onMessage(FromNode.class, this::onFromNode)
+                .onMessage(Submit.class, this::onSubmit)
+                .onMessage(FromLocalActor.class, this::onFromLocalActor)
+                .onMessage(Sweep.class, message -> onSweep())
+                .onMessage(Settle.class, this::onSettle))
+        .onSignal(PreRestart.class, signal -> abortAll())
+        .onSignal(PostStop.class, signal -> abortAll())
+        .build();
+  }
+
+  private Behavior<Command> onSubmit(Submit message) {
+    Request request = message.request();
+    ActorRef<Outcome> replyTo = message.replyTo();
+    setup.statistics().asked(request.key()).ifPresent(this::logHotKey);
+    if (!setup.serves().test(request.key().bucket())) {
+      replyTo.tell(BUCKET_IS_MOVING);
+    } else if (!start(
+        message.caller(), request.timeout(), replyTo::tell, one -> begin(request, one))) {
+      replyTo.tell(
+          new Outcome.Overloaded(
+              "this node has "
+                  + setup.admission().max()
+                  + " requests in progress already; try again, or another node"));
+    }
+    return this;
+  }
+
+  private void logHotKey(HotKeys.Hot hot) {
+    getContext()
+        .getLog()
+        .warn(
+            "{} is hot: {} requests per second, {} % of all requests to this node",
+            hot.key(), hot.perSecond(), Math.round(100 * hot.share()));
+  }
+
+  /**
+   * Starts a request, unless the node has too many in progress.
+   *
+   * @param respond sends the outcome; called once
+   * @return false if the request was not admitted
+   */
+  protected final boolean start(
+      Caller caller,
+      Duration timeout,
+      Consumer<Outcome> respond,
+      Function<RunningRequest, Coordinator> coordinator) {
+    if (!setup.admission().enter()) {
+      return false;
+    }
+    RunningRequest request = new RunningRequest(this, caller, nanos() + timeout.toNanos(), respond);
+    running.add(request);
+    if (!timers.isTimerActive(Sweep.INSTANCE)) { // an idle actor has no timer
+      sweepAfter(SWEEP_NANOS);
+    }
+    advance(request, none -> coordinator.apply(request));
+    return true;
+  }
+
+  private Behavior<Command> onFromNode(FromNode message) {
+    return deliver(
+        message.reply().id(),
+        coordinator -> coordinator.onResponse(message.from(), message.reply()));
+  }
+
+  private Behavior<Command> onFromLocalActor(FromLocalActor message) {
+    return deliver(
+        message.response().id(), coordinator -> coordinator.onLocalResponse(message.response()));
+  }
+
+  private Behavior<Command> deliver(long id, UnaryOperator<Coordinator> event) {
+    RunningRequest request = byOpenId.get(id);
+    if (request != null) {
+      advance(request, event);
+    }
+    return this;
+  }
+
+  /** Runs one step of a request. An exception ends only this request. */
+  private void advance(RunningRequest request, UnaryOperator<Coordinator> event) {
+    boolean wasAnswered = request.isAnswered();
+    try {
+      request.advance(event);
+    } catch (RuntimeException e) {
+      getContext().getLog().error("A request was aborted by a bug", e);
+      abort(request);
+    }
+    if (request.isAnswered() && !wasAnswered) { // its client may send the next one
+      setup.admission().leave();
+      if (++lingering > MAX_LINGERING) {
+        request.end();
+      }
+    }
+    long wakeAt = request.wakeAtNanos();
+    if (wakeAt != RunningRequest.NEVER && wakeAt - sweepAtNanos < -SWEEP_NANOS) {
+      sweepAfter(SWEEP_NANOS);
+    }
+    if (request.hasEnded() && running.remove(request)) {
+      if (request.isAnswered()) {
+        lingering--;
+      } else {
+        setup.admission().leave();
+      }
+    }
+  }
+
+  private void abort(RunningRequest request) {
+    request.end();
+    request.answer(aborted(setup.peers().self()));
+    // A coordinator that failed in its constructor cannot close its ids.
+    List.copyOf(byOpenId.keySet()).stream()
+        .filter(id -> byOpenId.get(id) == request)
+        .forEach(this::close);
+  }
+
+  /** Returns the outcome of a request that ended because of a bug, or together with its actor. */
+  public static Outcome aborted(NodeId self) {
+    return new Outcome.QuorumNotMet(
+        1,
+        0,
+        "node "
+            + self
+            + " has given the request up, and its log says why; a write may still take effect:"
+            + " repeat it with the same context");
+  }
+
+  private Behavior<Command> abortAll() {
+    for (RunningRequest request : running) {
+      request.end();
+      if (!request.isAnswered()) {
+        setup.admission().leave();
+        request.answer(aborted(setup.peers().self()));
+      }
+    }
+    running.clear();
+    respondToSettled();
+    return this;
+  }
+
+  // Alarms
+
+  private void sweepAfter(long delayNanos) {
+    sweepAtNanos = nanos() + delayNanos;
+    timers.startSingleTimer(Sweep.INSTANCE, Duration.ofNanos(delayNanos));
+  }
+
+  private Behavior<Command> onSweep() {
+    long now = nanos();
+    for (RunningRequest due : running.stream().filter(request -> request.isDue(now)).toList()) {
+      advance(due, Coordinator::onWake);
+    }
+    respondToSettled();
+    if (!running.isEmpty()) {
+      sweepAfter(settling.isEmpty() ? nanosToNextAlarm() : SWEEP_NANOS);
+    }
+    return this;
+  }
+
+  private long nanosToNextAlarm() {
+    long now = nanos();
+    long least = MAX_SWEEP_NANOS;
+    for (RunningRequest request : running) {
+      if (request.wakeAtNanos() != RunningRequest.NEVER) {
+        least = Math.min(least, request.wakeAtNanos() - now);
+      }
+    }
+    return Math.max(least, SWEEP_NANOS);
+  }
+
+  private Behavior<Command> onSettle(Settle message) {
+    settling.put(message, new ArrayList<>(running));
+    respondToSettled();
+    return this;
+  }
+
+  private void respondToSettled() {
+    for (Settle settle : List.copyOf(settling.keySet())) {
+      List<RunningRequest> awaited = settling.get(settle);
+      awaited.removeIf(RunningRequest::isAnswered);
+      if (awaited.isEmpty()) {
+        settling.remove(settle);
+        settle.replyTo().tell(Done.getInstance());
+      }
+    }
+  }
+
+  // For RunningRequest
+
+  long open(RunningRequest request) {
+    long id = setup.peers().open(getContext().getSelf(), FromNode::new);
+    byOpenId.put(id, request);
+    return id;
+  }
+
+  void close(long id) {
+    if (byOpenId.remove(id) != null) {
+      setup.peers().close(id);
+    }
+  }
+
+  void send(NodeId to, PeerMessage.Question question, int budgetMillis) {
+    if (to.equals(setup.peers().self())) {
+      setup.peers().askSelf(question, budgetMillis, ownNodeResponses);
+    } else {
+      setup.peers().ask(to, question, budgetMillis);
+    }
+  }
+
+  ActorRef<LocalResponse> localResponses() {
+    return localResponses;
+  }
+
+  long nanos() {
+    return setup.clock().nanos();
+  }
+}

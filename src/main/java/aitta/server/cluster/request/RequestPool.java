@@ -1,0 +1,32 @@
+package aitta.server.cluster.request;
+
+import aitta.core.model.Key;
+import aitta.server.support.concurrent.Spawner;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+
+/**
+ * The {@link RequestActor}s of one engine. Each serves a contiguous part of the ring, so requests
+ * on one range keep their order while others run in parallel. The sender picks the actor, which
+ * saves the hop through a router actor.
+ */
+public record RequestPool(List<ActorRef<RequestActor.Command>> actors) {
+  private static final int SLICES = 1 << 16;
+
+  public RequestPool {
+    actors = List.copyOf(actors);
+  }
+
+  /** Spawns {@code size} actors, which are named {@code name-0}, {@code name-1} and so on. */
+  public static RequestPool spawn(
+      Spawner spawner, Behavior<RequestActor.Command> behavior, String name, int size) {
+    return new RequestPool(
+        IntStream.range(0, size).mapToObj(i -> spawner.spawn(behavior, name + "-" + i)).toList());
+  }
+
+  public ActorRef<RequestActor.Command> actorFor(Key key) {
+    return actors.get(key.range(SLICES) * actors.size() / SLICES);
+  }
+}

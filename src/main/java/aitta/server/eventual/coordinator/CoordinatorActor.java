@@ -1,0 +1,99 @@
+package aitta.server.eventual.coordinator;
+
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.ring.Route;
+import aitta.core.version.ClientContext;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RequestActor;
+import aitta.server.cluster.request.RunningRequest;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Coordinates reads and writes of eventual buckets: fans each request out to the replicas of its
+ * key, and responds once r or w of them have. Dynamo, SOSP 2007, section 4.5.
+ *
+ * <p>A node has a small pool of these actors, and each runs many requests. The fan-out of a read is
+ * {@link ReadCoordinator#ask}, and that of a write is {@link WriteCoordinator#send}. In addition to
+ * the commands of a {@link RequestActor}, it takes writes that other nodes have forwarded.
+ */
+public final class CoordinatorActor extends RequestActor {
+  /**
+   * Coordinates a write that another node has forwarded to this owner.
+   *
+   * @param replyTo receives progress reports, and then the outcome or a refusal
+   */
+  public record Accept(
+      PeerMessage.Forward forward, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
+      implements Command {}
+
+  private final CoordinatorContext shared;
+
+  private CoordinatorActor(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Setup setup,
+      CoordinatorContext shared) {
+    super(context, timers, setup);
+    context.setLoggerName(CoordinatorActor.class);
+    this.shared = shared;
+  }
+
+  public static Behavior<Command> create(Setup setup, CoordinatorContext shared) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(timers -> new CoordinatorActor(context, timers, setup, shared)));
+  }
+
+  @Override
+  protected Coordinator begin(Request request, RunningRequest running) {
+    if (request.needsStrongBucket()) {
+      running.answer(new Outcome.StrongBucketRequired(request.key().bucket()));
+      return Coordinator.ENDED;
+    }
+    if (request instanceof Request.Read read) {
+      return ReadCoordinator.create(shared, read, running);
+    }
+    Request.Write write = (Request.Write) request;
+    return write.seen().abbreviated()
+        ? HistoryCoordinator.create(shared, write, running)
+        : RoutedWrite.start(shared, write, ClientContext.NOTHING, running);
+  }
+
+  @Override
+  protected ReceiveBuilder<Command> addHandlers(ReceiveBuilder<Command> builder) {
+    return builder.onMessage(Accept.class, this::onAccept);
+  }
+
+  private Behavior<Command> onAccept(Accept message) {
+    PeerMessage.Forward forward = message.forward();
+    Route route = shared.routes().of(forward.write().key());
+    if (shared.clock().nanos() - message.deadlineNanos() >= 0) {
+      return refuse(message, PeerMessage.Reason.LATE);
+    }
+    if (!route.isOwner(shared.self())) {
+      return refuse(message, PeerMessage.Reason.NOT_OWNER);
+    }
+    boolean isAdmitted =
+        start(
+            Caller.THIS_NODE,
+            forward.write().timeout(),
+            outcome -> message.replyTo().tell(new PeerMessage.Forwarded(forward.id(), outcome)),
+            running -> ForwardedWrite.create(shared, message, route, running));
+    return isAdmitted ? this : refuse(message, PeerMessage.Reason.OVERLOADED);
+  }
+
+  private Behavior<Command> refuse(Accept message, PeerMessage.Reason reason) {
+    message
+        .replyTo()
+        .tell(new PeerMessage.Refused(message.forward().id(), reason, "node " + shared.self()));
+    return this;
+  }
+}
