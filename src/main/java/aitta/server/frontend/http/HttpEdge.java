@@ -31,6 +31,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ParserSettings;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
@@ -99,17 +100,13 @@ public final class HttpEdge {
     AccessGuard guard = new AccessGuard(protection, settings.names());
     OpenFeeds feeds = new OpenFeeds(guard);
     system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, feeds::look, system.dispatcher());
-    Router router =
-        new Router(
-            backend,
-            guard,
-            new Resources(backend, settings, bodies, backendCall).all(feeds, telemetry));
-    WaitingLine line =
+    Route routes = new ApiRoutes(backend, settings, guard, bodies, backendCall, feeds, telemetry).route();
+WaitingLine line =
         new WaitingLine(
             system.dispatcher(), System::nanoTime, settings.defaultTimeout().toNanos() / 2);
     RequestHandler handler =
         new RequestHandler(
-            router, guard, bodies, new LargeAnswers(inFlight), telemetry, line, settings);
+            routes.handler(system), guard, bodies, new LargeAnswers(inFlight), telemetry, line, settings);
     BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers =
         Http.get(system).serverLayer(serverSettings(system, settings)).atop(encryption(protection));
     ConnectionServer.Handler serve =

@@ -33,6 +33,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
+import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +55,7 @@ final class RequestHandler implements RequestTurns.Heads {
   private final HttpResponse tooMany = Problems.answer(OVERLOADED);
   private final UnparsedRequest.Prepared turnedAway = UnparsedRequest.Prepared.of(OVERLOADED);
   private final UnparsedRequest.Prepared retry = UnparsedRequest.Prepared.of(EventStreams.retry());
-  private final Router router;
+  private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
   private final AccessGuard guard;
   private final BodyReader bodies;
   private final LargeAnswers large;
@@ -67,14 +68,14 @@ final class RequestHandler implements RequestTurns.Heads {
   private volatile boolean closing;
 
   RequestHandler(
-      Router router,
+      Function<HttpRequest, CompletionStage<HttpResponse>> routes,
       AccessGuard guard,
       BodyReader bodies,
       LargeAnswers large,
       Telemetry telemetry,
       WaitingLine line,
       EdgeSettings settings) {
-    this.router = router;
+    this.routes = routes;
     this.guard = guard;
     this.bodies = bodies;
     this.large = large;
@@ -150,14 +151,19 @@ final class RequestHandler implements RequestTurns.Heads {
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {
+    CompletableFuture<HttpResponse> response = new CompletableFuture<>();
     try {
       checkHead(call);
-      return router.answer(call).exceptionally(failure -> refused(call, failure));
-    } catch (Refusal refusal) {
-      return CompletableFuture.completedFuture(Problems.answer(refusal));
-    } catch (RuntimeException defect) {
-      return CompletableFuture.completedFuture(refused(call, defect));
+      // Pekko's stage is a Scala adapter that would run each dependent stage on the common pool.
+      routes.apply(call.request().addAttribute(ApiDirectives.CALL, call))
+          .whenCompleteAsync(
+              (routed, failure) ->
+                  response.complete(failure == null ? routed : ApiDirectives.problem(call, failure)),
+              Runnable::run);
+    } catch (Exception failure) {
+      response.complete(ApiDirectives.problem(call, failure));
     }
+    return response;
   }
 
   /** The parser limits each header alone, and a head stays in memory as long as its request. */
@@ -182,21 +188,6 @@ final class RequestHandler implements RequestTurns.Heads {
     return closing ? answer.addHeader(CLOSE) : answer;
   }
 
-  private static HttpResponse refused(ApiCall call, Throwable failure) {
-    Throwable cause = Stages.cause(failure);
-    if (cause instanceof TooManySettingsException) {
-      return Problems.answer(Refusal.invalid(cause.getMessage()));
-    }
-    if (cause instanceof BucketNotEmptyException) {
-      return Problems.answer(ProblemType.BUCKET_NOT_EMPTY, cause.getMessage());
-    }
-    Refusal refusal =
-        cause instanceof Refusal known
-            ? known
-            : Problems.internal(
-                call.id() + " " + call.method() + " " + call.target().path(), cause);
-    return Problems.answer(refusal);
-  }
 
   /** Lets every answer from now on end its connection. */
   void close() {

@@ -2,9 +2,9 @@
  * HTTP API of a node: translates requests to calls of {@link aitta.server.store.Store}, and
  * outcomes to answers. Decides nothing about data.
  *
- * <p>The way of a request: {@code RequestHandler} takes it and turns any failure into an answer;
- * {@code Router} finds the routes of its path; these read parameters, headers and body, call the
- * backend, and shape the answer.
+ * <p>{@code RequestHandler} admits each request and passes it to {@code ApiRoutes}, a tree of Pekko
+ * HTTP's Routing DSL. The handler at a leaf reads parameters, headers and body, calls the store,
+ * and builds the response.
  *
  * <p>Invariants:
  *
@@ -20,8 +20,6 @@
  * </ul>
  *
  * <p>Dynamo, SOSP 2007, section 4.1, has {@code get(key)} and {@code put(key, context, object)}.
- * Here the context is a header, a {@code put} without one is allowed, and siblings are a 300. The
- * low-level API of Pekko HTTP is used instead of its routing DSL, which costs a fifth more and
- * decodes paths with loss.
+ * Here the context is a header, a {@code put} without one is allowed, and siblings are a 300.
  */
 package aitta.server.frontend.http;

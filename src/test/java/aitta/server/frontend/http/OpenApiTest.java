@@ -5,7 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.api.Json;
 import aitta.server.frontend.http.message.BackendCall;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.ArrayList;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,13 +52,54 @@ class OpenApiTest {
     return all;
   }
 
+  /**
+   * A tree of routes cannot be listed, so this test explores it. It extends every prefix of a
+   * documented path by every literal segment in the source of the tree, and asks for the methods.
+   */
   @Test
-  void everyResourceAndMethodIsInBoth() {
-    Map<String, TreeSet<String>> routes = new TreeMap<>();
-    new Resources(edge.backend, null, null, new BackendCall(null, null))
-        .all(null, null)
-        .forEach(resource -> routes.put(resource.template(), new TreeSet<>(resource.methods())));
-    assertThat(documented()).isEqualTo(routes);
+  void everyResourceAndMethodIsInBoth() throws Exception {
+    Map<String, TreeSet<String>> documented = documented();
+    Set<String> segments = literalSegmentsOfRoutes();
+    assertThat(segments)
+        .containsExactlyInAnyOrderElementsOf(
+            documented.keySet().stream()
+                .flatMap(path -> Stream.of(path.split("/")))
+                .filter(segment -> !segment.isEmpty() && !segment.startsWith("{"))
+                .collect(Collectors.toSet()));
+    segments.add("{name}");
+    Set<String> paths = new TreeSet<>(documented.keySet());
+    for (String path : documented.keySet()) {
+      for (int end = path.length(); end >= 0; end = path.lastIndexOf('/', end - 1)) {
+        String prefix = path.substring(0, end);
+        segments.forEach(segment -> paths.add(prefix + "/" + segment));
+      }
+    }
+    try (RawConnection connection = edge.connect()) {
+      for (String path : paths) {
+        String concrete = path.replaceAll("\\{\\w+}", "x");
+        connection.send(RunningEdge.request("OPTIONS " + concrete, ""));
+        String allow = connection.read().header("allow");
+        Set<String> allowed = new TreeSet<>(allow == null ? List.of() : List.of(allow.split(", ")));
+        allowed.remove("OPTIONS");
+        Set<String> expected = new TreeSet<>();
+        documented.forEach(
+            (template, methods) -> {
+              if (concrete.matches(template.replaceAll("\\{\\w+}", "[^/]*"))) {
+                expected.addAll(methods);
+              }
+            });
+        assertThat(allowed).as(path).isEqualTo(expected);
+      }
+    }
+  }
+
+  private static Set<String> literalSegmentsOfRoutes() throws IOException {
+    String source = Files.readString(Path.of("src/main/java/aitta/server/frontend/http/ApiRoutes.java"));
+    return Pattern.compile("(?:path|pathPrefix|segment|slash)\\(\\s*\"([^\"]+)\"")
+        .matcher(source)
+        .results()
+        .map(literal -> literal.group(1))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Sends an unknown parameter; the refusal lists the known ones. */

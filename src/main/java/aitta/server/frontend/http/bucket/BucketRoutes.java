@@ -30,17 +30,20 @@ public record BucketRoutes(
   /** Time limit for a change to become durable in the cluster. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** Reads or changes the properties. */
-  public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
-    String bucket = call.bucket();
-    call.query(List.of());
-    if (call.isRead()) {
+  /** Returns the properties. */
+  public CompletionStage<HttpResponse> read(ApiCall call, String bucket) throws Refusal { call.query(List.of());
       return CompletableFuture.completedFuture(shown(backend.properties(bucket)));
     }
-    if (call.method().equals("DELETE")) {
+    
+
+/** Resets the properties to their defaults. */
+public CompletionStage<HttpResponse> reset(ApiCall call, String bucket) throws Refusal { call.query(List.of());
       return change(call, bucket, BucketUpdate.RESET, properties -> AnswerBuilder.empty(204));
     }
-    JsonBodies.checkType(call);
+    
+
+/** Changes the properties that the body names. */
+public CompletionStage<HttpResponse> update(ApiCall call, String bucket) throws Refusal { call.query(List.of()); JsonBodies.checkType(call);
     return bodies.with(
         call,
         MAX_BODY,

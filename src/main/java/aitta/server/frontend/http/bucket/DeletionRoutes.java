@@ -28,8 +28,7 @@ public record DeletionRoutes(Store backend, EdgeSettings settings, BackendCall b
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Starts a deletion. */
-  public CompletionStage<HttpResponse> start(ApiCall call) throws Refusal {
-    String bucket = call.bucket();
+  public CompletionStage<HttpResponse> start(ApiCall call, String bucket) throws Refusal {
     Query query = call.query(OF_START);
     ListQuery keys = ListQuery.ofKeys(bucket, query, settings);
     String prefix = prefix(query);
@@ -72,9 +71,7 @@ public record DeletionRoutes(Store backend, EdgeSettings settings, BackendCall b
   }
 
   /** Reports the progress of a deletion. */
-  public CompletionStage<HttpResponse> report(ApiCall call) throws Refusal {
-    String bucket = call.bucket();
-    String id = call.lastName();
+  public CompletionStage<HttpResponse> report(ApiCall call, String bucket, String id) throws Refusal {
     call.query(List.of());
     return backendCall.run(
         TIMEOUT,

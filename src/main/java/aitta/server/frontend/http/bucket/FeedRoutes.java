@@ -52,8 +52,7 @@ public record FeedRoutes(
   private static final HttpHeader UNBUFFERED = RawHeader.create("X-Accel-Buffering", "no");
 
   /** Opens a feed. */
-  public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
-    String bucket = call.bucket();
+  public CompletionStage<HttpResponse> open(ApiCall call, String bucket) throws Refusal {
     FeedForm form = FeedForm.of(call.accept());
     KeyStream.checkVersion(call, "");
     FeedCursors cursors = backend.feedCursors();

@@ -82,8 +82,7 @@ public record ListRoutes(
   }
 
   /** Lists the keys of a bucket. */
-  public CompletionStage<HttpResponse> keys(ApiCall call) throws Refusal {
-    String bucket = call.bucket();
+  public CompletionStage<HttpResponse> keys(ApiCall call, String bucket) throws Refusal {
     Query parameters = call.query(OF_KEYS);
     ListQuery query = ListQuery.ofKeys(bucket, parameters, settings);
     ConsistencyLevel r =

@@ -105,9 +105,9 @@ public record BackupRoutes(Administration admin, BodyReader bodies, BackendCall 
   }
 
   /** Reports the progress of a backup. */
-  public CompletionStage<HttpResponse> report(ApiCall call) throws Refusal {
+  public CompletionStage<HttpResponse> report(ApiCall call, String encodedName) throws Refusal {
     call.query(List.of());
-    String name = new String(PercentText.decodePath(call.lastName()), StandardCharsets.ISO_8859_1);
+    String name = new String(PercentText.decodePath(encodedName), StandardCharsets.ISO_8859_1);
     if (!BackupName.isLegal(name)) {
       throw Refusal.invalid("the name of a backup must be " + BackupName.RULE);
     }

@@ -64,12 +64,13 @@ public record ClusterRoutes(Administration admin, IntSupplier ranges, BackendCal
         : AnswerBuilder.ok(report);
   }
 
-  public CompletionStage<HttpResponse> repair(ApiCall call) throws Refusal {
-    if (call.isRead()) {
+  public CompletionStage<HttpResponse> repairs(ApiCall call) throws Refusal {
       call.query(List.of());
       return report(admin::repairs);
     }
-    Query query = call.query(OF_REPAIR);
+    
+
+public CompletionStage<HttpResponse> repair(ApiCall call) throws Refusal { Query query = call.query(OF_REPAIR);
     int range = query.number("range", 0, ranges.getAsInt() - 1, ALL_RANGES);
     boolean acceptLoss = query.flag("accept-loss", false);
     if (query.flag("dry-run", false)) {

@@ -116,8 +116,7 @@ public final class ConsoleRoutes {
   }
 
   /** Answers with a file of the console. */
-  public CompletionStage<HttpResponse> file(ApiCall call) throws Refusal {
-    String name = call.lastName();
+  public CompletionStage<HttpResponse> file(ApiCall call, String name) throws Refusal {
     return CompletableFuture.completedFuture(
         answer(call, FILES.contains(name) ? read("console/" + name) : null));
   }
@@ -130,8 +129,8 @@ public final class ConsoleRoutes {
   }
 
   /** Answers with a page of the documentation; without a name, with the first. */
-  public CompletionStage<HttpResponse> documentation(ApiCall call) throws Refusal {
-    String page = call.lastName().isEmpty() ? PAGE : call.lastName();
+  public CompletionStage<HttpResponse> documentation(ApiCall call, String name) throws Refusal {
+    String page = name.isEmpty() ? PAGE : name;
     return CompletableFuture.completedFuture(
         answer(call, documentation.contains(page) ? read("docs/" + page) : null));
   }

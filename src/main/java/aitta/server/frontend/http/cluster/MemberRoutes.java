@@ -32,24 +32,24 @@ public record MemberRoutes(Administration admin, BackendCall backendCall) {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   /** Makes a node hand off its data and stop. */
-  public CompletionStage<HttpResponse> leave(ApiCall call) throws Refusal {
-    return change(call, admin::leave);
+  public CompletionStage<HttpResponse> leave(ApiCall call, String encodedId) throws Refusal {
+    return change(call, encodedId, admin::leave);
   }
 
   /** Removes a dead node. */
-  public CompletionStage<HttpResponse> remove(ApiCall call) throws Refusal {
-    return change(call, admin::remove);
+  public CompletionStage<HttpResponse> remove(ApiCall call, String encodedId) throws Refusal {
+    return change(call, encodedId, admin::remove);
   }
 
   private interface Change {
     CompletionStage<NodeReply<MemberOutcome>> begin(String node, boolean force, boolean dryRun);
   }
 
-  private CompletionStage<HttpResponse> change(ApiCall call, Change change) throws Refusal {
+  private CompletionStage<HttpResponse> change(ApiCall call, String encodedId, Change change) throws Refusal {
     Query query = call.query(PARAMETERS);
     boolean force = query.flag("force", false);
     boolean dryRun = query.flag("dry-run", false);
-    String id = new String(PercentText.decodePath(call.lastName()), StandardCharsets.UTF_8);
+    String id = new String(PercentText.decodePath(encodedId), StandardCharsets.UTF_8);
     return backendCall.run(
         TIMEOUT,
         () -> change.begin(id, force, dryRun),

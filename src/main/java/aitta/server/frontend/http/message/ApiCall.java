@@ -52,8 +52,7 @@ public final class ApiCall {
   private final Map<String, String> headers = new HashMap<>(); // by name in lower case
   private final Set<String> repeated = new HashSet<>(); // of those that are no lists
   private RequestId id;
-  private String template; // template of the resource; null where there is none
-  private List<String> names = List.of();
+  private RequestKind kind = RequestKind.OTHER;
   private RequestTrace trace = RequestTrace.NONE;
   private final AtomicReference<Runnable> leave = new AtomicReference<>(); // null while it rests
   private Duration waited = Duration.ZERO;
@@ -94,33 +93,14 @@ public final class ApiCall {
     return id;
   }
 
-  /**
-   * Records the resource once it is found.
-   *
-   * @param segments those of the path that stand for each {@code {name}} of the resource
-   */
-  public void at(String resource, List<String> segments) {
-    template = resource;
-    names = segments;
-  }
+/** Sets the kind under which metrics count this request. */
+public void countAs(RequestKind kind) { this.kind = kind; }
 
-  /** Last segment of the path that the resource leaves open, still percent-encoded. */
-  public String lastName() {
-    return names.get(names.size() - 1);
-  }
 
-  /** Bucket of a path below {@code /v1/buckets/{bucket}}. */
-  public String bucket() throws Refusal {
-    return PercentText.bucket(names.get(0));
-  }
 
-  /** Object of a path below {@code /v1/buckets/{bucket}/keys/{key}}. */
-  public Key key() throws Refusal {
-    return PercentText.key(bucket(), PercentText.decodePath(names.get(1)));
-  }
 
   public RequestKind kind() {
-    return RequestKind.of(template, method);
+    return kind;
   }
 
   /** Authorization header; null where there is none, empty where two were sent. */
@@ -212,7 +192,7 @@ public final class ApiCall {
     return trace;
   }
 
-  HttpRequest request() {
+  public HttpRequest request() {
     return request;
   }
 

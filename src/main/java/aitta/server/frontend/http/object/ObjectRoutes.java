@@ -46,22 +46,10 @@ public record ObjectRoutes(
   private static final List<String> OF_TOUCH = List.of("ttl", "timeout");
   private static final List<String> OF_DELETE = List.of("w", "timeout", "strict");
 
-  /** Answers a request on a field of this kind; with null, on the object itself. */
-  public CompletionStage<HttpResponse> answer(ApiCall call, PartKind kind) throws Refusal {
-    Key key = named(call, kind);
-    if (call.isRead()) {
-      return read(call, key);
-    }
-    return call.method().equals("DELETE") ? delete(call, key) : write(call, key);
-  }
 
-  private static Key named(ApiCall call, PartKind kind) throws Refusal {
-    Key object = call.key();
-    return kind == null ? object : field(object, kind, PercentText.decodePath(call.lastName()));
-  }
 
   /** Names a field, or refuses it with the rule that it breaks. */
-  static Key field(Key object, PartKind kind, byte[] name) throws Refusal {
+  public static Key field(Key object, PartKind kind, byte[] name) throws Refusal {
     try {
       return object.part(kind, name);
     } catch (IllegalArgumentException e) {
@@ -69,9 +57,10 @@ public record ObjectRoutes(
     }
   }
 
-  /** Answers an addition to a field of this kind; with null, to the object's own number. */
-  public CompletionStage<HttpResponse> add(ApiCall call, PartKind kind) throws Refusal {
-    Key key = named(call, kind);
+/**
+ * Increments a counter or a numeric field.
+ */
+  public CompletionStage<HttpResponse> add(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_ADDITION);
     BucketProperties bucket = backend.properties(key.bucket());
     byte[] number = PercentText.bytes(query.required("number"));
@@ -99,8 +88,7 @@ public record ObjectRoutes(
   }
 
   /** Sets a new time to live on an existing object, without changing its contents. */
-  public CompletionStage<HttpResponse> touch(ApiCall call) throws Refusal {
-    Key key = call.key();
+  public CompletionStage<HttpResponse> touch(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_TOUCH);
     BucketProperties bucket = backend.properties(key.bucket());
     StrongBuckets.require(key, bucket);
@@ -123,7 +111,7 @@ public record ObjectRoutes(
         timeout, () -> backend.submit(write, call.beginTrace()), answers::toTouch);
   }
 
-  private CompletionStage<HttpResponse> read(ApiCall call, Key key) throws Refusal {
+  public CompletionStage<HttpResponse> read(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_READ);
     if (query.flag("explain", false)) {
       return explain(call, key);
@@ -155,7 +143,7 @@ public record ObjectRoutes(
         reply -> AnswerBuilder.of(reply, AnswerBuilder::ok));
   }
 
-  private CompletionStage<HttpResponse> delete(ApiCall call, Key key) throws Refusal {
+  public CompletionStage<HttpResponse> delete(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_DELETE);
     BucketProperties bucket = backend.properties(key.bucket());
     WriteConditions conditions = WriteConditions.of(call, key, backend.tokens());
@@ -168,7 +156,7 @@ public record ObjectRoutes(
         timeout, () -> backend.submit(write, call.beginTrace()), answers::toDelete);
   }
 
-  private CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {
+  public CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_WRITE);
     if (call.contentRange() != null) { // RFC 9110, section 14.5
       throw Refusal.invalid(

@@ -1,0 +1,225 @@
+package aitta.server.frontend.http;
+
+import aitta.server.frontend.http.message.RequestKind;
+import aitta.server.frontend.http.message.AccessGuard;
+import aitta.server.frontend.http.message.AnswerBuilder;
+import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.message.BodyReader;
+import aitta.server.frontend.http.message.Problems;
+import aitta.server.frontend.http.message.Refusal;
+import aitta.server.cluster.settings.BucketNotEmptyException;
+import aitta.server.cluster.settings.TooManySettingsException;
+import aitta.api.ProblemType;
+import aitta.server.support.concurrent.Stages;
+import aitta.server.support.security.RequiredAccess;
+import aitta.server.support.security.Role;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.ExceptionHandler;
+import org.apache.pekko.http.javadsl.server.MethodRejection;
+import org.apache.pekko.http.javadsl.server.PathMatcher1;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
+import org.apache.pekko.http.javadsl.server.RejectionHandler;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * The custom directives from which {@link ApiRoutes} is built: raw paths, access control, and
+ * problem documents for rejections and exceptions.
+ *
+ * <p>Every route ends in {@link #open}, {@link #withToken}, {@link #withRole} or {@link #asAdmin},
+ * which check access before the body is read.
+ */
+abstract class ApiDirectives extends AllDirectives {
+  /** The request attribute in which {@link RequestHandler} passes the state of a request. */
+  static final AttributeKey<ApiCall> CALL = AttributeKey.create("aitta-call", ApiCall.class);
+
+  /**
+   * Matches one path segment and extracts it still percent-encoded. Unlike {@code segment()}, it
+   * matches an empty one, so that the handler can explain what a valid name is.
+   */
+  static final PathMatcher1<String> NAME =
+      PathMatchers.segments(0, 1).map(segments -> segments.isEmpty() ? "" : segments.get(0));
+
+  private static final RequiredAccess CLUSTER_ADMIN = new RequiredAccess.Everywhere(Role.ADMIN);
+  private static final List<String> ALL_METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE");
+
+  /** Handles the requests of one endpoint. */
+  interface Handler {
+    /**
+     * @return fails with a {@link Refusal}, or with any other exception if there is a bug
+     * @throws Refusal if the request is refused immediately
+     */
+    CompletionStage<HttpResponse> handle(ApiCall call) throws Refusal;
+  }
+
+  private final AccessGuard guard;
+  private final Supplier<String> notReadyReason;
+
+  /**
+   * @param notReadyReason returns null while the node is ready
+   */
+  ApiDirectives(AccessGuard guard, Supplier<String> notReadyReason) {
+    this.guard = guard;
+    this.notReadyReason = notReadyReason;
+  }
+
+  /**
+   * Matches {@code inner} against the path of {@code Raw-Request-URI}. Pekko's parsed URI has lost
+   * bytes that are not UTF-8 ({@code %FF}) and resolved dot segments ({@code %2E%2E}), and both are
+   * valid keys. The percent signs are escaped because Pekko decodes the new path once.
+   */
+  final Route withRawPath(Route inner) {
+    return mapRequestContext(
+        context ->
+            context.withUnmatchedPath(
+                call(context.getRequest()).target().path().replace("%", "%25")),
+        () -> inner);
+  }
+
+  /** Turns the rejections and exceptions of {@code inner} into problem documents (RFC 9457). */
+  final Route withProblemDocuments(Route inner) {
+    RejectionHandler rejections =
+        RejectionHandler.newBuilder()
+            .handleAll(MethodRejection.class, this::otherMethod)
+            .handleNotFound(respondWith(this::unknownPath))
+            .build();
+    ExceptionHandler exceptions =
+        ExceptionHandler.newBuilder()
+            .matchAny(failure -> handleSync(request -> problem(call(request), failure)))
+            .build();
+    Route withRejections = handleRejections(rejections, () -> inner);
+    return handleExceptions(exceptions, () -> withRejections);
+  }
+
+  /** Matches GET and HEAD. Pekko omits the body of the response to a HEAD. */
+  final Route getOrHead(Supplier<Route> inner) {
+    return concat(get(inner), head(inner));
+  }
+
+  /** Completes a request that needs no token. */
+  final Route open(RequestKind kind, Handler handler) {
+    return endpoint(kind, RequiredAccess.Plain.OPEN, null, handler);
+  }
+
+  /** Completes a request that needs any valid token. */
+  final Route withToken(RequestKind kind, Handler handler) {
+    return endpoint(kind, RequiredAccess.Plain.ANY_TOKEN, null, handler);
+  }
+
+  /** Completes a request that needs a role on a bucket, and a node that is ready. */
+  final Route withRole(Role role, String encodedBucket, RequestKind kind, Handler handler) {
+    return endpoint(kind, new RequiredAccess.OnBucket(role), encodedBucket, whenReady(handler));
+  }
+
+  /** Completes a request that needs the admin role on all buckets, and a node that is ready. */
+  final Route asAdmin(Handler handler) {
+    return endpoint(RequestKind.CLUSTER, CLUSTER_ADMIN, null, whenReady(handler));
+  }
+
+  /** Responds with 503 instead of calling the handler while the node is starting or leaving. */
+  final Handler whenReady(Handler handler) {
+    return call -> {
+      String reason = notReadyReason.get();
+      if (reason != null) {
+        throw Problems.notReady(reason + "; nothing was done");
+      }
+      return handler.handle(call);
+    };
+  }
+
+  private Route endpoint(
+      RequestKind kind, RequiredAccess access, String encodedBucket, Handler handler) {
+    return respondWith(
+        call -> {
+          call.countAs(kind);
+          guard.admit(call, access, encodedBucket);
+          if (!call.method().equals("PUT") && !call.method().equals("POST")) {
+            BodyReader.expectNone(call);
+          }
+          return handler.handle(call);
+        });
+  }
+
+  private Route respondWith(Handler handler) {
+    return handle(
+        request -> {
+          try {
+            return handler.handle(call(request));
+          } catch (Refusal refusal) {
+            return CompletableFuture.completedFuture(Problems.answer(refusal));
+          }
+        });
+  }
+
+  /** Handles a known path whose routes have all rejected the method: 204 for OPTIONS, else 405. */
+  private Route otherMethod(List<MethodRejection> rejections) {
+    List<String> methods = rejections.stream().map(one -> one.supported().value()).toList();
+    return respondWith(
+        call -> {
+          guard.admitAnybody(call);
+          if (call.method().equals("OPTIONS")) {
+            return optionsResponse(methods);
+          }
+          throw Problems.methodNotAllowed(call.method(), allowHeader(methods));
+        });
+  }
+
+  private CompletionStage<HttpResponse> unknownPath(ApiCall call) throws Refusal {
+    guard.admitAnybody(call);
+    String path = call.target().path();
+    if (path.equals("*") && call.method().equals("OPTIONS")) {
+      return optionsResponse(ALL_METHODS);
+    }
+    throw Problems.notFound("there is nothing at " + path + hint(path));
+  }
+
+  /** Explains the two common mistakes in the path of a key. */
+  private static String hint(String path) {
+    String buckets = "/v1/buckets/";
+    if (!path.startsWith(buckets)) {
+      return "";
+    }
+    String[] segments = path.substring(buckets.length()).split("/", -1);
+    if (segments.length > 3 && segments[1].equals("keys")) {
+      return "; a slash inside a key is written as %2F";
+    }
+    return segments.length == 2 && !segments[1].isEmpty()
+        ? "; a key is at " + buckets + segments[0] + "/keys/" + segments[1]
+        : "";
+  }
+
+  private static CompletionStage<HttpResponse> optionsResponse(List<String> methods) {
+    return CompletableFuture.completedFuture(
+        AnswerBuilder.empty(204, AnswerBuilder.headersWith("Allow", allowHeader(methods))));
+  }
+
+  private static String allowHeader(List<String> methods) {
+    return String.join(", ", methods) + ", OPTIONS";
+  }
+
+  /** Returns the response for a failure. An unexpected exception is logged and becomes a 500. */
+  static HttpResponse problem(ApiCall call, Throwable failure) {
+    Throwable cause = Stages.cause(failure);
+    if (cause instanceof Refusal refusal) {
+      return Problems.answer(refusal);
+    }
+    if (cause instanceof TooManySettingsException) {
+      return Problems.answer(Refusal.invalid(cause.getMessage()));
+    }
+    if (cause instanceof BucketNotEmptyException) {
+      return Problems.answer(ProblemType.BUCKET_NOT_EMPTY, cause.getMessage());
+    }
+    String request = call.id() + " " + call.method() + " " + call.target().path();
+    return Problems.answer(Problems.internal(request, cause));
+  }
+
+  private static ApiCall call(HttpRequest request) {
+    return request.getAttribute(CALL).orElseThrow();
+  }
+}
