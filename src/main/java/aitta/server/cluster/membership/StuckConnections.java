@@ -1,19 +1,16 @@
 package aitta.server.cluster.membership;
 
+import aitta.server.support.internals.OutboundConnections;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.remote.RemoteActorRefProvider;
-import org.apache.pekko.remote.artery.ArteryTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,10 +21,8 @@ import org.slf4j.LoggerFactory;
  * 6298, section 5.5). So after a partition of a minute, an old connection may stay silent for
  * another minute, while a new one works within seconds.
  *
- * <p>Pekko has no setting for this. It does close connections that were idle for {@code
- * stop-idle-outbound-after}. Heartbeats keep those to members busy, so this class makes a stuck one
- * look idle. That relies on internals of Pekko 1.7; {@code PartitionIT} shows whether it still
- * works.
+ * <p>Heartbeats keep Artery from regarding such a connection as idle, so this class marks it as
+ * idle every ten seconds.
  */
 public final class StuckConnections {
   private static final Logger LOG = LoggerFactory.getLogger(StuckConnections.class);
@@ -40,25 +35,19 @@ public final class StuckConnections {
   private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Cluster cluster;
-  private final ArteryTransport transport;
+  private final OutboundConnections outbound;
   private final long idleNanos;
   private final Map<Address, Long> silentSince = new HashMap<>(); // ns
 
-  private StuckConnections(ExtendedActorSystem system) {
+  private StuckConnections(ActorSystem<?> system) {
     this.cluster = Cluster.get(system);
-    this.transport = (ArteryTransport) ((RemoteActorRefProvider) system.provider()).transport();
-    this.idleNanos =
-        system
-            .settings()
-            .config()
-            .getDuration("pekko.remote.artery.advanced.stop-idle-outbound-after")
-            .toNanos();
+    this.outbound = new OutboundConnections(system);
+    this.idleNanos = outbound.idleTimeout().toNanos();
   }
 
   /** Starts closing stuck connections, for as long as the system runs. */
   public static void giveUp(ActorSystem<?> system) {
-    StuckConnections connections =
-        new StuckConnections((ExtendedActorSystem) system.classicSystem());
+    StuckConnections connections = new StuckConnections(system);
     system
         .scheduler()
         .scheduleWithFixedDelay(
@@ -83,8 +72,7 @@ public final class StuckConnections {
   private void giveUp(Address address, long nowNanos) {
     long since = silentSince.computeIfAbsent(address, first -> nowNanos);
     if ((nowNanos - since) % ROUND_NANOS < idleNanos) { // Pekko checks twice in that time
-      AtomicLong lastUsed = transport.association(address).associationState().lastUsedTimestamp();
-      lastUsed.set(nowNanos - idleNanos);
+      outbound.markIdle(address);
     }
   }
 }

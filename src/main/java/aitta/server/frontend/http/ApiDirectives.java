@@ -1,15 +1,15 @@
 package aitta.server.frontend.http;
 
-import aitta.server.frontend.http.message.RequestKind;
+import aitta.api.ProblemType;
+import aitta.server.cluster.settings.BucketNotEmptyException;
+import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.server.frontend.http.message.AccessGuard;
 import aitta.server.frontend.http.message.AnswerBuilder;
 import aitta.server.frontend.http.message.ApiCall;
 import aitta.server.frontend.http.message.BodyReader;
 import aitta.server.frontend.http.message.Problems;
 import aitta.server.frontend.http.message.Refusal;
-import aitta.server.cluster.settings.BucketNotEmptyException;
-import aitta.server.cluster.settings.TooManySettingsException;
-import aitta.api.ProblemType;
+import aitta.server.frontend.http.message.RequestKind;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.security.RequiredAccess;
 import aitta.server.support.security.Role;

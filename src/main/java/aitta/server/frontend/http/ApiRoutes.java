@@ -12,7 +12,6 @@ import static aitta.server.frontend.http.message.RequestKind.OTHER;
 import static aitta.server.frontend.http.message.RequestKind.READ;
 import static aitta.server.frontend.http.message.RequestKind.TOUCH;
 import static aitta.server.frontend.http.message.RequestKind.WRITE;
-
 import static aitta.server.support.security.Role.ADMIN;
 import static aitta.server.support.security.Role.READER;
 import static aitta.server.support.security.Role.WRITER;
@@ -20,8 +19,6 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.server.store.Store;
-import aitta.server.frontend.http.message.Telemetry;
 import aitta.server.frontend.http.bucket.BucketRoutes;
 import aitta.server.frontend.http.bucket.DeletionRoutes;
 import aitta.server.frontend.http.bucket.FeedRoutes;
@@ -39,10 +36,11 @@ import aitta.server.frontend.http.message.BodyReader;
 import aitta.server.frontend.http.message.EdgeSettings;
 import aitta.server.frontend.http.message.PercentText;
 import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.message.Telemetry;
 import aitta.server.frontend.http.object.BatchRoutes;
 import aitta.server.frontend.http.object.FieldRoutes;
 import aitta.server.frontend.http.object.ObjectRoutes;
-
+import aitta.server.store.Store;
 import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.server.Route;
 
@@ -110,13 +108,36 @@ final class ApiRoutes extends ApiDirectives {
   private Route bucket(String bucket) {
     return concat(
         pathPrefix(segment("keys").slash(NAME), key -> object(bucket, key)),
-        path("keys", () -> concat(
-            getOrHead(() -> withRole(READER, bucket, LIST, call -> listings.keys(call, name(bucket)))),
-            delete(() -> withRole(WRITER, bucket, LIST, call -> deletions.start(call, name(bucket)))))),
-        path("changes", () ->
-            getOrHead(() -> withRole(READER, bucket, FEED, call -> feeds.open(call, name(bucket))))),
-        path(segment("deletions").slash(NAME), id ->
-            getOrHead(() -> withRole(READER, bucket, OTHER, call -> deletions.report(call, name(bucket), id)))),
+        path(
+            "keys",
+            () ->
+                concat(
+                    getOrHead(
+                        () ->
+                            withRole(
+                                READER, bucket, LIST, call -> listings.keys(call, name(bucket)))),
+                    delete(
+                        () ->
+                            withRole(
+                                WRITER,
+                                bucket,
+                                LIST,
+                                call -> deletions.start(call, name(bucket)))))),
+        path(
+            "changes",
+            () ->
+                getOrHead(
+                    () -> withRole(READER, bucket, FEED, call -> feeds.open(call, name(bucket))))),
+        path(
+            segment("deletions").slash(NAME),
+            id ->
+                getOrHead(
+                    () ->
+                        withRole(
+                            READER,
+                            bucket,
+                            OTHER,
+                            call -> deletions.report(call, name(bucket), id)))),
         pathEnd(() -> properties(bucket)));
   }
 
@@ -132,7 +153,13 @@ final class ApiRoutes extends ApiDirectives {
     EncodedKey key = new EncodedKey.OfObject(bucket, name);
     return concat(
         pathEnd(() -> value(key)),
-        path("touch", () -> post(() -> withRole(WRITER, bucket, TOUCH, call -> objects.touch(call, key.decode())))),
+        path(
+            "touch",
+            () ->
+                post(
+                    () ->
+                        withRole(
+                            WRITER, bucket, TOUCH, call -> objects.touch(call, key.decode())))),
         path("add", () -> increment(key)),
         pathPrefix("map", () -> collection(key, PartKind.MAP)),
         pathPrefix("ranking", () -> collection(key, PartKind.RANKING)),
@@ -146,7 +173,9 @@ final class ApiRoutes extends ApiDirectives {
     return concat(
         pathEnd(() -> page(key, kind)),
         path(NAME, field -> value(key.field(kind, field))),
-        path(NAME.slash("add"), field -> kind == PartKind.SET ? reject() : increment(key.field(kind, field))));
+        path(
+            NAME.slash("add"),
+            field -> kind == PartKind.SET ? reject() : increment(key.field(kind, field))));
   }
 
   /** Reads, writes and deletes an object or one of its fields. */
@@ -161,11 +190,13 @@ final class ApiRoutes extends ApiDirectives {
   }
 
   private Route increment(EncodedKey key) {
-    return post(() -> withRole(WRITER, key.bucket(), WRITE, call -> objects.add(call, key.decode())));
+    return post(
+        () -> withRole(WRITER, key.bucket(), WRITE, call -> objects.add(call, key.decode())));
   }
 
   private Route page(EncodedKey key, PartKind kind) {
-    return getOrHead(() -> withRole(READER, key.bucket(), READ, call -> fields.page(call, key.decode(), kind)));
+    return getOrHead(
+        () -> withRole(READER, key.bucket(), READ, call -> fields.page(call, key.decode(), kind)));
   }
 
   /** Requests that span buckets. Their handlers check the token against each bucket. */
@@ -183,11 +214,22 @@ final class ApiRoutes extends ApiDirectives {
         path("ring", () -> getOrHead(() -> withToken(CLUSTER, cluster::ring))),
         path("locate", () -> getOrHead(() -> withToken(CLUSTER, cluster::locate))),
         path("metrics", () -> getOrHead(() -> withToken(CLUSTER, cluster::metrics))),
-        path("repair", () -> concat(getOrHead(() -> asAdmin(cluster::repairs)), post(() -> asAdmin(cluster::repair)))),
-        path("settings", () -> concat(getOrHead(() -> asAdmin(runtime::read)), put(() -> asAdmin(runtime::update)))),
+        path(
+            "repair",
+            () ->
+                concat(
+                    getOrHead(() -> asAdmin(cluster::repairs)),
+                    post(() -> asAdmin(cluster::repair)))),
+        path(
+            "settings",
+            () ->
+                concat(
+                    getOrHead(() -> asAdmin(runtime::read)), put(() -> asAdmin(runtime::update)))),
         pathPrefix(segment("nodes").slash(NAME), this::member),
         path("backup", () -> post(() -> asAdmin(backups::start))),
-        path(segment("backup").slash(NAME), name -> getOrHead(() -> asAdmin(call -> backups.report(call, name)))),
+        path(
+            segment("backup").slash(NAME),
+            name -> getOrHead(() -> asAdmin(call -> backups.report(call, name)))),
         path("restore", () -> post(() -> asAdmin(backups::restore))));
   }
 
@@ -208,10 +250,16 @@ final class ApiRoutes extends ApiDirectives {
   private Route console() {
     return concat(
         pathSingleSlash(() -> getOrHead(() -> open(OTHER, console::page))),
-        path(segment("console").slash(NAME), file -> getOrHead(() -> open(OTHER, call -> console.file(call, file)))),
+        path(
+            segment("console").slash(NAME),
+            file -> getOrHead(() -> open(OTHER, call -> console.file(call, file)))),
         path("docs", () -> getOrHead(() -> open(OTHER, console::toDocumentation))),
-        path(segment("docs").slash(NAME), file -> getOrHead(() -> open(OTHER, call -> console.documentation(call, file)))),
-        path(segment("v1").slash("openapi.json"), () -> getOrHead(() -> withToken(OTHER, node::api))));
+        path(
+            segment("docs").slash(NAME),
+            file -> getOrHead(() -> open(OTHER, call -> console.documentation(call, file)))),
+        path(
+            segment("v1").slash("openapi.json"),
+            () -> getOrHead(() -> withToken(OTHER, node::api))));
   }
 
   private static String name(String encodedBucket) throws Refusal {

@@ -9,10 +9,10 @@ import aitta.server.frontend.http.message.BodyReader;
 import aitta.server.frontend.http.message.EdgeSettings;
 import aitta.server.frontend.http.message.InFlightRequests;
 import aitta.server.frontend.http.message.LargeAnswers;
-import aitta.server.frontend.http.message.RawContentTypes;
 import aitta.server.frontend.http.message.Telemetry;
 import aitta.server.frontend.http.object.BatchRoutes;
 import aitta.server.store.Store;
+import aitta.server.support.internals.RawContentTypes;
 import aitta.server.support.security.Protection;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -29,9 +29,9 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ParserSettings;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
-import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
@@ -100,13 +100,20 @@ public final class HttpEdge {
     AccessGuard guard = new AccessGuard(protection, settings.names());
     OpenFeeds feeds = new OpenFeeds(guard);
     system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, feeds::look, system.dispatcher());
-    Route routes = new ApiRoutes(backend, settings, guard, bodies, backendCall, feeds, telemetry).route();
-WaitingLine line =
+    Route routes =
+        new ApiRoutes(backend, settings, guard, bodies, backendCall, feeds, telemetry).route();
+    WaitingLine line =
         new WaitingLine(
             system.dispatcher(), System::nanoTime, settings.defaultTimeout().toNanos() / 2);
     RequestHandler handler =
         new RequestHandler(
-            routes.handler(system), guard, bodies, new LargeAnswers(inFlight), telemetry, line, settings);
+            routes.handler(system),
+            guard,
+            bodies,
+            new LargeAnswers(inFlight),
+            telemetry,
+            line,
+            settings);
     BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers =
         Http.get(system).serverLayer(serverSettings(system, settings)).atop(encryption(protection));
     ConnectionServer.Handler serve =

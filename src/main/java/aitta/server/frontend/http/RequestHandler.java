@@ -3,8 +3,6 @@ package aitta.server.frontend.http;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.server.cluster.request.Caller.RequestTrace;
-import aitta.server.cluster.settings.BucketNotEmptyException;
-import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.RequestTurns;
 import aitta.server.frontend.connection.WaitingLine;
@@ -20,7 +18,6 @@ import aitta.server.frontend.http.message.Refusal;
 import aitta.server.frontend.http.message.RequestKind;
 import aitta.server.frontend.http.message.Telemetry;
 import aitta.server.frontend.http.message.UnparsedRequest;
-import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -155,10 +152,12 @@ final class RequestHandler implements RequestTurns.Heads {
     try {
       checkHead(call);
       // Pekko's stage is a Scala adapter that would run each dependent stage on the common pool.
-      routes.apply(call.request().addAttribute(ApiDirectives.CALL, call))
+      routes
+          .apply(call.request().addAttribute(ApiDirectives.CALL, call))
           .whenCompleteAsync(
               (routed, failure) ->
-                  response.complete(failure == null ? routed : ApiDirectives.problem(call, failure)),
+                  response.complete(
+                      failure == null ? routed : ApiDirectives.problem(call, failure)),
               Runnable::run);
     } catch (Exception failure) {
       response.complete(ApiDirectives.problem(call, failure));
@@ -187,7 +186,6 @@ final class RequestHandler implements RequestTurns.Heads {
     slow.answered(call, status, nanos);
     return closing ? answer.addHeader(CLOSE) : answer;
   }
-
 
   /** Lets every answer from now on end its connection. */
   void close() {

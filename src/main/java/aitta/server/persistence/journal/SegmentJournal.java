@@ -17,17 +17,14 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.AtomicWrite;
-import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Function0;
-import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 import scala.concurrent.package$;
-import scala.runtime.BoxedUnit;
 
 /**
  * Pekko Persistence plugin for the journal, chosen by {@code pekko.persistence.journal.plugin =
@@ -97,9 +94,14 @@ public final class SegmentJournal extends AsyncWriteJournal {
     super.postStop();
   }
 
-  /** Tells the dispatcher that this thread blocks, so that it adds another. */
+  /** Lets a fork-join dispatcher add a thread while this one blocks. */
   private static JournalStore blocking(Function0<JournalStore> work) throws Exception {
     return package$.MODULE$.blocking(work);
+  }
+
+  /** Leaves a request pending. Unlike a failure, this cannot be mistaken for damaged events. */
+  private static <T> Future<T> noResponse() {
+    return Futures.<T>promise().future();
   }
 
   private JournalStore store() {
@@ -112,6 +114,10 @@ public final class SegmentJournal extends AsyncWriteJournal {
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
+    if (isEndLost) {
+      return noResponse();
+    }
+
     JournalStore journal = store();
     List<Submission.Events> records = new ArrayList<>();
     List<Optional<Exception>> results = new ArrayList<>();
@@ -154,6 +160,10 @@ public final class SegmentJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
+    if (isEndLost) {
+      return noResponse();
+    }
+
     Promise<Void> promise = Futures.promise();
     store()
         .submit(
@@ -168,7 +178,12 @@ public final class SegmentJournal extends AsyncWriteJournal {
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
+    if (isEndLost) {
+      return noResponse();
+    }
     JournalStore journal = store();
+    // Every recovery starts with this call, while the journal actor handles the request.
+    recovering.put(persistenceId, context().sender());
     Promise<Long> promise = Futures.promise();
     journal.submit(
         new Submission.Barrier(
@@ -218,18 +233,6 @@ public final class SegmentJournal extends AsyncWriteJournal {
           }
         });
     return promise.future();
-  }
-
-  /** Notes which actor recovers: the requests name it, the plugin's interface does not. */
-  @Override
-  public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
-    if (isEndLost) {
-      return;
-    }
-    if (message instanceof JournalProtocol.ReplayMessages replay) {
-      recovering.put(replay.persistenceId(), replay.persistentActor());
-    }
-    super.aroundReceive(receive, message);
   }
 
   private record PromiseOutcome<T>(Promise<T> promise, T value) implements Submission.Outcome {

@@ -1,5 +1,6 @@
 package aitta.server.support.security;
 
+import aitta.server.support.internals.TlsConnection;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -7,35 +8,23 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import org.apache.pekko.actor.ActorCell;
-import org.apache.pekko.actor.ActorContext;
-import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.stream.impl.FanIn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Connections between nodes; ends those that should not stay open. Pekko keeps each until its other
- * end closes it, so that anybody could hold a node's memory and file descriptors by connecting and
- * saying nothing, and a peer whose secret was withdrawn would stay one.
- *
- * <p>Pekko has no setting for this. Its actor for a TLS connection asks for an engine while it is
- * made, which tells whose engine it is, and ends the connection once it hears that the other end
- * has failed. That relies on internals of Pekko 1.7; {@code PeerPortTest} shows whether it still
- * works.
+ * Tracks the TLS connections between nodes and closes those that must not stay open: connections
+ * that do not complete their handshake in time, and those of peers whose secret or certificate was
+ * withdrawn. Artery itself keeps each connection until the other side closes it.
  */
 final class PeerConnections {
   /** Accepted connections that may be on their way to prove themselves; past it the oldest goes. */
   static final int MOST_UNPROVEN = 64;
 
-  private record Connection(SSLEngine engine, ActorRef actor, long sinceNanos) {
+  private record Connection(SSLEngine engine, TlsConnection handle, long sinceNanos) {
     boolean isOver() {
       return engine.isInboundDone() || engine.isOutboundDone();
     }
@@ -50,7 +39,7 @@ final class PeerConnections {
     }
 
     void end(String why) {
-      actor.tell(new FanIn.OnError(0, new SSLException(why)), ActorRef.noSender());
+      handle.abort(why);
     }
   }
 
@@ -71,17 +60,17 @@ final class PeerConnections {
     this.patienceNanos = patience.toNanos();
   }
 
-  /** Adds the connection whose actor is being made on this thread. */
+  /** Adds the connection that Artery is opening on this thread. */
   synchronized void add(SSLEngine engine, long nowNanos) {
-    Optional<ActorRef> actor = actorBeingMade();
-    if (actor.isEmpty()) {
+    Optional<TlsConnection> handle = TlsConnection.beingOpened();
+    if (handle.isEmpty()) {
       return;
     }
     sort();
     if (unproven.size() >= MOST_UNPROVEN) {
       unproven.removeFirst().end("too many connections, and this one was silent for longest");
     }
-    unproven.addLast(new Connection(engine, actor.get(), nowNanos));
+    unproven.addLast(new Connection(engine, handle.get(), nowNanos));
   }
 
   /**
@@ -129,15 +118,5 @@ final class PeerConnections {
           engine.getPeerHost(),
           engine.getPeerPort());
     }
-  }
-
-  /**
-   * Empty where no actor is being made; Pekko's stack has a null above one whose context is taken.
-   */
-  private static Optional<ActorRef> actorBeingMade() {
-    return CollectionConverters.asJava(ActorCell.contextStack().get()).stream()
-        .filter(Objects::nonNull)
-        .findFirst()
-        .map(ActorContext::self);
   }
 }

@@ -1,8 +1,8 @@
 /**
  * Access control, encryption and audit of a node.
  *
- * <p>A {@link aitta.server.support.security.TokenTable} finds the owner of a token, each
- * route states its {@link aitta.server.support.security.RequiredAccess}, and {@link
+ * <p>A {@link aitta.server.support.security.TokenTable} finds the owner of a token, each route
+ * states its {@link aitta.server.support.security.RequiredAccess}, and {@link
  * aitta.server.support.security.Access} compares the two. {@link
  * aitta.server.support.security.Credentials} reads tokens and certificates from files and adopts
  * changes without a restart.

@@ -3,22 +3,20 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
-import aitta.server.frontend.http.message.BackendCall;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.ArrayList;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -94,7 +92,8 @@ class OpenApiTest {
   }
 
   private static Set<String> literalSegmentsOfRoutes() throws IOException {
-    String source = Files.readString(Path.of("src/main/java/aitta/server/frontend/http/ApiRoutes.java"));
+    String source =
+        Files.readString(Path.of("src/main/java/aitta/server/frontend/http/ApiRoutes.java"));
     return Pattern.compile("(?:path|pathPrefix|segment|slash)\\(\\s*\"([^\"]+)\"")
         .matcher(source)
         .results()

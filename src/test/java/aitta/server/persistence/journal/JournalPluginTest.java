@@ -10,7 +10,9 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -42,12 +44,15 @@ class JournalPluginTest {
 
     record State(long length, String last) {}
 
-    private Tape(String id) {
+    private final Runnable onEvent;
+
+    private Tape(String id, Runnable onEvent) {
       super(PersistenceId.ofUniqueId(id));
+      this.onEvent = onEvent;
     }
 
     static Behavior<Command> create(String id) {
-      return Behaviors.setup(context -> new Tape(id));
+      return Behaviors.setup(context -> new Tape(id, () -> {}));
     }
 
     @Override
@@ -70,7 +75,11 @@ class JournalPluginTest {
     public EventHandler<State, String> eventHandler() {
       return newEventHandlerBuilder()
           .forAnyState()
-          .onAnyEvent((state, text) -> new State(state.length() + text.length(), text));
+          .onAnyEvent(
+              (state, text) -> {
+                onEvent.run();
+                return new State(state.length() + text.length(), text);
+              });
     }
   }
 
@@ -125,6 +134,38 @@ class JournalPluginTest {
     start(
         ConfigFactory.parseString("aitta.journal { segment-size = 2MiB, replay-window = 50KiB }"));
     assertThat(ask(spawn("tape"))).isEqualTo(new Tape.State(4_000_000, text));
+  }
+
+  /** The journal learns which actor to wait for from the sender of the recovery request. */
+  @Test
+  void aReplayPausesWhileTheRecoveringActorIsBusy() {
+    start(ConfigFactory.empty());
+    ActorRef<Tape.Command> tape = spawn("tape");
+    for (int i = 0; i < 3; i++) {
+      append(tape, "x".repeat(1000));
+    }
+    stop();
+    start(
+        ConfigFactory.parseString(
+            """
+        aitta.journal { replay-window = 1KiB, replay-filter.mode = off }
+        """));
+    CompletableFuture<Void> resume = new CompletableFuture<>();
+    try {
+      tape =
+          Adapter.spawnAnonymous(
+              system, Behaviors.setup(context -> new Tape("tape", resume::join)));
+      await().during(Duration.ofMillis(200)).until(JournalPluginTest::isReplayPaused);
+    } finally {
+      resume.complete(null);
+    }
+    assertThat(ask(tape).length()).isEqualTo(3000);
+  }
+
+  private static boolean isReplayPaused() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream)
+        .anyMatch(frame -> frame.getClassName().equals(ReplayThrottle.class.getName()));
   }
 
   @Test

@@ -16,8 +16,6 @@ class AccessTest {
     return new Principal("p", List.of(grants));
   }
 
-
-
   private static Access onBucket(Principal principal, Role needed, String bucket) {
     return Access.decide(principal, new RequiredAccess.OnBucket(needed), bucket);
   }
@@ -48,7 +46,8 @@ class AccessTest {
   @Test
   void requestsThatRevealNoBucketNeedAnyToken() {
     RequiredAccess need = RequiredAccess.Plain.ANY_TOKEN;
-    assertThat(Access.decide(with(new Grant(Role.READER, "x")), need, null)).isEqualTo(Access.ALLOWED);
+    assertThat(Access.decide(with(new Grant(Role.READER, "x")), need, null))
+        .isEqualTo(Access.ALLOWED);
     assertThat(Access.decide(null, need, null)).isEqualTo(Access.UNAUTHENTICATED);
   }
 

@@ -31,19 +31,21 @@ public record BucketRoutes(
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** Returns the properties. */
-  public CompletionStage<HttpResponse> read(ApiCall call, String bucket) throws Refusal { call.query(List.of());
-      return CompletableFuture.completedFuture(shown(backend.properties(bucket)));
-    }
-    
+  public CompletionStage<HttpResponse> read(ApiCall call, String bucket) throws Refusal {
+    call.query(List.of());
+    return CompletableFuture.completedFuture(shown(backend.properties(bucket)));
+  }
 
-/** Resets the properties to their defaults. */
-public CompletionStage<HttpResponse> reset(ApiCall call, String bucket) throws Refusal { call.query(List.of());
-      return change(call, bucket, BucketUpdate.RESET, properties -> AnswerBuilder.empty(204));
-    }
-    
+  /** Resets the properties to their defaults. */
+  public CompletionStage<HttpResponse> reset(ApiCall call, String bucket) throws Refusal {
+    call.query(List.of());
+    return change(call, bucket, BucketUpdate.RESET, properties -> AnswerBuilder.empty(204));
+  }
 
-/** Changes the properties that the body names. */
-public CompletionStage<HttpResponse> update(ApiCall call, String bucket) throws Refusal { call.query(List.of()); JsonBodies.checkType(call);
+  /** Changes the properties that the body names. */
+  public CompletionStage<HttpResponse> update(ApiCall call, String bucket) throws Refusal {
+    call.query(List.of());
+    JsonBodies.checkType(call);
     return bodies.with(
         call,
         MAX_BODY,

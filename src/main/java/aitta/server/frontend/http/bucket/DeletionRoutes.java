@@ -71,7 +71,8 @@ public record DeletionRoutes(Store backend, EdgeSettings settings, BackendCall b
   }
 
   /** Reports the progress of a deletion. */
-  public CompletionStage<HttpResponse> report(ApiCall call, String bucket, String id) throws Refusal {
+  public CompletionStage<HttpResponse> report(ApiCall call, String bucket, String id)
+      throws Refusal {
     call.query(List.of());
     return backendCall.run(
         TIMEOUT,

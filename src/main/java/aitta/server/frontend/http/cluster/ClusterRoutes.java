@@ -65,12 +65,12 @@ public record ClusterRoutes(Administration admin, IntSupplier ranges, BackendCal
   }
 
   public CompletionStage<HttpResponse> repairs(ApiCall call) throws Refusal {
-      call.query(List.of());
-      return report(admin::repairs);
-    }
-    
+    call.query(List.of());
+    return report(admin::repairs);
+  }
 
-public CompletionStage<HttpResponse> repair(ApiCall call) throws Refusal { Query query = call.query(OF_REPAIR);
+  public CompletionStage<HttpResponse> repair(ApiCall call) throws Refusal {
+    Query query = call.query(OF_REPAIR);
     int range = query.number("range", 0, ranges.getAsInt() - 1, ALL_RANGES);
     boolean acceptLoss = query.flag("accept-loss", false);
     if (query.flag("dry-run", false)) {

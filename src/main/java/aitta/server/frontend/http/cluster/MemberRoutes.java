@@ -45,7 +45,8 @@ public record MemberRoutes(Administration admin, BackendCall backendCall) {
     CompletionStage<NodeReply<MemberOutcome>> begin(String node, boolean force, boolean dryRun);
   }
 
-  private CompletionStage<HttpResponse> change(ApiCall call, String encodedId, Change change) throws Refusal {
+  private CompletionStage<HttpResponse> change(ApiCall call, String encodedId, Change change)
+      throws Refusal {
     Query query = call.query(PARAMETERS);
     boolean force = query.flag("force", false);
     boolean dryRun = query.flag("dry-run", false);

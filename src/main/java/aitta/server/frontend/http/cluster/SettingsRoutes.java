@@ -23,12 +23,14 @@ public record SettingsRoutes(Administration admin, BodyReader bodies, BackendCal
   private static final int MAX_BODY = 16 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  public CompletionStage<HttpResponse> read(ApiCall call) throws Refusal { call.query(List.of());
-      return CompletableFuture.completedFuture(shown(admin.settings()));
-    }
-    
+  public CompletionStage<HttpResponse> read(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return CompletableFuture.completedFuture(shown(admin.settings()));
+  }
 
-public CompletionStage<HttpResponse> update(ApiCall call) throws Refusal { call.query(List.of()); JsonBodies.checkType(call);
+  public CompletionStage<HttpResponse> update(ApiCall call) throws Refusal {
+    call.query(List.of());
+    JsonBodies.checkType(call);
     return bodies.with(
         call,
         MAX_BODY,

@@ -1,6 +1,5 @@
 package aitta.server.frontend.http.message;
 
-import aitta.core.model.Key;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.frontend.connection.ClientConnection;
@@ -93,11 +92,10 @@ public final class ApiCall {
     return id;
   }
 
-/** Sets the kind under which metrics count this request. */
-public void countAs(RequestKind kind) { this.kind = kind; }
-
-
-
+  /** Sets the kind under which metrics count this request. */
+  public void countAs(RequestKind kind) {
+    this.kind = kind;
+  }
 
   public RequestKind kind() {
     return kind;

@@ -23,7 +23,4 @@ public enum RequestKind {
   public String label() {
     return label;
   }
-
-
-
 }

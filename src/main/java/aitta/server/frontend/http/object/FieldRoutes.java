@@ -40,9 +40,7 @@ public record FieldRoutes(Store backend, EdgeSettings settings, BackendCall back
   private static final PartRange FIRST_PAGE =
       new PartRange(PartOrder.NAME, new byte[0], new byte[0], DEFAULT_LIMIT);
 
-/**
- * Reads one page of the fields or elements of an object.
- */
+  /** Reads one page of the fields or elements of an object. */
   public CompletionStage<HttpResponse> page(ApiCall call, Key key, PartKind kind) throws Refusal {
     Query query = call.query(kind == PartKind.RANKING ? OF_RANKING : PARAMETERS);
     BucketProperties properties = backend.properties(key.bucket());

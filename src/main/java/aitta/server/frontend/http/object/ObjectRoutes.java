@@ -46,8 +46,6 @@ public record ObjectRoutes(
   private static final List<String> OF_TOUCH = List.of("ttl", "timeout");
   private static final List<String> OF_DELETE = List.of("w", "timeout", "strict");
 
-
-
   /** Names a field, or refuses it with the rule that it breaks. */
   public static Key field(Key object, PartKind kind, byte[] name) throws Refusal {
     try {
@@ -57,9 +55,7 @@ public record ObjectRoutes(
     }
   }
 
-/**
- * Increments a counter or a numeric field.
- */
+  /** Increments a counter or a numeric field. */
   public CompletionStage<HttpResponse> add(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_ADDITION);
     BucketProperties bucket = backend.properties(key.bucket());

@@ -1,4 +1,4 @@
-package aitta.server.frontend.http.message;
+package aitta.server.support.internals;
 
 import org.apache.pekko.http.impl.settings.ParserSettingsImpl;
 import org.apache.pekko.http.javadsl.settings.ParserSettings;
@@ -7,15 +7,16 @@ import scala.Option;
 import scala.runtime.AbstractFunction2;
 
 /**
- * Makes Pekko pass on the Content-Type of a request as it was sent. Pekko parses this header
- * itself, and its model drops some charsets, renames others, sorts parameters and removes
- * duplicates. A type that its parser rejects stays text; so this parser rejects every type.
+ * Makes Pekko HTTP pass on the Content-Type of a request exactly as it was sent, as the API
+ * contract requires. Pekko's model of this header drops some charsets, renames others, sorts
+ * parameters and removes duplicates. A header that fails to parse stays text, so this class
+ * installs a media type lookup that fails for every type.
  *
- * <p>{@code multipart} types never reach this class. Pekko still parses them, and drops their
- * charset, which means nothing.
+ * <p>{@code multipart} types never reach the lookup. Pekko still parses them and drops their
+ * charset, which has no meaning.
  *
- * <p>Pekko's public settings accept a list of types only, not the function behind it; hence the use
- * of an internal class.
+ * <p>The public settings accept only a list of custom types, not the lookup function. {@code
+ * ObjectRoutesTest.contentTypeIsGivenBackAsItWasSent} fails if an upgrade breaks this class.
  */
 public final class RawContentTypes extends AbstractFunction2<String, String, Option<MediaType>> {
 
@@ -34,6 +35,7 @@ public final class RawContentTypes extends AbstractFunction2<String, String, Opt
     throw LEFT_AS_TEXT;
   }
 
+  /** Returns a copy of the settings with the failing lookup. */
   public static ParserSettings in(ParserSettings settings) {
     ParserSettingsImpl known = (ParserSettingsImpl) settings;
     return known.copy(

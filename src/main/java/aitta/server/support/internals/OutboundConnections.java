@@ -1,0 +1,50 @@
+package aitta.server.support.internals;
+
+import java.time.Duration;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.artery.ArteryTransport;
+
+/**
+ * Makes Artery close its outbound connections to a node and open new ones. The only public way to
+ * do that is to quarantine the node, which cannot be undone.
+ *
+ * <p>Artery closes connections that have been idle for {@code stop-idle-outbound-after}, so this
+ * class backdates their last use. {@code OutboundConnectionsTest} fails if an upgrade breaks that.
+ */
+public final class OutboundConnections {
+  private final ArteryTransport transport;
+  private final Duration idleTimeout;
+
+  /**
+   * @param provider an actor system that uses Artery
+   */
+  public OutboundConnections(ClassicActorSystemProvider provider) {
+    ExtendedActorSystem system = (ExtendedActorSystem) provider.classicSystem();
+    transport = (ArteryTransport) ((RemoteActorRefProvider) system.provider()).transport();
+    idleTimeout =
+        system
+            .settings()
+            .config()
+            .getDuration("pekko.remote.artery.advanced.stop-idle-outbound-after");
+  }
+
+  /** Returns the idle time after which Artery closes a connection. It checks twice in this time. */
+  public Duration idleTimeout() {
+    return idleTimeout;
+  }
+
+  /**
+   * Marks the connections to a node as idle. Artery removes the mark whenever it sends a handshake,
+   * so repeat the call for the duration of {@link #idleTimeout}.
+   */
+  public void markIdle(Address node) {
+    transport
+        .association(node)
+        .associationState()
+        .lastUsedTimestamp()
+        .set(System.nanoTime() - idleTimeout.toNanos());
+  }
+}

@@ -1,0 +1,73 @@
+package aitta.server.support.internals;
+
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.testkit.javadsl.TestKit;
+import org.junit.jupiter.api.Test;
+
+class OutboundConnectionsTest {
+  /** Handshakes keep the connection in use, and no timeout other than the idle one closes it. */
+  private static final String CONFIG =
+      """
+      pekko.loglevel = ERROR
+      pekko.actor.provider = remote
+      pekko.remote.artery {
+        canonical { hostname = "127.0.0.1", port = 0 }
+        advanced {
+          stop-idle-outbound-after = 2s
+          handshake-retry-interval = 300ms
+          handshake-timeout = 1h
+        }
+      }
+      """;
+
+  @Test
+  void connectionThatIsMarkedIdleIsClosedAndReplaced() throws IOException {
+    ActorSystem system =
+        ActorSystem.create(
+            "a", ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load()));
+    try (ServerSocket silentPeer = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"))) {
+      silentPeer.setSoTimeout(60_000);
+      Address peer = new Address("pekko", "b", "127.0.0.1", silentPeer.getLocalPort());
+      Runnable send = () -> system.actorSelection(peer + "/user/x").tell("x", ActorRef.noSender());
+      OutboundConnections connections = new OutboundConnections(system);
+      send.run();
+      try (Socket control = silentPeer.accept();
+          Socket ordinary = silentPeer.accept()) {
+        await()
+            .pollInterval(Duration.ofMillis(10))
+            .until(
+                () -> {
+                  connections.markIdle(peer);
+                  return isClosed(control) && isClosed(ordinary);
+                });
+      }
+      send.run();
+      silentPeer.accept().close();
+    } finally {
+      TestKit.shutdownActorSystem(system);
+    }
+  }
+
+  private static boolean isClosed(Socket socket) {
+    try {
+      socket.setSoTimeout(1);
+      socket.getInputStream().readAllBytes();
+      return true;
+    } catch (SocketTimeoutException stillOpen) {
+      return false;
+    } catch (IOException reset) {
+      return true;
+    }
+  }
+}
