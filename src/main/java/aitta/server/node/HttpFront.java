@@ -26,9 +26,9 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
-import aitta.server.frontend.http.HttpEdge;
-import aitta.server.frontend.http.message.EdgeSettings;
-import aitta.server.frontend.http.message.ServerNames;
+import aitta.server.frontend.http.HttpServer;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.settings.ServerNames;
 import aitta.server.store.Store;
 import aitta.server.store.admin.Administration;
 import aitta.server.store.admin.ConsistencyChange;
@@ -76,7 +76,7 @@ public final class HttpFront implements Part, Store, Administration {
   private final Semaphore explaining = new Semaphore(EXPLAINED);
   private NodeContext context;
   private volatile Map<String, String> startScripts;
-  private volatile HttpEdge edge;
+  private volatile HttpServer edge;
   private volatile RedisPorts redis;
   private volatile MemberAdmin members;
   private volatile Tokens tokens;
@@ -99,8 +99,8 @@ public final class HttpFront implements Part, Store, Administration {
   public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext node) {
     context = node;
     startScripts = StartScripts.beside(settings.node().dataDir());
-    EdgeSettings edgeSettings =
-        new EdgeSettings(
+    HttpServerSettings edgeSettings =
+        new HttpServerSettings(
             settings.cluster().bind(),
             settings.http().port(),
             settings.ring().replicas(),
@@ -121,7 +121,7 @@ public final class HttpFront implements Part, Store, Administration {
                 settings.http().serverNames()));
     ActorSystem<?> system = guardian.getSystem();
     members = new MemberAdmin(context.view(), context.keeper(), system);
-    return HttpEdge.bind(system, edgeSettings, this, metrics, protection)
+    return HttpServer.bind(system, edgeSettings, this, metrics, protection)
         .thenApply(
             bound -> {
               edge = bound;
@@ -390,7 +390,7 @@ public final class HttpFront implements Part, Store, Administration {
 
   @Override
   public CompletionStage<Done> stop() {
-    HttpEdge bound = edge;
+    HttpServer bound = edge;
     if (bound == null) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }

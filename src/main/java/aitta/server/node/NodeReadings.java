@@ -13,7 +13,7 @@ import aitta.server.eventual.hint.HintStatistics;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowCache;
-import aitta.server.frontend.http.HttpEdge;
+import aitta.server.frontend.http.HttpServer;
 import aitta.server.frontend.redis.RedisTraffic;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.journal.JournalStatistics;
@@ -38,7 +38,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 final class NodeReadings extends Readings {
   NodeReadings(
-      NodeContext node, HttpEdge edge, RedisTraffic redis, ActorSystem<?> system, DataPlane data) {
+      NodeContext node,
+      HttpServer edge,
+      RedisTraffic redis,
+      ActorSystem<?> system,
+      DataPlane data) {
     ClusterView view = node.view().get();
     gauge("aitta_node_ready", "1 while the node serves requests", node.readiness().get().ready());
     gauge("aitta_http_open_requests", "Requests in progress", edge.open());

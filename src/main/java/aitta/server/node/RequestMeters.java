@@ -2,7 +2,7 @@ package aitta.server.node;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.frontend.http.message.RequestKind;
+import aitta.server.frontend.http.request.RequestKind;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;

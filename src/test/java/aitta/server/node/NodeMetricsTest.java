@@ -7,7 +7,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.frontend.http.message.RequestKind;
+import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.support.metrics.Readings;
 import aitta.server.support.security.Credentials;
 import java.time.Duration;

@@ -32,7 +32,7 @@ public final class ClientConnection {
   private final InetSocketAddress address;
   private final InetSocketAddress localAddress;
   private final SelectionKey key;
-  private final RequestTurns turns = new RequestTurns(this);
+  private final ConnectionAdmission turns = new ConnectionAdmission(this);
   private ByteString unread =
       ByteString.emptyByteString(); // like all fields below, guarded by this
   private Runnable wake = NOTHING;
@@ -92,11 +92,12 @@ public final class ClientConnection {
   }
 
   /**
-   * Has requests wait in a line; see {@link RequestTurns}.
+   * Has requests wait in a line; see {@link ConnectionAdmission}.
    *
    * @param layer makes the HTTP layer, once there is something for it; must not block
    */
-  public synchronized void queueIn(WaitingLine waiting, Runnable layer, RequestTurns.Heads judge) {
+  public synchronized void queueIn(
+      AdmissionQueue waiting, Runnable layer, ConnectionAdmission.Heads judge) {
     turns.queueIn(waiting, judge);
     starved = true;
     wake =
@@ -113,7 +114,7 @@ public final class ClientConnection {
    *
    * @return its turn, which has come; null if it has not waited for one
    */
-  public synchronized WaitingLine.Turn begun() {
+  public synchronized AdmissionQueue.Permit begun() {
     isAnswering = true;
     clientEnded = isLasting ? clientEnded : NOTHING;
     awaitsHead = false;

@@ -3,13 +3,13 @@ package aitta.server.frontend.http;
 import aitta.api.ProblemType;
 import aitta.server.cluster.settings.BucketNotEmptyException;
 import aitta.server.cluster.settings.TooManySettingsException;
-import aitta.server.frontend.http.message.AccessGuard;
-import aitta.server.frontend.http.message.AnswerBuilder;
-import aitta.server.frontend.http.message.ApiCall;
-import aitta.server.frontend.http.message.BodyReader;
-import aitta.server.frontend.http.message.Problems;
-import aitta.server.frontend.http.message.Refusal;
-import aitta.server.frontend.http.message.RequestKind;
+import aitta.server.frontend.http.request.AccessGuard;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.request.RequestKind;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.security.RequiredAccess;
 import aitta.server.support.security.Role;
@@ -196,7 +196,7 @@ abstract class ApiDirectives extends AllDirectives {
 
   private static CompletionStage<HttpResponse> optionsResponse(List<String> methods) {
     return CompletableFuture.completedFuture(
-        AnswerBuilder.empty(204, AnswerBuilder.headersWith("Allow", allowHeader(methods))));
+        Responses.empty(204, Responses.headersWith("Allow", allowHeader(methods))));
   }
 
   private static String allowHeader(List<String> methods) {

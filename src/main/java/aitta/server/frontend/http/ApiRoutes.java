@@ -1,17 +1,17 @@
 package aitta.server.frontend.http;
 
-import static aitta.server.frontend.http.message.RequestKind.BATCH;
-import static aitta.server.frontend.http.message.RequestKind.BUCKET;
-import static aitta.server.frontend.http.message.RequestKind.CLUSTER;
-import static aitta.server.frontend.http.message.RequestKind.DELETE;
-import static aitta.server.frontend.http.message.RequestKind.FEED;
-import static aitta.server.frontend.http.message.RequestKind.HEALTH;
-import static aitta.server.frontend.http.message.RequestKind.LIST;
-import static aitta.server.frontend.http.message.RequestKind.METRICS;
-import static aitta.server.frontend.http.message.RequestKind.OTHER;
-import static aitta.server.frontend.http.message.RequestKind.READ;
-import static aitta.server.frontend.http.message.RequestKind.TOUCH;
-import static aitta.server.frontend.http.message.RequestKind.WRITE;
+import static aitta.server.frontend.http.request.RequestKind.BATCH;
+import static aitta.server.frontend.http.request.RequestKind.BUCKET;
+import static aitta.server.frontend.http.request.RequestKind.CLUSTER;
+import static aitta.server.frontend.http.request.RequestKind.DELETE;
+import static aitta.server.frontend.http.request.RequestKind.FEED;
+import static aitta.server.frontend.http.request.RequestKind.HEALTH;
+import static aitta.server.frontend.http.request.RequestKind.LIST;
+import static aitta.server.frontend.http.request.RequestKind.METRICS;
+import static aitta.server.frontend.http.request.RequestKind.OTHER;
+import static aitta.server.frontend.http.request.RequestKind.READ;
+import static aitta.server.frontend.http.request.RequestKind.TOUCH;
+import static aitta.server.frontend.http.request.RequestKind.WRITE;
 import static aitta.server.support.security.Role.ADMIN;
 import static aitta.server.support.security.Role.READER;
 import static aitta.server.support.security.Role.WRITER;
@@ -19,27 +19,27 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.server.frontend.http.bucket.BucketRoutes;
-import aitta.server.frontend.http.bucket.DeletionRoutes;
-import aitta.server.frontend.http.bucket.FeedRoutes;
-import aitta.server.frontend.http.bucket.ListRoutes;
+import aitta.server.frontend.http.bucket.BucketHandlers;
+import aitta.server.frontend.http.bucket.DeletionHandlers;
+import aitta.server.frontend.http.bucket.FeedHandlers;
+import aitta.server.frontend.http.bucket.ListHandlers;
 import aitta.server.frontend.http.bucket.OpenFeeds;
-import aitta.server.frontend.http.cluster.BackupRoutes;
-import aitta.server.frontend.http.cluster.ClusterRoutes;
-import aitta.server.frontend.http.cluster.ConsoleRoutes;
-import aitta.server.frontend.http.cluster.MemberRoutes;
-import aitta.server.frontend.http.cluster.NodeRoutes;
-import aitta.server.frontend.http.cluster.SettingsRoutes;
-import aitta.server.frontend.http.message.AccessGuard;
-import aitta.server.frontend.http.message.BackendCall;
-import aitta.server.frontend.http.message.BodyReader;
-import aitta.server.frontend.http.message.EdgeSettings;
-import aitta.server.frontend.http.message.PercentText;
-import aitta.server.frontend.http.message.Refusal;
-import aitta.server.frontend.http.message.Telemetry;
-import aitta.server.frontend.http.object.BatchRoutes;
-import aitta.server.frontend.http.object.FieldRoutes;
-import aitta.server.frontend.http.object.ObjectRoutes;
+import aitta.server.frontend.http.cluster.BackupHandlers;
+import aitta.server.frontend.http.cluster.ClusterHandlers;
+import aitta.server.frontend.http.cluster.ConsoleHandlers;
+import aitta.server.frontend.http.cluster.MemberHandlers;
+import aitta.server.frontend.http.cluster.NodeHandlers;
+import aitta.server.frontend.http.cluster.SettingsHandlers;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.object.BatchHandlers;
+import aitta.server.frontend.http.object.FieldHandlers;
+import aitta.server.frontend.http.object.ObjectHandlers;
+import aitta.server.frontend.http.request.AccessGuard;
+import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.request.Telemetry;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.store.Store;
 import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -54,42 +54,42 @@ import org.apache.pekko.http.javadsl.server.Route;
  * order, so the routes of keys come first. The order of methods is that of the Allow header.
  */
 final class ApiRoutes extends ApiDirectives {
-  private final ObjectRoutes objects;
-  private final FieldRoutes fields;
-  private final BatchRoutes batches;
-  private final BucketRoutes buckets;
-  private final ListRoutes listings;
-  private final DeletionRoutes deletions;
-  private final FeedRoutes feeds;
-  private final ClusterRoutes cluster;
-  private final MemberRoutes members;
-  private final BackupRoutes backups;
-  private final SettingsRoutes runtime;
-  private final NodeRoutes node;
-  private final ConsoleRoutes console = new ConsoleRoutes();
+  private final ObjectHandlers objects;
+  private final FieldHandlers fields;
+  private final BatchHandlers batches;
+  private final BucketHandlers buckets;
+  private final ListHandlers listings;
+  private final DeletionHandlers deletions;
+  private final FeedHandlers feeds;
+  private final ClusterHandlers cluster;
+  private final MemberHandlers members;
+  private final BackupHandlers backups;
+  private final SettingsHandlers runtime;
+  private final NodeHandlers node;
+  private final ConsoleHandlers console = new ConsoleHandlers();
 
   ApiRoutes(
-      Store backend,
-      EdgeSettings settings,
+      Store store,
+      HttpServerSettings settings,
       AccessGuard guard,
       BodyReader bodies,
-      BackendCall backendCall,
+      StoreCall storeCall,
       OpenFeeds openFeeds,
       Telemetry telemetry) {
-    super(guard, backend::notReadyBecause);
+    super(guard, store::notReadyBecause);
     LongSupplier clock = System::currentTimeMillis;
-    fields = new FieldRoutes(backend, settings, backendCall);
-    objects = new ObjectRoutes(backend, settings, bodies, backendCall, fields, clock);
-    batches = new BatchRoutes(backend, settings, bodies, backendCall, fields, clock);
-    buckets = new BucketRoutes(backend, settings, bodies, backendCall);
-    listings = new ListRoutes(backend, settings, backendCall, clock);
-    deletions = new DeletionRoutes(backend, settings, backendCall);
-    feeds = new FeedRoutes(backend, settings, backendCall.inFlight(), openFeeds, clock);
-    cluster = new ClusterRoutes(backend.administration(), backend::ranges, backendCall);
-    members = new MemberRoutes(backend.administration(), backendCall);
-    backups = new BackupRoutes(backend.administration(), bodies, backendCall);
-    runtime = new SettingsRoutes(backend.administration(), bodies, backendCall);
-    node = new NodeRoutes(backend, telemetry);
+    fields = new FieldHandlers(store, settings, storeCall);
+    objects = new ObjectHandlers(store, settings, bodies, storeCall, fields, clock);
+    batches = new BatchHandlers(store, settings, bodies, storeCall, fields, clock);
+    buckets = new BucketHandlers(store, settings, bodies, storeCall);
+    listings = new ListHandlers(store, settings, storeCall, clock);
+    deletions = new DeletionHandlers(store, settings, storeCall);
+    feeds = new FeedHandlers(store, settings, storeCall.inFlight(), openFeeds, clock);
+    cluster = new ClusterHandlers(store.administration(), store::ranges, storeCall);
+    members = new MemberHandlers(store.administration(), storeCall);
+    backups = new BackupHandlers(store.administration(), bodies, storeCall);
+    runtime = new SettingsHandlers(store.administration(), bodies, storeCall);
+    node = new NodeHandlers(store, telemetry);
   }
 
   /** Returns the whole tree. It expects the attribute {@link #CALL} on each request. */
@@ -291,7 +291,7 @@ final class ApiRoutes extends ApiDirectives {
 
       @Override
       public Key decode() throws Refusal {
-        return ObjectRoutes.field(object.decode(), kind, PercentText.decodePath(name));
+        return ObjectHandlers.field(object.decode(), kind, PercentText.decodePath(name));
       }
     }
   }

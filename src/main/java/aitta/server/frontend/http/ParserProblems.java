@@ -2,7 +2,7 @@ package aitta.server.frontend.http;
 
 import aitta.api.Problem;
 import aitta.api.ProblemType;
-import aitta.server.frontend.http.message.Problems;
+import aitta.server.frontend.http.response.Problems;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.event.LoggingAdapter;

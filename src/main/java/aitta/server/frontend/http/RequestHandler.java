@@ -3,21 +3,19 @@ package aitta.server.frontend.http;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
-import aitta.server.frontend.connection.RequestTurns;
-import aitta.server.frontend.connection.WaitingLine;
-import aitta.server.frontend.http.message.AccessGuard;
-import aitta.server.frontend.http.message.ApiCall;
-import aitta.server.frontend.http.message.BodyReader;
-import aitta.server.frontend.http.message.EdgeSettings;
-import aitta.server.frontend.http.message.EventStreams;
-import aitta.server.frontend.http.message.InFlightRequests;
-import aitta.server.frontend.http.message.LargeAnswers;
-import aitta.server.frontend.http.message.Problems;
-import aitta.server.frontend.http.message.Refusal;
-import aitta.server.frontend.http.message.RequestKind;
-import aitta.server.frontend.http.message.Telemetry;
-import aitta.server.frontend.http.message.UnparsedRequest;
+import aitta.server.frontend.connection.ConnectionAdmission;
+import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.request.AccessGuard;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.request.EventStreams;
+import aitta.server.frontend.http.request.RequestKind;
+import aitta.server.frontend.http.request.Telemetry;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.settings.HttpServerSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Entry point of every request: always answers, whatever goes wrong on the way. */
-final class RequestHandler implements RequestTurns.Heads {
+final class RequestHandler implements ConnectionAdmission.Heads {
   private static final HttpHeader CLOSE = Connection.create("close");
   private static final String API = "/v1/";
 
@@ -55,10 +53,10 @@ final class RequestHandler implements RequestTurns.Heads {
   private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
   private final AccessGuard guard;
   private final BodyReader bodies;
-  private final LargeAnswers large;
+  private final LargeResponses large;
   private final Telemetry telemetry;
   private final SlowRequests slow;
-  private final WaitingLine line;
+  private final AdmissionQueue line;
   private final Duration defaultTimeout;
   private final int maxHeadBytes;
   private final Map<CompletableFuture<HttpResponse>, ApiCall> open = new ConcurrentHashMap<>();
@@ -68,10 +66,10 @@ final class RequestHandler implements RequestTurns.Heads {
       Function<HttpRequest, CompletionStage<HttpResponse>> routes,
       AccessGuard guard,
       BodyReader bodies,
-      LargeAnswers large,
+      LargeResponses large,
       Telemetry telemetry,
-      WaitingLine line,
-      EdgeSettings settings) {
+      AdmissionQueue line,
+      HttpServerSettings settings) {
     this.routes = routes;
     this.guard = guard;
     this.bodies = bodies;
@@ -85,7 +83,7 @@ final class RequestHandler implements RequestTurns.Heads {
 
   /** Answers a request when its turn has come. Never throws, and the stage never fails. */
   CompletionStage<HttpResponse> answer(HttpRequest request, ClientConnection client) {
-    WaitingLine.Turn turn = client.begun();
+    AdmissionQueue.Permit turn = client.begun();
     long begunNanos = System.nanoTime();
     ApiCall call = new ApiCall(request, client);
     CompletionStage<HttpResponse> answer =
@@ -114,8 +112,8 @@ final class RequestHandler implements RequestTurns.Heads {
    *
    * @param come turn for which it has waited already; null for none
    */
-  private CompletionStage<HttpResponse> inTurn(ApiCall call, WaitingLine.Turn come) {
-    WaitingLine.Turn turn = come == null ? line.enter() : come;
+  private CompletionStage<HttpResponse> inTurn(ApiCall call, AdmissionQueue.Permit come) {
+    AdmissionQueue.Permit turn = come == null ? line.enter() : come;
     if (turn.isDone()) {
       return run(call, turn);
     }
@@ -123,7 +121,7 @@ final class RequestHandler implements RequestTurns.Heads {
     return turn.thenCompose(mayRun -> run(call, turn));
   }
 
-  private CompletionStage<HttpResponse> run(ApiCall call, WaitingLine.Turn turn) {
+  private CompletionStage<HttpResponse> run(ApiCall call, AdmissionQueue.Permit turn) {
     Duration age = Duration.ofNanos(turn.ageNanos());
     Duration waited = age.compareTo(SHORT) < 0 ? Duration.ZERO : age;
     if (!turn.join() || waited.compareTo(call.patience(defaultTimeout)) > 0) {

@@ -11,7 +11,7 @@
  * <ul>
  *   <li>Every request is answered, with a {@link aitta.api.Problem} where it failed; no exception
  *       ends a connection.
- *   <li>Invalid input is refused before the backend is called, and the answer names the wrong part.
+ *   <li>Invalid input is refused before the store is called, and the answer names the wrong part.
  *   <li>A key is the bytes of the raw request target, percent-decoded once. No library has
  *       normalized them.
  *   <li>The requests of one connection are carried out in order.

@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis;
 
-import aitta.server.frontend.connection.WaitingLine;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.command.Arguments;
@@ -38,7 +38,7 @@ record CommandRunner(
     CommandTable table,
     Store backend,
     Supplier<Channels> channels,
-    WaitingLine line,
+    AdmissionQueue line,
     Duration timeout,
     int maxValueBytes,
     Supplier<ClusterNodes> nodes,
@@ -153,7 +153,7 @@ record CommandRunner(
   }
 
   private CompletionStage<Reply> inTurn(Invocation call, Supplier<CompletionStage<Reply>> handler) {
-    WaitingLine.Turn turn = line.enter();
+    AdmissionQueue.Permit turn = line.enter();
     long patienceNanos = timeout.toNanos() / 4 * 3;
     if (!turn.isDone()) {
       turn.refuseAfter(Duration.ofNanos(patienceNanos));

@@ -4,7 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.frontend.connection.WaitingLine;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandRequest;
@@ -28,7 +28,8 @@ final class Invocation extends Arguments {
   private final HeldMemory.Loan loan;
   private final AtomicBoolean hasWritten = new AtomicBoolean();
   private volatile Transactions.Waiting transaction;
-  private final AtomicReference<WaitingLine.Turn> turn = new AtomicReference<>(); // null for none
+  private final AtomicReference<AdmissionQueue.Permit> turn =
+      new AtomicReference<>(); // null for none
   private volatile boolean hasWaited;
   private volatile Duration timeout;
 
@@ -86,13 +87,13 @@ final class Invocation extends Arguments {
   }
 
   /** Notes that it runs in its turn. */
-  void takeTurn(WaitingLine.Turn come) {
+  void takeTurn(AdmissionQueue.Permit come) {
     turn.set(come);
   }
 
   /** Lets others run, if that was not done. */
   void endTurn() {
-    WaitingLine.Turn mine = turn.getAndSet(null);
+    AdmissionQueue.Permit mine = turn.getAndSet(null);
     if (mine != null) {
       mine.leave();
     }

@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis;
 
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ConnectionServer;
-import aitta.server.frontend.connection.WaitingLine;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.store.Store;
 import aitta.server.support.config.Settings;
@@ -84,7 +84,7 @@ public final class RedisServer {
             CommandTable.all(),
             backend,
             channels,
-            new WaitingLine(system.dispatcher(), System::nanoTime, timeout.toNanos() / 2),
+            new AdmissionQueue(system.dispatcher(), System::nanoTime, timeout.toNanos() / 2),
             timeout,
             settings.limits().maxValueBytes(),
             nodes,

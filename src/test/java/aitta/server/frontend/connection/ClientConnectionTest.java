@@ -27,7 +27,7 @@ class ClientConnectionTest {
   private static final Echo HASTY = new Echo(Duration.ZERO);
 
   /** Refuses a request with its own head. */
-  private record Echo(Duration patience) implements RequestTurns.Heads {
+  private record Echo(Duration patience) implements ConnectionAdmission.Heads {
     @Override
     public Duration patience(String head) {
       return patience;
@@ -105,8 +105,10 @@ class ClientConnectionTest {
   @Test
   void aRequestForDataWaitsForItsTurnAndOthersDoNot() throws IOException {
     List<Runnable> tasks = new ArrayList<>();
-    WaitingLine line = new WaitingLine(tasks::add, sweeps::add, System::nanoTime, SECOND.toNanos());
-    List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    AdmissionQueue line =
+        new AdmissionQueue(tasks::add, sweeps::add, System::nanoTime, SECOND.toNanos());
+    List<AdmissionQueue.Permit> running =
+        Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
     connection.queueIn(line, () -> {}, PATIENT);
     connection.open(woken::incrementAndGet);
@@ -132,8 +134,8 @@ class ClientConnectionTest {
 
   @Test
   void aHeadThatComesInPiecesTakesNoPlaceInTheLine() throws IOException {
-    WaitingLine line =
-        new WaitingLine(Runnable::run, sweeps::add, System::nanoTime, SECOND.toNanos());
+    AdmissionQueue line =
+        new AdmissionQueue(Runnable::run, sweeps::add, System::nanoTime, SECOND.toNanos());
     AtomicInteger woken = new AtomicInteger();
     connection.queueIn(line, () -> {}, PATIENT);
     connection.open(woken::incrementAndGet);
@@ -165,8 +167,10 @@ class ClientConnectionTest {
   @Test
   void theHttpLayerIsMadeInTheTurnOfTheFirstRequest() throws IOException {
     AtomicInteger made = new AtomicInteger();
-    WaitingLine line = new WaitingLine(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
-    List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    AdmissionQueue line =
+        new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+    List<AdmissionQueue.Permit> running =
+        Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(line, made::incrementAndGet, PATIENT);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
@@ -181,8 +185,10 @@ class ClientConnectionTest {
   void aFirstRequestThatIsLateIsAnsweredWithoutTheHttpLayer() throws IOException {
     AtomicInteger made = new AtomicInteger();
     AtomicInteger ended = new AtomicInteger();
-    WaitingLine line = new WaitingLine(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
-    List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    AdmissionQueue line =
+        new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+    List<AdmissionQueue.Permit> running =
+        Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(line, made::incrementAndGet, HASTY);
     connection.atEnd(ended::incrementAndGet);
     String head = "PUT /v1/a HTTP/1.1\r\nContent-Length: 8\r\n\r\n";
@@ -204,8 +210,10 @@ class ClientConnectionTest {
 
   @Test
   void aFirstRequestIsRefusedAlsoIfItsTurnNeverComes() throws IOException {
-    WaitingLine line = new WaitingLine(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
-    List<WaitingLine.Turn> running = Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    AdmissionQueue line =
+        new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+    List<AdmissionQueue.Permit> running =
+        Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(line, () -> {}, HASTY);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
@@ -220,8 +228,9 @@ class ClientConnectionTest {
 
   @Test
   void aFirstRequestInACrowdWaitsHalfAsLong() throws IOException {
-    WaitingLine line = new WaitingLine(task -> {}, sweeps::add, () -> nowNanos, Long.MAX_VALUE);
-    Stream.generate(line::enter).limit(WaitingLine.LEAST + WaitingLine.USUAL).toList();
+    AdmissionQueue line =
+        new AdmissionQueue(task -> {}, sweeps::add, () -> nowNanos, Long.MAX_VALUE);
+    Stream.generate(line::enter).limit(AdmissionQueue.LEAST + AdmissionQueue.USUAL).toList();
     connection.queueIn(line, () -> {}, PATIENT);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
@@ -236,8 +245,9 @@ class ClientConnectionTest {
 
   @Test
   void aLaterRequestIsHandedOnAsRefusedIfItsTurnNeverComes() throws IOException {
-    WaitingLine line = new WaitingLine(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
-    Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    AdmissionQueue line =
+        new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+    Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
     connection.queueIn(line, () -> {}, HASTY);
     connection.open(woken::incrementAndGet);
@@ -257,8 +267,8 @@ class ClientConnectionTest {
 
   @Test
   void aClientThatGivesUpLeavesTheLine() throws IOException {
-    WaitingLine line = new WaitingLine(task -> {}, sweeps::add, this::slowNanos, 0);
-    Stream.generate(line::enter).limit(WaitingLine.LEAST).toList();
+    AdmissionQueue line = new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, 0);
+    Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(line, () -> {}, PATIENT);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
@@ -270,8 +280,9 @@ class ClientConnectionTest {
 
   @Test
   void aTurnThatNoRequestClaimsIsLeft() throws IOException {
-    WaitingLine line = new WaitingLine(task -> {}, sweeps::add, this::slowNanos, Long.MAX_VALUE);
-    Stream.generate(line::enter).limit(WaitingLine.LEAST - 1).toList();
+    AdmissionQueue line =
+        new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+    Stream.generate(line::enter).limit(AdmissionQueue.LEAST - 1).toList();
     connection.queueIn(line, () -> {}, PATIENT);
     send("GET /v1/x HTTP/9.9\r\n\r\n");
     connection.ready();

@@ -8,7 +8,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.server.cluster.settings.BucketSamples;
-import aitta.server.frontend.http.object.BatchRoutes;
+import aitta.server.frontend.http.object.BatchHandlers;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -357,9 +357,9 @@ class BatchTest {
         edge.ask(
             "POST /v1/batch",
             "Content-Type: application/json",
-            "Content-Length: " + (BatchRoutes.MAX_BYTES + 1));
+            "Content-Length: " + (BatchHandlers.MAX_BYTES + 1));
     assertThat(tooLong.status()).isEqualTo(413);
-    assertThat(tooLong.text()).contains("\"limit\":" + BatchRoutes.MAX_BYTES);
+    assertThat(tooLong.text()).contains("\"limit\":" + BatchHandlers.MAX_BYTES);
   }
 
   @Test

@@ -7,7 +7,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.server.cluster.settings.BucketSamples;
-import aitta.server.frontend.http.message.InFlightRequests;
+import aitta.server.frontend.http.limit.InFlightRequests;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpClient;

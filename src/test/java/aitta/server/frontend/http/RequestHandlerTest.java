@@ -2,12 +2,12 @@ package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.ConnectionServer;
-import aitta.server.frontend.connection.WaitingLine;
-import aitta.server.frontend.http.message.BodyReader;
-import aitta.server.frontend.http.message.EdgeSettings;
-import aitta.server.frontend.http.message.InFlightRequests;
+import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.settings.HttpServerSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -24,23 +24,23 @@ import org.junit.jupiter.api.Test;
 class RequestHandlerTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private static WaitingLine lineThatStandsStill() {
-    return new WaitingLine(task -> {}, () -> 0, HOUR.toNanos());
+  private static AdmissionQueue lineThatStandsStill() {
+    return new AdmissionQueue(task -> {}, () -> 0, HOUR.toNanos());
   }
 
-  private static long freePlaces(WaitingLine line) {
-    return Stream.generate(line::enter).takeWhile(WaitingLine.Turn::isDone).count();
+  private static long freePlaces(AdmissionQueue line) {
+    return Stream.generate(line::enter).takeWhile(AdmissionQueue.Permit::isDone).count();
   }
 
   @Test
   void refusedRequestLetsOthersRunWhileItsBodyIsAwaited() throws Exception {
-    EdgeSettings settings = RunningEdge.settings(9, 1000, HOUR);
+    HttpServerSettings settings = RunningEdge.settings(9, 1000, HOUR);
     BodyReader bodies =
         BodyReader.of(
             SystemMaterializer.get(RunningEdge.SYSTEM).materializer(),
             new InFlightRequests(9, 1000),
             settings);
-    WaitingLine line = lineThatStandsStill();
+    AdmissionQueue line = lineThatStandsStill();
     RequestHandler handler =
         new RequestHandler(null, null, bodies, null, RunningEdge.NO_TELEMETRY, line, settings);
     HttpRequest tooLong =

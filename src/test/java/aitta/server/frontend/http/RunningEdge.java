@@ -1,10 +1,10 @@
 package aitta.server.frontend.http;
 
 import aitta.core.version.ContextTokens;
-import aitta.server.frontend.http.message.EdgeSettings;
-import aitta.server.frontend.http.message.RequestKind;
-import aitta.server.frontend.http.message.ServerNames;
-import aitta.server.frontend.http.message.Telemetry;
+import aitta.server.frontend.http.request.RequestKind;
+import aitta.server.frontend.http.request.Telemetry;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.settings.ServerNames;
 import aitta.server.store.Store;
 import aitta.server.support.security.Protection;
 import com.typesafe.config.ConfigFactory;
@@ -65,12 +65,12 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
   /** Names of all requests to the backend. */
   final Queue<String> asked = new ConcurrentLinkedQueue<>();
 
-  public final HttpEdge edge;
+  public final HttpServer edge;
   private boolean forOneTest;
 
-  private RunningEdge(EdgeSettings settings, Telemetry telemetry, Protection protection) {
+  private RunningEdge(HttpServerSettings settings, Telemetry telemetry, Protection protection) {
     edge =
-        HttpEdge.bind(SYSTEM, settings, watched(backend, asked), telemetry, protection)
+        HttpServer.bind(SYSTEM, settings, watched(backend, asked), telemetry, protection)
             .toCompletableFuture()
             .join();
   }
@@ -94,16 +94,16 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
     return start(settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30)));
   }
 
-  public static RunningEdge start(EdgeSettings settings) {
+  public static RunningEdge start(HttpServerSettings settings) {
     return start(settings, NO_TELEMETRY);
   }
 
-  public static RunningEdge start(EdgeSettings settings, Telemetry telemetry) {
+  public static RunningEdge start(HttpServerSettings settings, Telemetry telemetry) {
     return new RunningEdge(settings, telemetry, Protection.NONE);
   }
 
   static RunningEdge start(Protection protection) {
-    EdgeSettings settings = settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30));
+    HttpServerSettings settings = settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30));
     return new RunningEdge(settings, NO_TELEMETRY, protection);
   }
 
@@ -112,29 +112,30 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
     return this;
   }
 
-  public static EdgeSettings settings(int maxRequests, long maxBodyBytes, Duration bodyStall) {
+  public static HttpServerSettings settings(
+      int maxRequests, long maxBodyBytes, Duration bodyStall) {
     return settings(0, MAX_VALUE, maxRequests, maxBodyBytes, bodyStall);
   }
 
   /** Usual settings, with a limit on the number of connections. */
-  static EdgeSettings withConnections(int max) {
+  static HttpServerSettings withConnections(int max) {
     return settings(
         0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofSeconds(1), Duration.ofSeconds(30), max);
   }
 
-  static EdgeSettings withoutLimitOnHeads() {
+  static HttpServerSettings withoutLimitOnHeads() {
     return settings(
         0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofHours(1), Duration.ofSeconds(30), 9);
   }
 
   /** Settings with the usual limits on connections. */
-  static EdgeSettings settings(
+  static HttpServerSettings settings(
       int port, int maxValueBytes, int maxRequests, long maxBodyBytes, Duration bodyStall) {
     return settings(
         port, maxValueBytes, maxRequests, maxBodyBytes, Duration.ofSeconds(1), bodyStall, 4096);
   }
 
-  private static EdgeSettings settings(
+  private static HttpServerSettings settings(
       int port,
       int maxValueBytes,
       int maxRequests,
@@ -142,7 +143,7 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
       Duration head,
       Duration bodyStall,
       int maxConnections) {
-    return new EdgeSettings(
+    return new HttpServerSettings(
         "127.0.0.1",
         port,
         3,

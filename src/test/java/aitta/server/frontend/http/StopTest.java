@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.quorum.Outcome;
-import aitta.server.frontend.http.message.EdgeSettings;
+import aitta.server.frontend.http.settings.HttpServerSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,7 +63,7 @@ class StopTest {
   void bindingFailsOnAPortInUse() {
     Duration second = Duration.ofSeconds(1);
     int port = edge.edge.address().getPort();
-    EdgeSettings same = RunningEdge.settings(port, 9, 9, 9, second);
+    HttpServerSettings same = RunningEdge.settings(port, 9, 9, 9, second);
     assertThatThrownBy(() -> RunningEdge.start(same)).hasMessageContaining("Bind failed");
   }
 }

@@ -3,8 +3,8 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.request.Caller.RequestTrace;
-import aitta.server.frontend.http.message.RequestKind;
-import aitta.server.frontend.http.message.Telemetry;
+import aitta.server.frontend.http.request.RequestKind;
+import aitta.server.frontend.http.request.Telemetry;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ConnectionServer;
-import aitta.server.frontend.connection.WaitingLine;
 import aitta.server.frontend.http.RunningEdge;
 import aitta.server.support.security.Protection;
 import java.io.IOException;
@@ -24,12 +24,13 @@ class CommandsInLineTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final WaitingLine line = new WaitingLine(tasks::add, System::nanoTime, HOUR.toNanos());
-  private final WaitingLine.Turn running = line.enter();
+  private final AdmissionQueue line =
+      new AdmissionQueue(tasks::add, System::nanoTime, HOUR.toNanos());
+  private final AdmissionQueue.Permit running = line.enter();
   private ConnectionServer server;
 
   private RespClient connect(Duration timeout) throws IOException {
-    WaitingLine.Turn last = running;
+    AdmissionQueue.Permit last = running;
     while (last.isDone()) {
       last = line.enter();
     }

@@ -7,10 +7,10 @@ import aitta.api.SiblingList;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListRequest;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
-import aitta.server.frontend.http.message.AnswerBuilder;
-import aitta.server.frontend.http.message.EventStreams;
-import aitta.server.frontend.http.message.MediaRanges;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.request.EventStreams;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.syntax.MediaRanges;
 import java.util.Objects;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -22,19 +22,19 @@ enum FeedForm {
   LINES(KeyStream.TYPE, "\n") {
     @Override
     ByteString change(FeedLine line) {
-      return AnswerBuilder.line(line);
+      return Responses.line(line);
     }
 
     @Override
     ByteString cursor(String cursor) {
-      return AnswerBuilder.line(FeedLine.ofCursor(cursor));
+      return Responses.line(FeedLine.ofCursor(cursor));
     }
   },
   /** Server-sent events, as browsers read them. HTML, section 9.2. */
   EVENTS(EventStreams.TYPE, ":\n\n") {
     @Override
     ByteString change(FeedLine line) {
-      return DATA.concat(AnswerBuilder.line(line)).concat(END);
+      return DATA.concat(Responses.line(line)).concat(END);
     }
 
     @Override
@@ -89,7 +89,7 @@ enum FeedForm {
       return FeedLine.ofDeleted(key.encodedName());
     }
     ListRequest.Show show = whole ? ListRequest.Show.VALUES : ListRequest.Show.META;
-    KeyPage.Entry entry = ListAnswers.entry(change.entry(), show, nowMillis);
+    KeyPage.Entry entry = ListResponses.entry(change.entry(), show, nowMillis);
     return new FeedLine(
         key.encodedName(),
         entry.kind(),

@@ -3,11 +3,11 @@ package aitta.server.frontend.http.bucket;
 import aitta.api.ProblemType;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
-import aitta.server.frontend.http.message.AnswerBuilder;
-import aitta.server.frontend.http.message.ApiCall;
-import aitta.server.frontend.http.message.InFlightRequests;
-import aitta.server.frontend.http.message.Problems;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
 import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.Optional;
@@ -88,11 +88,11 @@ final class KeyStream {
         .thenApply(
             outcome ->
                 outcome instanceof ListOutcome.Page first
-                    ? AnswerBuilder.answer(
+                    ? Responses.answer(
                         200,
-                        AnswerBuilder.headers(),
+                        Responses.headers(),
                         HttpEntities.createChunked(CONTENT_TYPE, lines(first)))
-                    : Problems.answer(ListAnswers.refusal(outcome)));
+                    : Problems.answer(ListResponses.refusal(outcome)));
   }
 
   /** Refuses a stream to a client that could not tell a cut from the end. */
@@ -143,7 +143,7 @@ final class KeyStream {
   }
 
   private ByteString linesOf(ListOutcome.Page page) {
-    return held(ListAnswers.lines(page, whole.show(), clock.getAsLong()), room);
+    return held(ListResponses.lines(page, whole.show(), clock.getAsLong()), room);
   }
 
   /** Counts lines that wait for the client, in place of those before, which it has taken. */

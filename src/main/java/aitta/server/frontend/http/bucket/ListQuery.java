@@ -3,10 +3,10 @@ package aitta.server.frontend.http.bucket;
 import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListRequest;
-import aitta.server.frontend.http.message.Cursor;
-import aitta.server.frontend.http.message.EdgeSettings;
-import aitta.server.frontend.http.message.Query;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.syntax.Cursor;
+import aitta.server.frontend.http.syntax.Query;
 import java.time.Duration;
 
 /**
@@ -25,7 +25,7 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
   private static final String BUCKET_CHARACTERS = "[A-Za-z0-9._-]{0,128}";
 
   /** Reads the parameters for a listing of a bucket's keys. */
-  static ListQuery ofKeys(String bucket, Query query, EdgeSettings settings) throws Refusal {
+  static ListQuery ofKeys(String bucket, Query query, HttpServerSettings settings) throws Refusal {
     String base = bucket + '\0';
     String prefix = key("prefix", query.text("prefix"));
     String after = query.text("after");
@@ -45,7 +45,7 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
   }
 
   /** Reads the parameters for a listing of buckets. */
-  static ListQuery ofBuckets(Query query, EdgeSettings settings) throws Refusal {
+  static ListQuery ofBuckets(Query query, HttpServerSettings settings) throws Refusal {
     String prefix = bucket("prefix", query.text("prefix"));
     String after = query.text("after");
     String from = after == null ? prefix : bucket("after", after) + '\u0001'; // behind its keys
@@ -60,7 +60,7 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
     return text == null ? "" : text;
   }
 
-  private static ListQuery of(String prefix, String from, Query query, EdgeSettings settings)
+  private static ListQuery of(String prefix, String from, Query query, HttpServerSettings settings)
       throws Refusal {
     String cursor = query.text("cursor");
     if (cursor != null && query.text("after") != null) {

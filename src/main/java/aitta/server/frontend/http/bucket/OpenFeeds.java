@@ -1,7 +1,7 @@
 package aitta.server.frontend.http.bucket;
 
-import aitta.server.frontend.http.message.AccessGuard;
-import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.request.AccessGuard;
+import aitta.server.frontend.http.request.ApiCall;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.stream.KillSwitches;

@@ -3,7 +3,7 @@ package aitta.server.frontend.http.bucket;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
-import aitta.server.frontend.http.message.EdgeSettings;
+import aitta.server.frontend.http.settings.HttpServerSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ final class PermittedBuckets {
     ListRequest part = parts.get(index);
     int left = limit - found.size();
     Duration time = Duration.ofNanos(deadlineNanos - System.nanoTime());
-    if (left == 0 || time.compareTo(EdgeSettings.MIN_TIMEOUT) < 0) {
+    if (left == 0 || time.compareTo(HttpServerSettings.MIN_TIMEOUT) < 0) {
       return CompletableFuture.completedFuture(new ListOutcome.Page(found, part.from()));
     }
     return pages

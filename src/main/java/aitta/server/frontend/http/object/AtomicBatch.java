@@ -6,14 +6,13 @@ import aitta.core.model.Spread;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.message.AccessGuard;
-import aitta.server.frontend.http.message.AnswerBuilder;
-import aitta.server.frontend.http.message.ApiCall;
-import aitta.server.frontend.http.message.BackendCall;
-import aitta.server.frontend.http.message.BatchItem;
-import aitta.server.frontend.http.message.InFlightRequests;
-import aitta.server.frontend.http.message.Problems;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.AccessGuard;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
 import aitta.server.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,32 +27,32 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * Runs a batch of which all is done, or nothing: at the leader of its keys, in one entry of the
  * log. Whatever is wrong with one operation refuses the whole, and names it.
  */
-record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall) {
+record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
   CompletionStage<HttpResponse> run(List<BatchItem> operations, Duration timeout) throws Refusal {
     if (operations.isEmpty()) {
-      return CompletableFuture.completedStage(AnswerBuilder.ok(new BatchAnswer(List.of())));
+      return CompletableFuture.completedStage(Responses.ok(new BatchAnswer(List.of())));
     }
     List<Request> all = new ArrayList<>(operations.size());
     for (int i = 0; i < operations.size(); i++) {
       try {
         Key key = BatchRequests.key(operations.get(i));
-        AccessGuard.admitOperation(call, operations.get(i).kind(), key.bucket());
+        AccessGuard.admitOperation(call, operations.get(i).requiredRole(), key.bucket());
         checkPlace(key, all.isEmpty() ? key : all.get(0).key());
         all.add(requests.request(operations.get(i), key, timeout));
       } catch (Refusal refusal) {
         throw refusal.ofOperation(i);
       }
     }
-    Store backend = requests.backend();
-    return backendCall.run(
+    Store store = requests.store();
+    return storeCall.run(
         timeout,
-        () -> backend.submit(new Request.Several(all, timeout), call.caller()),
+        () -> store.submit(new Request.Several(all, timeout), call.caller()),
         outcome -> answer(operations, all, outcome));
   }
 
   /** Refuses a key that need not lie in the range of the first one. */
   private void checkPlace(Key key, Key first) throws Refusal {
-    BucketProperties bucket = requests.backend().properties(key.bucket());
+    BucketProperties bucket = requests.store().properties(key.bucket());
     StrongBuckets.require(key, bucket);
     if (!key.bucket().equals(first.bucket())) {
       throw Refusal.invalid(
@@ -78,24 +77,24 @@ record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall
       return refused(index, result(operations.get(index), all.get(index), one.outcome()));
     }
     if (!(outcome instanceof Outcome.AllDone done)) {
-      return Problems.answer(OutcomeAnswers.refusal(outcome));
+      return Problems.answer(OutcomeResponses.refusal(outcome));
     }
-    InFlightRequests.Room room = backendCall.inFlight().room();
+    InFlightRequests.Room room = storeCall.inFlight().room();
     List<BatchAnswer.Result> results = new ArrayList<>(all.size());
     for (int i = 0; i < all.size(); i++) {
       results.add(result(operations.get(i), all.get(i), done.outcomes().get(i)));
       room.hold(BatchRun.size(results.get(i)));
     }
     try {
-      return AnswerBuilder.ok(new BatchAnswer(results));
+      return Responses.ok(new BatchAnswer(results));
     } finally {
       room.giveBack();
     }
   }
 
   private BatchAnswer.Result result(BatchItem operation, Request request, Outcome outcome) {
-    BucketProperties bucket = requests.backend().properties(request.key().bucket());
-    return new ObjectAnswers(request.key(), bucket, requests.backend().tokens(), requests.clock())
+    BucketProperties bucket = requests.store().properties(request.key().bucket());
+    return new ObjectResponses(request.key(), bucket, requests.store().tokens(), requests.clock())
         .toOperation(outcome, operation.kind());
   }
 
@@ -105,7 +104,7 @@ record AtomicBatch(ApiCall call, BatchRequests requests, BackendCall backendCall
       headers.add(RawHeader.create("Aitta-Context", result.context()));
     }
     if (result.etag() != null) {
-      headers.add(AnswerBuilder.etag(result.etag()));
+      headers.add(Responses.etag(result.etag()));
     }
     return Problems.answer(result.problem().ofOperation(index), headers);
   }

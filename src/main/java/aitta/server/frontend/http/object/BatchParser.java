@@ -2,9 +2,8 @@ package aitta.server.frontend.http.object;
 
 import aitta.api.Json;
 import aitta.core.model.PartKind;
-import aitta.server.frontend.http.message.BatchItem;
-import aitta.server.frontend.http.message.JsonBodies;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.request.JsonBodies;
+import aitta.server.frontend.http.response.Refusal;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;

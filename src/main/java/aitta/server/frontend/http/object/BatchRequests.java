@@ -10,12 +10,11 @@ import aitta.core.strong.DecimalText;
 import aitta.core.version.Version;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.message.BatchItem;
-import aitta.server.frontend.http.message.BodySink;
-import aitta.server.frontend.http.message.ContentTypeText;
-import aitta.server.frontend.http.message.EdgeSettings;
-import aitta.server.frontend.http.message.PercentText;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.limit.BodySink;
+import aitta.server.frontend.http.request.ContentTypeText;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -31,10 +30,10 @@ import java.util.function.LongSupplier;
  * @param clock wall clock, ms since 1970
  */
 record BatchRequests(
-    Store backend,
-    EdgeSettings settings,
+    Store store,
+    HttpServerSettings settings,
     RequestOptions options,
-    FieldRoutes fields,
+    FieldHandlers fields,
     LongSupplier clock) {
   private static final int MAX_HEADER = 4096;
   static final List<String> PARAMETERS = List.of("atomic", "r", "w", "strict", "timeout");
@@ -60,12 +59,12 @@ record BatchRequests(
     if (request instanceof Request.Read read) {
       return caller -> fields.readObject(read, caller);
     }
-    return caller -> backend.submit(request, caller);
+    return caller -> store.submit(request, caller);
   }
 
   /** Translates one operation to a read or a write. */
   Request request(BatchItem operation, Key key, Duration left) throws Refusal {
-    BucketProperties bucket = backend.properties(key.bucket());
+    BucketProperties bucket = store.properties(key.bucket());
     if (operation.kind() == BatchItem.Kind.GET) {
       return options.read(key, bucket, left);
     }
@@ -101,7 +100,7 @@ record BatchRequests(
         tags(operation.get("ifMatch")),
         tags(operation.get("ifNoneMatch")),
         key,
-        backend.tokens());
+        store.tokens());
   }
 
   /** Adds the quotes to an entity tag that was sent without them, as JSON shows it. */
@@ -145,7 +144,7 @@ record BatchRequests(
   /** Time to live that is asked for, or that of the bucket; null for none. */
   private Duration ttl(BatchItem operation, Key key) throws Refusal {
     if (operation.get("ttl") == null) {
-      return backend.properties(key.bucket()).ttl();
+      return store.properties(key.bucket()).ttl();
     }
     Duration ttl =
         DurationText.parse(operation.get("ttl"), BucketProperty.MIN_TTL, BucketProperty.MAX_TTL);

@@ -8,14 +8,13 @@ import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.message.AccessGuard;
-import aitta.server.frontend.http.message.ApiCall;
-import aitta.server.frontend.http.message.BackendCall;
-import aitta.server.frontend.http.message.BatchItem;
-import aitta.server.frontend.http.message.EdgeSettings;
-import aitta.server.frontend.http.message.InFlightRequests;
-import aitta.server.frontend.http.message.Problems;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.AccessGuard;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
@@ -53,7 +52,7 @@ final class BatchRun {
   private static final int SMALL = 1024;
 
   /**
-   * A well-formed operation that can be sent to the backend.
+   * A well-formed operation that can be sent to the store.
    *
    * @param line key whose operations are carried out in order
    */
@@ -61,7 +60,7 @@ final class BatchRun {
 
   private final ApiCall call;
   private final BatchRequests requests;
-  private final BackendCall backendCall;
+  private final StoreCall storeCall;
   private final long deadlineNanos;
   private final long maxAnswerBytes;
   private final BatchAnswer.Result[] results;
@@ -77,23 +76,23 @@ final class BatchRun {
   BatchRun(
       ApiCall call,
       BatchRequests requests,
-      BackendCall backendCall,
+      StoreCall storeCall,
       List<BatchItem> operations,
       long deadlineNanos,
       long maxAnswerBytes) {
     this.call = call;
     this.requests = requests;
-    this.backendCall = backendCall;
+    this.storeCall = storeCall;
     this.deadlineNanos = deadlineNanos;
     this.maxAnswerBytes = maxAnswerBytes;
-    this.room = backendCall.inFlight().room();
+    this.room = storeCall.inFlight().room();
     this.results = new BatchAnswer.Result[operations.size()];
     this.left = operations.size();
     Key[] keys = new Key[results.length]; // null where refused
     for (int i = 0; i < results.length; i++) {
       try {
         Key key = BatchRequests.key(operations.get(i));
-        AccessGuard.admitOperation(call, operations.get(i).kind(), key.bucket());
+        AccessGuard.admitOperation(call, operations.get(i).requiredRole(), key.bucket());
         keys[i] = key;
       } catch (Refusal refusal) {
         keep(i, BatchAnswer.Result.of(refusal.problem()));
@@ -123,7 +122,7 @@ final class BatchRun {
     if (results.length == 0) {
       answer.complete(new BatchAnswer(List.of()));
     }
-    int atOnce = Math.max(MIN_AT_ONCE, backendCall.inFlight().free() / SHARE);
+    int atOnce = Math.max(MIN_AT_ONCE, storeCall.inFlight().free() / SHARE);
     ready.sort(Comparator.comparing(step -> step.key().token()));
     IntStream.range(0, atOnce).forEach(i -> goOn());
     return answer;
@@ -152,13 +151,13 @@ final class BatchRun {
 
   private CompletableFuture<BatchAnswer.Result> ask(Step step) {
     Duration time = Duration.ofNanos(deadlineNanos - System.nanoTime());
-    if (time.compareTo(EdgeSettings.MIN_TIMEOUT) < 0) {
+    if (time.compareTo(HttpServerSettings.MIN_TIMEOUT) < 0) {
       return CompletableFuture.completedFuture(BatchAnswer.Result.of(tooLate()));
     }
     try {
       Function<Caller, CompletionStage<Outcome>> request =
           requests.of(step.operation(), step.key(), time);
-      return backendCall
+      return storeCall
           .run(time, () -> request.apply(call.caller()), outcome -> result(step, outcome))
           .toCompletableFuture();
     } catch (Refusal | RuntimeException failure) { // a defect must not hold up the others
@@ -172,9 +171,9 @@ final class BatchRun {
   }
 
   private BatchAnswer.Result result(Step step, Outcome outcome) {
-    Store backend = requests.backend();
-    BucketProperties bucket = backend.properties(step.key().bucket());
-    return new ObjectAnswers(step.key(), bucket, backend.tokens(), requests.clock())
+    Store store = requests.store();
+    BucketProperties bucket = store.properties(step.key().bucket());
+    return new ObjectResponses(step.key(), bucket, store.tokens(), requests.clock())
         .toOperation(outcome, step.operation().kind());
   }
 

@@ -4,7 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecimalText;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.response.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 

@@ -5,8 +5,8 @@ import aitta.core.model.PartKind;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
-import aitta.server.frontend.http.message.PercentText;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.syntax.PercentText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class PartText {
   /** Names a part of an object, as a client does. */
   static Key part(Key object, PartKind kind, byte[] name) throws Refusal {
     boolean isNamed = kind == PartKind.LIST || kind == PartKind.STREAM && name.length > 0;
-    return ObjectRoutes.field(object, kind, isNamed ? binary(kind, name) : name);
+    return ObjectHandlers.field(object, kind, isNamed ? binary(kind, name) : name);
   }
 
   private static byte[] binary(PartKind kind, byte[] name) throws Refusal {

@@ -1,10 +1,10 @@
 package aitta.server.frontend.http.object;
 
 import aitta.core.version.ClientView;
-import aitta.server.frontend.http.message.ApiCall;
-import aitta.server.frontend.http.message.EntityTags;
-import aitta.server.frontend.http.message.HttpDates;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.HttpDates;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.syntax.EntityTags;
 
 /**
  * Preconditions of a read. RFC 9110, sections 13.1 and 13.2.2. Malformed dates are ignored, and so

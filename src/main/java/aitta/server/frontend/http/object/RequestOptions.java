@@ -4,8 +4,8 @@ import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Request;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.message.Query;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.syntax.Query;
 import java.time.Duration;
 
 /** Quorum parameters of a request or of a whole batch; null for the bucket's own. */

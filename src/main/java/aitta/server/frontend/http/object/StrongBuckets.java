@@ -4,7 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.response.Refusal;
 
 /** Refuses operations that an eventual bucket does not support, before they are submitted. */
 final class StrongBuckets {
@@ -20,7 +20,7 @@ final class StrongBuckets {
   /** Refuses an operation on the key unless its bucket is strong. */
   static void require(Key key, BucketProperties bucket) throws Refusal {
     if (!bucket.strong()) {
-      throw OutcomeAnswers.refusal(new Outcome.StrongBucketRequired(key.bucket()));
+      throw OutcomeResponses.refusal(new Outcome.StrongBucketRequired(key.bucket()));
     }
   }
 }

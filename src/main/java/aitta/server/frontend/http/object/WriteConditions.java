@@ -5,9 +5,9 @@ import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.ContextTokens;
 import aitta.core.version.ContextTokens.InvalidContextException;
 import aitta.core.version.Precondition;
-import aitta.server.frontend.http.message.ApiCall;
-import aitta.server.frontend.http.message.EntityTags;
-import aitta.server.frontend.http.message.Refusal;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.syntax.EntityTags;
 
 /**
  * Versions that a write supersedes, and its precondition.

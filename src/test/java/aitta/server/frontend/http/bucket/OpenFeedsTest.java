@@ -2,8 +2,8 @@ package aitta.server.frontend.http.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.frontend.http.message.AccessGuard;
-import aitta.server.frontend.http.message.ApiCall;
+import aitta.server.frontend.http.request.AccessGuard;
+import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.support.security.Grant;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;

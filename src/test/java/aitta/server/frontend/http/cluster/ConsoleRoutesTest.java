@@ -44,9 +44,9 @@ class ConsoleRoutesTest {
       List<String> names = files.map(file -> file.getFileName().toString()).sorted().toList();
       assertThat(names).contains("index.html");
       List<String> served = names.stream().filter(name -> !name.equals("index.html")).toList();
-      assertThat(ConsoleRoutes.FILES).containsExactlyInAnyOrderElementsOf(served);
+      assertThat(ConsoleHandlers.FILES).containsExactlyInAnyOrderElementsOf(served);
     }
-    for (String name : ConsoleRoutes.FILES) {
+    for (String name : ConsoleHandlers.FILES) {
       RawConnection.Answer answer = edge.ask("GET /console/" + name);
       assertThat(answer.status()).as(name).isEqualTo(200);
       assertThat(answer.body()).isEqualTo(Files.readAllBytes(FOLDER.resolve(name)));
@@ -61,12 +61,12 @@ class ConsoleRoutesTest {
   @Test
   void everyFileIsAskedForBySomeOtherAndNoneIsMissing() throws IOException {
     StringBuilder all = new StringBuilder(Files.readString(FOLDER.resolve("index.html")));
-    for (String name : ConsoleRoutes.FILES) {
+    for (String name : ConsoleHandlers.FILES) {
       all.append(Files.readString(FOLDER.resolve(name)));
     }
     List<String> named =
         NAMED.matcher(all).results().map((MatchResult m) -> m.group(1)).distinct().toList();
-    assertThat(named).containsExactlyInAnyOrderElementsOf(ConsoleRoutes.FILES);
+    assertThat(named).containsExactlyInAnyOrderElementsOf(ConsoleHandlers.FILES);
     assertThat(all.toString()).doesNotContain("innerHTML", "eval(", "document.write");
   }
 

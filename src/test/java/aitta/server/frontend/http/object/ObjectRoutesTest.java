@@ -10,7 +10,7 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.RunningEdge;
-import aitta.server.frontend.http.message.HttpDates;
+import aitta.server.frontend.http.response.HttpDates;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

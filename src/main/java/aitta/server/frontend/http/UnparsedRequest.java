@@ -1,0 +1,90 @@
+package aitta.server.frontend.http;
+
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.EventStreams;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.syntax.RequestId;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.DateTime;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * First request of a connection that has no HTTP layer yet. Making one takes milliseconds on a
+ * fresh node, so a thousand clients that come at once would wait for seconds only to be refused.
+ *
+ * @param head request line and headers, in ISO 8859-1
+ */
+record UnparsedRequest(String head) {
+  private static final Pattern QUERY = Pattern.compile("[^ ]* [^ ?]*\\?([^ ]*)");
+  private static final Pattern METHOD_AND_PATH = Pattern.compile("([^ ]*) ([^ ?]*)");
+  private static final Pattern ACCEPT = header("Accept");
+  private static final Pattern ID = header("X-Request-Id");
+  private static final Pattern TRACEPARENT = header("traceparent");
+
+  private static Pattern header(String name) {
+    return Pattern.compile("\n" + name + ":([^\r\n]*)", Pattern.CASE_INSENSITIVE);
+  }
+
+  /** See {@link ApiCall#patience}. */
+  Duration patience(Duration defaultTimeout) {
+    Matcher query = QUERY.matcher(head);
+    return ApiCall.patience(query.lookingAt() ? query.group(1) : null, defaultTimeout);
+  }
+
+  /** Whether the request asks for a feed as server-sent events. */
+  boolean isEventStream() {
+    Matcher line = METHOD_AND_PATH.matcher(head);
+    return line.lookingAt()
+        && EventStreams.isRequested(line.group(1), line.group(2), value(ACCEPT));
+  }
+
+  /**
+   * What all answers with one refusal have in common. Made ahead, as it is first needed when there
+   * is no time to load classes.
+   *
+   * @param head status line and headers, each with its line end
+   */
+  record Prepared(int status, String head, ByteString body) {
+    public static Prepared of(Refusal refusal) {
+      return of(Problems.answer(refusal));
+    }
+
+    public static Prepared of(HttpResponse answer) {
+      ByteString body = ((HttpEntity.Strict) answer.entity()).getData();
+      StringBuilder head = new StringBuilder("HTTP/1.1 " + answer.status() + "\r\n");
+      answer.getHeaders().forEach(header -> append(head, header.name(), header.value()));
+      append(head, "Content-Type", answer.entity().getContentType().toString());
+      append(head, "Content-Length", Integer.toString(body.size()));
+      append(head, "Connection", "close");
+      return new Prepared(answer.status().intValue(), head.toString(), body);
+    }
+  }
+
+  /** Bytes of an answer that ends the connection. */
+  ByteString answer(Prepared refusal) {
+    RequestId id = RequestId.of(value(ID), value(TRACEPARENT));
+    StringBuilder text = new StringBuilder(refusal.head());
+    append(text, "X-Request-Id", id.id());
+    if (id.traceparent() != null) {
+      append(text, "traceparent", id.traceparent());
+    }
+    append(text, "Date", DateTime.now().toRfc1123DateTimeString());
+    ByteString bytes = ByteString.fromString(text + "\r\n", StandardCharsets.ISO_8859_1);
+    return head.startsWith("HEAD ") ? bytes : bytes.concat(refusal.body());
+  }
+
+  private static void append(StringBuilder text, String name, String value) {
+    text.append(name).append(": ").append(value).append("\r\n");
+  }
+
+  private String value(Pattern header) {
+    Matcher found = header.matcher(head);
+    return found.find() ? found.group(1).strip() : null;
+  }
+}

@@ -1,0 +1,137 @@
+package aitta.server.frontend.http.bucket;
+
+import aitta.api.BucketProperty;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.cluster.settings.BucketUpdate;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.request.JsonBodies;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.store.Store;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/buckets/{bucket}}: the properties of a bucket. */
+public record BucketHandlers(
+    Store store, HttpServerSettings settings, BodyReader bodies, StoreCall storeCall) {
+  /** Longest accepted body, in bytes: some hundred times what is needed. */
+  private static final int MAX_BODY = 64 * 1024;
+
+  /** Time limit for a change to become durable in the cluster. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** Returns the properties. */
+  public CompletionStage<HttpResponse> read(ApiCall call, String bucket) throws Refusal {
+    call.query(List.of());
+    return CompletableFuture.completedFuture(shown(store.properties(bucket)));
+  }
+
+  /** Resets the properties to their defaults. */
+  public CompletionStage<HttpResponse> reset(ApiCall call, String bucket) throws Refusal {
+    call.query(List.of());
+    return change(call, bucket, BucketUpdate.RESET, properties -> Responses.empty(204));
+  }
+
+  /** Changes the properties that the body names. */
+  public CompletionStage<HttpResponse> update(ApiCall call, String bucket) throws Refusal {
+    call.query(List.of());
+    JsonBodies.checkType(call);
+    return bodies.with(
+        call,
+        MAX_BODY,
+        bytes -> {
+          BucketUpdate wanted = BucketJson.parse(JsonBodies.object(bytes), settings.replicas());
+          BucketProperty fixed = wanted.fixedIn(bucket);
+          if (fixed != null) {
+            throw Refusal.invalid(
+                "'"
+                    + fixed.label()
+                    + "' of "
+                    + bucket
+                    + " cannot be changed: it is a database of Redis clients");
+          }
+          return change(call, bucket, wanted, BucketHandlers::shown);
+        });
+  }
+
+  private CompletionStage<HttpResponse> change(
+      ApiCall call,
+      String bucket,
+      BucketUpdate change,
+      Function<BucketProperties, HttpResponse> answer)
+      throws Refusal {
+    call.checkWaiting();
+    return storeCall.run(
+        TIMEOUT,
+        () -> store.changeProperties(bucket, change),
+        reply -> Responses.of(reply, answer));
+  }
+
+  private static HttpResponse shown(BucketProperties properties) {
+    return Responses.ok(properties.json());
+  }
+
+  /** Reads changes of bucket properties from JSON. */
+  private static final class BucketJson {
+    private BucketJson() {}
+
+    /**
+     * Reads a change of properties.
+     *
+     * @param json an object with any subset of the properties
+     * @param replicas N
+     */
+    static BucketUpdate parse(JsonNode json, int replicas) throws Refusal {
+      BucketUpdate update = new BucketUpdate(Map.of());
+      for (Map.Entry<String, JsonNode> one : json.properties()) {
+        Optional<BucketProperty> property = BucketProperty.find(one.getKey());
+        if (property.isEmpty()) {
+          throw Refusal.invalid(
+              "property '" + one.getKey() + "' is unknown; known are " + BucketProperty.labels());
+        }
+        update = update.with(property.get(), value(property.get(), one.getValue(), replicas));
+      }
+      return update;
+    }
+
+    private static Object value(BucketProperty property, JsonNode json, int replicas)
+        throws Refusal {
+      Object value = scalar(json);
+      Optional<?> parsed =
+          property.takes(value) && value != null
+              ? property.parse(value.toString(), replicas)
+              : Optional.empty();
+      if (parsed.isEmpty() && !(value == null && property.takes(null))) {
+        throw Refusal.invalid(
+            "property '"
+                + property.label()
+                + "' is "
+                + Refusal.shown(json.toString())
+                + "; it must be "
+                + property.right(replicas));
+      }
+      return parsed.orElse(null);
+    }
+
+    /** Returns the Java value of a scalar; of all else the JSON itself, which no property takes. */
+    private static Object scalar(JsonNode json) {
+      if (json.isTextual()) {
+        return json.textValue();
+      }
+      if (json.isInt()) {
+        return json.intValue();
+      }
+      return json.isBoolean() ? (Object) json.booleanValue() : json.isNull() ? null : json;
+    }
+  }
+}

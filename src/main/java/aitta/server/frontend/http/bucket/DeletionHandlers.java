@@ -1,0 +1,92 @@
+package aitta.server.frontend.http.bucket;
+
+import aitta.api.DeletionReport;
+import aitta.api.ProblemType;
+import aitta.server.cluster.request.NodeReply;
+import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.syntax.Query;
+import aitta.server.store.Store;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code DELETE /v1/buckets/{bucket}/keys?prefix=}, or {@code ?all=true}, and {@code
+ * /v1/buckets/{bucket}/deletions/{id}}, where its progress is told.
+ */
+public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCall storeCall) {
+  private static final List<String> OF_START = List.of("prefix", "all");
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Starts a deletion. */
+  public CompletionStage<HttpResponse> start(ApiCall call, String bucket) throws Refusal {
+    Query query = call.query(OF_START);
+    ListQuery keys = ListQuery.ofKeys(bucket, query, settings);
+    String prefix = prefix(query);
+    if (call.idempotencyKey() != null) {
+      throw Refusal.invalid(
+          "a deletion of many keys takes no Idempotency-Key: repeated, it also deletes what was"
+              + " written since");
+    }
+    if (call.ifMatch() != null || call.ifNoneMatch() != null) {
+      throw Refusal.invalid(
+          "headers If-Match and If-None-Match do not apply to a deletion of many keys; send them"
+              + " with the deletion of a single key instead");
+    }
+    call.checkWaiting();
+    NodeReply<DeletionReport> reply = store.startDeletion(bucket, prefix, keys.to());
+    return CompletableFuture.completedFuture(Responses.of(reply, report -> begun(bucket, report)));
+  }
+
+  /** Empty for all keys, which have to be asked for: a prefix may be empty by mistake. */
+  private static String prefix(Query query) throws Refusal {
+    String prefix = query.text("prefix");
+    boolean all = query.flag("all", false);
+    if (all == (prefix != null) || prefix != null && prefix.isEmpty()) {
+      throw Refusal.invalid(
+          "say which keys: either 'prefix', which is not empty, or 'all=true' for every key");
+    }
+    return all ? "" : prefix;
+  }
+
+  private static HttpResponse begun(String bucket, DeletionReport report) {
+    if (report == null) {
+      return Problems.answer(
+          InFlightRequests.overloaded("this node already runs as many deletions as it allows"));
+    }
+    List<HttpHeader> headers =
+        Responses.headersWith("Location", "/v1/buckets/" + bucket + "/deletions/" + report.id());
+    return Responses.json(202, headers, report);
+  }
+
+  /** Reports the progress of a deletion. */
+  public CompletionStage<HttpResponse> report(ApiCall call, String bucket, String id)
+      throws Refusal {
+    call.query(List.of());
+    return storeCall.run(
+        TIMEOUT,
+        () -> store.deletion(id),
+        reply -> Responses.of(reply, report -> shown(bucket, id, report)));
+  }
+
+  private static HttpResponse shown(String bucket, String id, DeletionReport report) {
+    if (report == null || !report.bucket().equals(bucket)) {
+      return Problems.answer(
+          ProblemType.NOT_FOUND,
+          String.format(
+              "bucket %s has no deletion with the id %s; a node forgets its deletions when it"
+                  + " stops",
+              bucket, id));
+    }
+    return Responses.ok(report);
+  }
+}

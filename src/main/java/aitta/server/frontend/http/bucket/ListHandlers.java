@@ -1,0 +1,141 @@
+package aitta.server.frontend.http.bucket;
+
+import aitta.api.ProblemType;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.syntax.MediaRanges;
+import aitta.server.frontend.http.syntax.PercentText;
+import aitta.server.frontend.http.syntax.Query;
+import aitta.server.store.Store;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code /v1/buckets}, {@code /v1/buckets/{bucket}/keys} and {@code /v1/conflicts}: listings in
+ * byte order.
+ *
+ * @param clock wall clock, ms since 1970
+ */
+public record ListHandlers(
+    Store store, HttpServerSettings settings, StoreCall storeCall, LongSupplier clock) {
+  private static final List<String> OF_BUCKETS =
+      List.of("prefix", "after", "cursor", "limit", "include", "timeout");
+  private static final List<String> OF_CONFLICTS = List.of("bucket", "cursor", "limit", "timeout");
+  private static final List<String> OF_KEYS =
+      List.of("prefix", "after", "cursor", "limit", "include", "strict", "timeout");
+
+  public CompletionStage<HttpResponse> buckets(ApiCall call) throws Refusal {
+    Query parameters = call.query(OF_BUCKETS);
+    ListQuery query = ListQuery.ofBuckets(parameters, settings);
+    boolean sizes = parameters.choice("include", List.of("size")) != null;
+    if (!MediaRanges.takeJson(call.accept())) {
+      throw notAcceptable("application/json");
+    }
+    ListRequest request =
+        query.page(sizes ? ListRequest.Show.SIZES : ListRequest.Show.BUCKETS, false);
+    List<String> prefixes = call.principal().readable();
+    return storeCall.run(
+        request.timeout(),
+        () -> new PermittedBuckets(store::list, prefixes).list(request),
+        sizes ? ListResponses::sizes : ListResponses::buckets);
+  }
+
+  /** Lists the keys that have several versions, in one bucket or all that the token may read. */
+  public CompletionStage<HttpResponse> conflicts(ApiCall call) throws Refusal {
+    Query parameters = call.query(OF_CONFLICTS);
+    String bucket = parameters.text("bucket");
+    ListQuery query =
+        bucket == null
+            ? ListQuery.ofBuckets(parameters, settings)
+            : ListQuery.ofKeys(PercentText.bucket(bucket), parameters, settings);
+    List<String> prefixes = call.principal().readable();
+    return answer(
+        call,
+        parameters,
+        query.page(ListRequest.Show.CONFLICTS, false),
+        request -> new PermittedBuckets(this::unresolved, prefixes).list(request));
+  }
+
+  /** Leaves out buckets whose policy resolves conflicts when they are read. */
+  private CompletionStage<ListOutcome> unresolved(ListRequest request) {
+    return store
+        .list(request)
+        .thenApply(
+            outcome ->
+                outcome instanceof ListOutcome.Page page
+                    ? new ListOutcome.Page(
+                        page.entries().stream()
+                            .filter(
+                                entry -> !store.properties(ListResponses.bucketOf(entry)).latest())
+                            .toList(),
+                        page.next())
+                    : outcome);
+  }
+
+  /** Lists the keys of a bucket. */
+  public CompletionStage<HttpResponse> keys(ApiCall call, String bucket) throws Refusal {
+    Query parameters = call.query(OF_KEYS);
+    ListQuery query = ListQuery.ofKeys(bucket, parameters, settings);
+    ConsistencyLevel r =
+        parameters.flag("strict", false) ? ConsistencyLevel.QUORUM : ConsistencyLevel.ONE;
+    ListRequest request = query.page(show(parameters), store.properties(bucket).latest(), r);
+    return answer(
+        call,
+        parameters,
+        request,
+        query.isEmpty()
+            ? nothing -> CompletableFuture.completedFuture(new ListOutcome.Page(List.of(), null))
+            : store::list);
+  }
+
+  /** Answers with a page or a stream, as the client accepts. */
+  private CompletionStage<HttpResponse> answer(
+      ApiCall call,
+      Query parameters,
+      ListRequest request,
+      Function<ListRequest, CompletionStage<ListOutcome>> pages)
+      throws Refusal {
+    double json = MediaRanges.weight(call.accept(), MediaRanges.JSON);
+    double lines = MediaRanges.weight(call.accept(), KeyStream.TYPE);
+    if (json <= 0 && lines <= 0) {
+      throw notAcceptable("application/json or " + KeyStream.TYPE);
+    }
+    if (lines <= json) {
+      return storeCall.run(
+          request.timeout(),
+          () -> pages.apply(request),
+          outcome -> ListResponses.keys(outcome, request.show(), clock.getAsLong()));
+    }
+    if (parameters.text("limit") != null) {
+      throw Refusal.invalid("parameter 'limit' is not allowed for a stream, which has every key");
+    }
+    return new KeyStream(
+            page -> storeCall.run(page.timeout(), () -> pages.apply(page), Function.identity()),
+            request,
+            settings.streamStall(),
+            clock,
+            storeCall.inFlight().room())
+        .answer(call);
+  }
+
+  private static ListRequest.Show show(Query parameters) throws Refusal {
+    String include = parameters.choice("include", List.of("meta", "value"));
+    if (include == null) {
+      return ListRequest.Show.KEYS;
+    }
+    return include.equals("meta") ? ListRequest.Show.META : ListRequest.Show.VALUES;
+  }
+
+  private static Refusal notAcceptable(String forms) {
+    return new Refusal(ProblemType.NOT_ACCEPTABLE, "a listing can be sent as " + forms);
+  }
+}

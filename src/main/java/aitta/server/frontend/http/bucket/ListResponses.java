@@ -1,0 +1,160 @@
+package aitta.server.frontend.http.bucket;
+
+import aitta.api.BucketPage;
+import aitta.api.BucketSizePage;
+import aitta.api.ConflictPage;
+import aitta.api.KeyPage;
+import aitta.api.Problem;
+import aitta.api.SiblingList;
+import aitta.core.model.Key;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.version.ClientView;
+import aitta.core.version.Version;
+import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.response.HttpDates;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.response.SiblingsJson;
+import aitta.server.frontend.http.syntax.Cursor;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
+
+/** Shapes the answers of listings. */
+final class ListResponses {
+  private ListResponses() {}
+
+  static HttpResponse buckets(ListOutcome outcome) {
+    if (!(outcome instanceof ListOutcome.Page page)) {
+      return Problems.answer(refusal(outcome));
+    }
+    List<String> names = page.entries().stream().map(ListEntry::name).toList();
+    return Responses.ok(new BucketPage(names, next(page)));
+  }
+
+  static HttpResponse sizes(ListOutcome outcome) {
+    if (!(outcome instanceof ListOutcome.Page page)) {
+      return Problems.answer(refusal(outcome));
+    }
+    List<BucketSizePage.BucketSize> sizes =
+        page.entries().stream()
+            .map(
+                entry ->
+                    new BucketSizePage.BucketSize(
+                        bucketOf(entry), entry.sizes().get(0), entry.sizes().get(1)))
+            .toList();
+    return Responses.ok(new BucketSizePage(sizes, next(page)));
+  }
+
+  static HttpResponse keys(ListOutcome outcome, ListRequest.Show show, long nowMillis) {
+    if (!(outcome instanceof ListOutcome.Page page)) {
+      return Problems.answer(refusal(outcome));
+    }
+    Object document =
+        switch (show) {
+          case CONFLICTS ->
+              new ConflictPage(
+                  page.entries().stream().map(ListResponses::conflict).toList(), next(page));
+          case KEYS ->
+              new KeyPage(
+                  page.entries().stream().map(entry -> keyOf(entry).encodedName()).toList(),
+                  next(page));
+          default ->
+              new KeyPage(
+                  page.entries().stream().map(entry -> entry(entry, show, nowMillis)).toList(),
+                  next(page));
+        };
+    return Responses.ok(document);
+  }
+
+  /** Entries of a page, one line each. */
+  static ByteString lines(ListOutcome.Page page, ListRequest.Show show, long nowMillis) {
+    ByteStringBuilder lines = new ByteStringBuilder();
+    for (ListEntry entry : page.entries()) {
+      Object shown =
+          switch (show) {
+            case CONFLICTS -> conflict(entry);
+            case KEYS -> KeyPage.Entry.of(keyOf(entry).encodedName());
+            default -> entry(entry, show, nowMillis);
+          };
+      lines.append(Responses.line(shown));
+    }
+    return lines.result();
+  }
+
+  private static String next(ListOutcome.Page page) {
+    return page.next() == null ? null : Cursor.encode(page.next());
+  }
+
+  static String bucketOf(ListEntry entry) {
+    return entry.name().substring(0, entry.name().indexOf('\0'));
+  }
+
+  private static Key keyOf(ListEntry entry) {
+    String bucket = bucketOf(entry);
+    String name = entry.name().substring(bucket.length() + 1);
+    return new Key(bucket, name.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private static ConflictPage.Conflict conflict(ListEntry entry) {
+    Key key = keyOf(entry);
+    return new ConflictPage.Conflict(key.bucket(), key.encodedName(), entry.versions().size());
+  }
+
+  static KeyPage.Entry entry(ListEntry entry, ListRequest.Show show, long nowMillis) {
+    String key = keyOf(entry).encodedName();
+    if (entry.kind() != null) {
+      long expires = entry.expiresAtMillis();
+      return KeyPage.Entry.of(
+          key, entry.kind().label(), expires == 0 ? null : HttpDates.json(expires));
+    }
+    boolean whole = show == ListRequest.Show.VALUES;
+    long size = entry.sizes().stream().mapToLong(Long::longValue).sum();
+    if (entry.versions().size() > 1) {
+      ClientView.Several several = new ClientView.Several(entry.versions());
+      List<SiblingList.Sibling> siblings = SiblingsJson.of(several, nowMillis).siblings();
+      List<SiblingList.Sibling> shown =
+          whole ? siblings : siblings.stream().map(ListResponses::withoutValue).toList();
+      return new KeyPage.Entry(
+          key, null, several.etag(), null, null, null, size, null, null, shown);
+    }
+    Version version = entry.versions().get(0);
+    SiblingList.Sibling one = SiblingsJson.of(version, nowMillis);
+    return new KeyPage.Entry(
+        key,
+        null,
+        one.etag(),
+        one.contentType(),
+        one.contentEncoding(),
+        one.lastModified(),
+        size,
+        one.expires(),
+        whole ? version.value() : null,
+        null);
+  }
+
+  private static SiblingList.Sibling withoutValue(SiblingList.Sibling sibling) {
+    return new SiblingList.Sibling(
+        sibling.etag(),
+        sibling.contentType(),
+        sibling.contentEncoding(),
+        sibling.lastModified(),
+        sibling.expires(),
+        sibling.deleted(),
+        null);
+  }
+
+  static Refusal refusal(ListOutcome outcome) {
+    if (outcome instanceof ListOutcome.Incomplete incomplete) {
+      return new Refusal(
+          Problem.quorumNotMet(
+              1, 0, incomplete.detail() + "; a listing needs one owner of every range"));
+    }
+    return InFlightRequests.overloaded(((ListOutcome.Overloaded) outcome).detail());
+  }
+}

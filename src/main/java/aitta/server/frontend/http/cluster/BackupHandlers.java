@@ -1,0 +1,161 @@
+package aitta.server.frontend.http.cluster;
+
+import aitta.api.BackupName;
+import aitta.api.BackupReport;
+import aitta.api.BackupSchedule;
+import aitta.api.Problem;
+import aitta.api.ProblemType;
+import aitta.api.RestoreReport;
+import aitta.core.codec.MalformedException;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.request.JsonBodies;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.syntax.PercentText;
+import aitta.server.store.admin.Administration;
+import aitta.server.store.backup.full.BackupCoordinator;
+import aitta.server.store.backup.restore.RestoreBatch;
+import aitta.server.store.backup.restore.RestoreIntake;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code /v1/cluster/backup} and {@code /v1/cluster/backup/{name}} make and report backups; {@code
+ * /v1/cluster/restore} takes one back in batch by batch.
+ */
+public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall storeCall) {
+  private static final List<String> FIELDS = List.of("name", "every", "keep", "stop");
+  private static final int MAX_BODY = 4 * 1024;
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  public CompletionStage<HttpResponse> start(ApiCall call) throws Refusal {
+    call.query(List.of());
+    JsonBodies.checkType(call);
+    return bodies.with(
+        call,
+        MAX_BODY,
+        bytes -> {
+          Wanted wanted = wanted(JsonBodies.object(bytes));
+          return storeCall.run(
+              TIMEOUT,
+              () ->
+                  wanted.isContinuous()
+                      ? admin.schedule(wanted.name(), wanted.schedule())
+                      : admin.startBackup(wanted.name()),
+              begun -> started(wanted.name(), begun));
+        });
+  }
+
+  /**
+   * What a request to begin a backup asks for.
+   *
+   * @param schedule of a continuous one; null to end it
+   */
+  private record Wanted(String name, boolean isContinuous, BackupSchedule schedule) {}
+
+  private static Wanted wanted(JsonNode body) throws Refusal {
+    for (var field : body.properties()) {
+      if (!FIELDS.contains(field.getKey())) {
+        throw Refusal.invalid(
+            "field '" + field.getKey() + "' is unknown; known are " + String.join(", ", FIELDS));
+      }
+    }
+    String name = nameIn(body);
+    boolean stops = body.path("stop").asBoolean();
+    if (!body.has("every")) {
+      if (body.has("keep") || body.has("stop") && !stops) {
+        throw Refusal.invalid("'keep' needs 'every', and 'stop' can only be true");
+      }
+      return new Wanted(name, stops, null);
+    }
+    Duration every = BackupSchedule.every(body.path("every").asText());
+    Duration keep =
+        body.has("keep")
+            ? BackupSchedule.keep(body.path("keep").asText())
+            : BackupSchedule.DEFAULT_KEEP;
+    if (body.has("stop") || every == null || keep == null) {
+      throw Refusal.invalid(
+          "'every' must be a time from 1s to 1d, 'keep' one from 1s to 3650d, without 'stop'");
+    }
+    return new Wanted(name, true, new BackupSchedule(name, every, keep));
+  }
+
+  private static String nameIn(JsonNode body) throws Refusal {
+    JsonNode name = body.get("name");
+    if (name == null || !name.isTextual() || !BackupName.isLegal(name.textValue())) {
+      throw Refusal.invalid("field 'name' must be there, and " + BackupName.RULE);
+    }
+    return name.textValue();
+  }
+
+  private static HttpResponse started(String name, BackupCoordinator.Started begun) {
+    if (begun.conflict() != null) {
+      return Problems.answer(ProblemType.BACKUP_CONFLICT, begun.conflict());
+    }
+    List<HttpHeader> headers = Responses.headersWith("Location", "/v1/cluster/backup/" + name);
+    return Responses.json(202, headers, begun.report());
+  }
+
+  /** Reports the progress of a backup. */
+  public CompletionStage<HttpResponse> report(ApiCall call, String encodedName) throws Refusal {
+    call.query(List.of());
+    String name = new String(PercentText.decodePath(encodedName), StandardCharsets.ISO_8859_1);
+    if (!BackupName.isLegal(name)) {
+      throw Refusal.invalid("the name of a backup must be " + BackupName.RULE);
+    }
+    return storeCall.run(TIMEOUT, () -> admin.backup(name), report -> shown(name, report));
+  }
+
+  private static HttpResponse shown(String name, BackupReport report) {
+    return report == null
+        ? Problems.answer(
+            ProblemType.NOT_FOUND, "no node that can be reached knows of a backup '" + name + "'")
+        : Responses.ok(report);
+  }
+
+  public CompletionStage<HttpResponse> restore(ApiCall call) throws Refusal {
+    boolean merge = call.query(List.of("merge")).flag("merge", false);
+    return bodies.with(
+        call,
+        RestoreBatch.MAX_BYTES,
+        bytes -> {
+          RestoreBatch batch = batchIn(bytes);
+          return storeCall.run(
+              TIMEOUT, () -> admin.restore(batch, merge), BackupHandlers::restored);
+        });
+  }
+
+  private static RestoreBatch batchIn(byte[] bytes) throws Refusal {
+    try {
+      return RestoreBatch.decode(bytes);
+    } catch (MalformedException e) {
+      throw Refusal.invalid(
+          "the body is not what 'aitta restore' of this version sends: "
+              + e.getMessage()
+              + ". To move data from a build with another format, use 'aitta export' there and"
+              + " 'aitta import' here");
+    }
+  }
+
+  private static HttpResponse restored(RestoreIntake.Outcome outcome) {
+    if (outcome instanceof RestoreIntake.Outcome.StrongBucketRequired refused) {
+      return Problems.answer(ProblemType.STRONG_BUCKET_REQUIRED, refused.detail());
+    }
+    if (outcome instanceof RestoreIntake.Outcome.QuorumNotMet failed) {
+      String detail = failed.detail() + "; send it again";
+      return Problems.answer(
+          new Refusal(Problem.quorumNotMet(failed.required(), failed.received(), detail)));
+    }
+    return outcome instanceof RestoreIntake.Outcome.Failed failed
+        ? Problems.answer(Problems.notReady(failed.detail()))
+        : Responses.ok(new RestoreReport(((RestoreIntake.Outcome.Done) outcome).covered()));
+  }
+}

@@ -1,0 +1,104 @@
+package aitta.server.frontend.http.cluster;
+
+import aitta.api.MetricsReport;
+import aitta.api.ProblemType;
+import aitta.core.model.Key;
+import aitta.server.cluster.request.NodeReply;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.syntax.PercentText;
+import aitta.server.frontend.http.syntax.Query;
+import aitta.server.store.admin.Administration;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code /v1/cluster}, {@code /v1/cluster/ring}, {@code /v1/cluster/locate}, {@code
+ * /v1/cluster/metrics}, {@code /v1/cluster/repair}: reports about the cluster, and repair on
+ * demand.
+ */
+public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCall storeCall) {
+  private static final List<String> OF_REPAIR = List.of("range", "accept-loss", "dry-run");
+  private static final List<String> OF_METRICS = List.of("node", "last");
+  private static final List<String> OF_LOCATE = List.of("bucket", "key");
+  private static final int ALL_RANGES = -1;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  public CompletionStage<HttpResponse> cluster(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return report(admin::cluster);
+  }
+
+  public CompletionStage<HttpResponse> ring(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return report(admin::ring);
+  }
+
+  public CompletionStage<HttpResponse> locate(ApiCall call) throws Refusal {
+    Query query = call.query(OF_LOCATE);
+    String bucket = query.required("bucket");
+    Key key = PercentText.key(bucket, PercentText.bytes(query.required("key")));
+    return report(() -> admin.locate(key));
+  }
+
+  public CompletionStage<HttpResponse> metrics(ApiCall call) throws Refusal {
+    Query query = call.query(OF_METRICS);
+    int last = query.number("last", 1, MetricsReport.MOST, MetricsReport.MOST);
+    String node = query.text("node");
+    return storeCall.run(
+        TIMEOUT,
+        () -> admin.metrics(node, last),
+        reply -> Responses.of(reply, report -> shown(node, report)));
+  }
+
+  private static HttpResponse shown(String node, MetricsReport report) {
+    return report == null
+        ? Problems.answer(ProblemType.NOT_FOUND, "there is no node '" + node + "'")
+        : Responses.ok(report);
+  }
+
+  public CompletionStage<HttpResponse> repairs(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return report(admin::repairs);
+  }
+
+  public CompletionStage<HttpResponse> repair(ApiCall call) throws Refusal {
+    Query query = call.query(OF_REPAIR);
+    int range = query.number("range", 0, ranges.getAsInt() - 1, ALL_RANGES);
+    boolean acceptLoss = query.flag("accept-loss", false);
+    if (query.flag("dry-run", false)) {
+      if (!acceptLoss) {
+        throw Refusal.invalid("parameter 'dry-run' goes with accept-loss=true alone");
+      }
+      return report(() -> admin.lostRanges(range));
+    }
+    if (acceptLoss) {
+      return report(202, () -> admin.acceptLoss(range));
+    }
+    return storeCall.run(
+        TIMEOUT,
+        () -> admin.repair(range),
+        reply -> Responses.of(reply, begun -> Responses.empty(202)));
+  }
+
+  private <T> CompletionStage<HttpResponse> report(
+      Supplier<CompletionStage<NodeReply<T>>> question) {
+    return report(200, question);
+  }
+
+  private <T> CompletionStage<HttpResponse> report(
+      int status, Supplier<CompletionStage<NodeReply<T>>> question) {
+    return storeCall.run(
+        TIMEOUT,
+        question,
+        reply ->
+            Responses.of(reply, report -> Responses.json(status, Responses.headers(), report)));
+  }
+}

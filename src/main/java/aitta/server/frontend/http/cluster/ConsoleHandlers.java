@@ -1,0 +1,195 @@
+package aitta.server.frontend.http.cluster;
+
+import aitta.core.codec.Hashes;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.syntax.EntityTags;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The console ({@code /} and {@code /console/}) and the documentation ({@code /docs/}). Open to
+ * everybody, ready or not, since these files hold no data of the store; the page fetches data
+ * through the API like any other client.
+ *
+ * <p>The content security policy lets the page run only these files and speak only to this node, so
+ * that stored values shown in it can never run. Trusted types block accidental conversion of text
+ * to markup.
+ */
+public final class ConsoleHandlers {
+  private static final String PAGE = "index.html";
+
+  /** All files beside the page; folders in a jar cannot be listed. */
+  static final List<String> FILES =
+      List.of(
+          "api.js",
+          "base.css",
+          "cluster.css",
+          "conflicts.js",
+          "data.css",
+          "departure.js",
+          "dom.js",
+          "editor.js",
+          "feed.js",
+          "fields.js",
+          "format.js",
+          "health.js",
+          "history.js",
+          "icon.svg",
+          "keys.js",
+          "main.js",
+          "names.js",
+          "nodes.js",
+          "objects.js",
+          "pages.js",
+          "palette.js",
+          "plot.js",
+          "prometheus.js",
+          "properties.js",
+          "ranges.js",
+          "repair.js",
+          "replicas.js",
+          "ring.js",
+          "rove.js",
+          "siblings.js",
+          "sign-in.js",
+          "store.js",
+          "theme.js",
+          "value.js",
+          "view-buckets.js",
+          "view-cluster.js",
+          "view-keys.js",
+          "view-object.js",
+          "view-traffic.js");
+
+  private static final List<HttpHeader> HEADERS =
+      List.of(
+          Responses.NO_CACHE, // revalidated each time; 304 while unchanged
+          RawHeader.create("X-Content-Type-Options", "nosniff"),
+          RawHeader.create("Referrer-Policy", "no-referrer"),
+          RawHeader.create("Cross-Origin-Opener-Policy", "same-origin"),
+          RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),
+          RawHeader.create(
+              "Content-Security-Policy",
+              "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
+                  + " img-src 'self' blob: data:; base-uri 'none'; form-action 'none';"
+                  + " frame-ancestors 'none'; require-trusted-types-for 'script';"
+                  + " trusted-types 'none'"));
+
+  /** Files that somebody has asked for: a node starts sooner without them. */
+  private final Map<String, ConsoleFile> read = new ConcurrentHashMap<>();
+
+  private final Set<String> documentation = Set.copyOf(documentationFiles());
+
+  /** Files that the build has rendered; none where classes were compiled without Maven. */
+  private static List<String> documentationFiles() {
+    try (InputStream names = ConsoleHandlers.class.getResourceAsStream("/aitta/docs/files")) {
+      return names == null
+          ? List.of()
+          : new String(names.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public CompletionStage<HttpResponse> page(ApiCall call) throws Refusal {
+    return CompletableFuture.completedFuture(answer(call, read("console/" + PAGE)));
+  }
+
+  /** Answers with a file of the console. */
+  public CompletionStage<HttpResponse> file(ApiCall call, String name) throws Refusal {
+    return CompletableFuture.completedFuture(
+        answer(call, FILES.contains(name) ? read("console/" + name) : null));
+  }
+
+  /** Sends a browser to {@code /docs/}, below which the pages' links hold. */
+  public CompletionStage<HttpResponse> toDocumentation(ApiCall call) {
+    List<HttpHeader> headers = new ArrayList<>(HEADERS);
+    headers.add(RawHeader.create("Location", "/docs/"));
+    return CompletableFuture.completedFuture(Responses.empty(308, headers));
+  }
+
+  /** Answers with a page of the documentation; without a name, with the first. */
+  public CompletionStage<HttpResponse> documentation(ApiCall call, String name) throws Refusal {
+    String page = name.isEmpty() ? PAGE : name;
+    return CompletableFuture.completedFuture(
+        answer(call, documentation.contains(page) ? read("docs/" + page) : null));
+  }
+
+  private ConsoleFile read(String name) {
+    return read.computeIfAbsent(name, ConsoleFile::read);
+  }
+
+  private static HttpResponse answer(ApiCall call, ConsoleFile file) throws Refusal {
+    if (file == null) {
+      throw Problems.notFound("there is nothing at " + call.target().path());
+    }
+    List<HttpHeader> headers = new ArrayList<>(HEADERS);
+    headers.add(Responses.etag(file.etag()));
+    String known = call.ifNoneMatch();
+    if (known != null && EntityTags.parse("If-None-Match", known).hasWeakly(file.etag())) {
+      return Responses.empty(304, headers);
+    }
+    return Responses.answer(200, headers, HttpEntities.create(file.type(), file.bytes()));
+  }
+
+  /**
+   * One file of the console or the documentation, read from the jar.
+   *
+   * @param etag without quotes; a digest of the bytes, so it is the same on all nodes of one build
+   */
+  private record ConsoleFile(ContentType type, ByteString bytes, String etag) {
+    private static final int ETAG_BYTES = 12;
+
+    /**
+     * Reads a file.
+     *
+     * @param name below {@code /aitta} in the jar
+     */
+    static ConsoleFile read(String name) {
+      try (InputStream in = ConsoleFile.class.getResourceAsStream("/aitta/" + name)) {
+        if (in == null) {
+          throw new IllegalStateException(name + " is in every build");
+        }
+        byte[] bytes = in.readAllBytes();
+        return new ConsoleFile(typeOf(name), ByteString.fromArrayUnsafe(bytes), digest(bytes));
+      } catch (IOException e) {
+        throw new UncheckedIOException(name + " is in every build", e);
+      }
+    }
+
+    private static ContentType typeOf(String name) {
+      return ContentTypes.parse(
+          switch (name.substring(name.lastIndexOf('.') + 1)) {
+            case "html" -> "text/html; charset=utf-8";
+            case "css" -> "text/css; charset=utf-8";
+            case "js" -> "text/javascript; charset=utf-8";
+            case "svg" -> "image/svg+xml";
+            default -> throw new IllegalStateException("no media type is known for " + name);
+          });
+    }
+
+    private static String digest(byte[] bytes) {
+      return HexFormat.of().formatHex(Hashes.sha256(bytes), 0, ETAG_BYTES);
+    }
+  }
+}

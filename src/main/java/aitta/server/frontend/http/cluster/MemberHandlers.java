@@ -1,0 +1,71 @@
+package aitta.server.frontend.http.cluster;
+
+import aitta.api.ProblemType;
+import aitta.server.cluster.request.NodeReply;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.syntax.PercentText;
+import aitta.server.frontend.http.syntax.Query;
+import aitta.server.store.admin.Administration;
+import aitta.server.store.admin.MemberOutcome;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code /v1/cluster/nodes/{id}/leave} and {@code /v1/cluster/nodes/{id}/remove}: membership
+ * changes.
+ */
+public record MemberHandlers(Administration admin, StoreCall storeCall) {
+  private static final List<String> PARAMETERS = List.of("force", "dry-run");
+
+  /**
+   * Time limit. The other nodes are told before the answer; an unreachable one is waited for
+   * briefly.
+   */
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+  /** Makes a node hand off its data and stop. */
+  public CompletionStage<HttpResponse> leave(ApiCall call, String encodedId) throws Refusal {
+    return change(call, encodedId, admin::leave);
+  }
+
+  /** Removes a dead node. */
+  public CompletionStage<HttpResponse> remove(ApiCall call, String encodedId) throws Refusal {
+    return change(call, encodedId, admin::remove);
+  }
+
+  private interface Change {
+    CompletionStage<NodeReply<MemberOutcome>> begin(String node, boolean force, boolean dryRun);
+  }
+
+  private CompletionStage<HttpResponse> change(ApiCall call, String encodedId, Change change)
+      throws Refusal {
+    Query query = call.query(PARAMETERS);
+    boolean force = query.flag("force", false);
+    boolean dryRun = query.flag("dry-run", false);
+    String id = new String(PercentText.decodePath(encodedId), StandardCharsets.UTF_8);
+    return storeCall.run(
+        TIMEOUT,
+        () -> change.begin(id, force, dryRun),
+        reply -> Responses.of(reply, MemberHandlers::answer));
+  }
+
+  private static HttpResponse answer(MemberOutcome outcome) {
+    if (outcome instanceof MemberOutcome.Planned planned) {
+      return Responses.ok(planned.plan());
+    } else if (outcome instanceof MemberOutcome.Unknown unknown) {
+      return Problems.answer(ProblemType.NOT_FOUND, unknown.detail());
+    } else if (outcome instanceof MemberOutcome.Conflict conflict) {
+      return Problems.answer(ProblemType.MEMBERSHIP_CONFLICT, conflict.detail());
+    }
+    List<HttpHeader> headers = Responses.headersWith("Location", "/v1/cluster");
+    return Responses.empty(202, headers);
+  }
+}

@@ -1,0 +1,68 @@
+package aitta.server.frontend.http.cluster;
+
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.Telemetry;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.store.Store;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * What a node tells of itself, ready or not: {@code /health/live}, {@code /health/ready}, {@code
+ * /metrics} for Prometheus, and {@code /v1/openapi.json}, the description of this API for programs.
+ * All but the last are answered even under overload.
+ */
+public record NodeHandlers(Store store, Telemetry telemetry) {
+  private static final ContentType METRICS =
+      ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
+  private static final ByteString API = read("/aitta/http/openapi.json");
+
+  private static ByteString read(String document) {
+    try (InputStream in = NodeHandlers.class.getResourceAsStream(document)) {
+      return ByteString.fromArrayUnsafe(in.readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(document + " is in every build", e);
+    }
+  }
+
+  public CompletionStage<HttpResponse> live(ApiCall call) {
+    return ok("live");
+  }
+
+  public CompletionStage<HttpResponse> ready(ApiCall call) throws Refusal {
+    String reason = store.notReadyBecause();
+    if (reason != null) {
+      throw Problems.notReady(reason);
+    }
+    return ok("ready");
+  }
+
+  private static CompletionStage<HttpResponse> ok(String status) {
+    return CompletableFuture.completedFuture(Responses.ok(Map.of("status", status)));
+  }
+
+  public CompletionStage<HttpResponse> metrics(ApiCall call) {
+    return telemetry.text().thenApply(text -> document(METRICS, ByteString.fromString(text)));
+  }
+
+  public CompletionStage<HttpResponse> api(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return CompletableFuture.completedFuture(document(ContentTypes.APPLICATION_JSON, API));
+  }
+
+  private static HttpResponse document(ContentType type, ByteString content) {
+    return Responses.answer(200, Responses.headers(), HttpEntities.create(type, content));
+  }
+}

@@ -1,0 +1,271 @@
+package aitta.server.frontend.http.limit;
+
+import aitta.api.Problem;
+import aitta.api.ProblemType;
+import aitta.server.frontend.http.response.Refusal;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.apache.pekko.http.scaladsl.model.EntityStreamException;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.SinkShape;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Gathers the bytes of one body into an array, which grows as they come: an announced length alone
+ * takes no memory from others. Fails with a {@link Refusal} on a body that is too large or too
+ * slow, breaks off or finds no room.
+ *
+ * <p>Then discards the remaining bytes for a while ({@link UnreadBody}). Closing the socket while
+ * the client still writes would reset the connection before the client sees the answer, and so
+ * would cancelling the stream.
+ */
+public final class BodySink extends GraphStage<SinkShape<ByteString>> {
+  private static final String STALLED = "stalled";
+  private static final String STILL_SILENT = "still silent";
+  private static final Duration SECOND_LOOK = Duration.ofMillis(100);
+  private static final int SMALL = 64 << 10;
+
+  private final Inlet<ByteString> in = Inlet.create("BodySink.in");
+  private final SinkShape<ByteString> shape = SinkShape.of(in);
+  private final long announced;
+  private final int limit;
+  private final BodyPace.Limits pace;
+  private final InFlightRequests.Room room;
+  private final LongSupplier nanos;
+  private final UnreadBody rest;
+  private final CompletableFuture<byte[]> result = new CompletableFuture<>();
+  private volatile AsyncCallback<Integer> arrivals; // null where the length is known
+
+  /**
+   * @param nanos clock, as {@link System#nanoTime} counts
+   */
+  public BodySink(
+      long announced,
+      int limit,
+      BodyPace.Limits pace,
+      InFlightRequests.Room room,
+      LongSupplier nanos) {
+    this.announced = announced;
+    this.limit = limit;
+    this.pace = pace;
+    this.room = room;
+    this.nanos = nanos;
+    this.rest = new UnreadBody(announced);
+  }
+
+  /**
+   * Makes a sink that gathers one body.
+   *
+   * @param announced length of the body, at most {@code limit}; -1 where unknown
+   * @param room grows with the body
+   */
+  public static BodySink gathering(
+      long announced, int limit, BodyPace.Limits pace, InFlightRequests.Room room) {
+    return new BodySink(announced, limit, pace, room, System::nanoTime);
+  }
+
+  /** Makes a sink that discards one body. */
+  public static BodySink discarding(long announced) {
+    BodyPace.Limits pace = new BodyPace.Limits(UnreadBody.SILENCE, 0);
+    BodySink sink = new BodySink(announced, 0, pace, null, System::nanoTime);
+    sink.result.cancel(false);
+    return sink;
+  }
+
+  /** The gathered body; fails with a {@link Refusal}. */
+  public CompletableFuture<byte[]> result() {
+    return result;
+  }
+
+  /** Counts bytes that have come, but may belong to a chunk that is not complete. */
+  public void taken(int bytes) {
+    AsyncCallback<Integer> told = arrivals;
+    if (told != null && bytes > 0) {
+      told.invoke(bytes);
+    }
+  }
+
+  /** Progress of the part that is discarded. */
+  public UnreadBody rest() {
+    return rest;
+  }
+
+  public static Refusal tooLarge(long limit) {
+    return new Refusal(
+        Problem.valueTooLarge(limit, "the body is longer than the limit of " + limit + " bytes"));
+  }
+
+  @Override
+  public SinkShape<ByteString> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Gathering();
+  }
+
+  private final class Gathering extends TimerGraphStageLogic {
+    private byte[] gathered = new byte[0];
+    private int size;
+    private long incomplete; // bytes that have come since the last chunk
+    private long reserved;
+    private final BodyPace arrival = new BodyPace(pace, nanos.getAsLong());
+
+    Gathering() {
+      super(shape);
+      setHandler(
+          in,
+          new AbstractInHandler() {
+            @Override
+            public void onPush() {
+              take(grab(in));
+            }
+
+            @Override
+            public void onUpstreamFinish() {
+              end();
+            }
+
+            @Override
+            public void onUpstreamFailure(Throwable failure) {
+              giveUp(broken(failure));
+            }
+          });
+    }
+
+    @Override
+    public void preStart() {
+      if (result.isDone()) {
+        discard();
+      } else {
+        arrivals = announced < 0 ? createAsyncCallback(this::arrived) : null;
+        scheduleOnce(STALLED, pace.stall());
+      }
+      pull(in);
+    }
+
+    private void take(ByteString bytes) {
+      if (arrivals == null || result.isDone()) { // else counted already
+        arrival.arrived(bytes.size(), nanos.getAsLong());
+      }
+      if (!result.isDone()) {
+        gather(bytes);
+      }
+      if (!result.isDone() || rest.wants(bytes.size())) {
+        pull(in);
+      }
+    }
+
+    private void arrived(int bytes) {
+      if (!result.isDone()) {
+        arrival.arrived(bytes, nanos.getAsLong());
+        incomplete += bytes;
+        reserve(size + incomplete);
+      }
+    }
+
+    private void reserve(long bytes) {
+      if (bytes > reserved) {
+        try {
+          room.grow(bytes - reserved);
+          reserved = bytes;
+        } catch (Refusal noRoom) {
+          giveUp(noRoom);
+        }
+      }
+    }
+
+    private void gather(ByteString bytes) {
+      if (size + (long) bytes.size() > limit) {
+        giveUp(tooLarge(limit));
+        return;
+      }
+      incomplete = 0;
+      int needed = size + bytes.size();
+      if (needed > gathered.length) {
+        int most = announced < 0 ? limit : (int) announced;
+        int length = Math.max(needed, Math.min(most, Math.max(SMALL, 2 * gathered.length)));
+        reserve(announced < 0 ? needed : length);
+        if (result.isDone()) {
+          return;
+        }
+        gathered = Arrays.copyOf(gathered, length);
+      }
+      bytes.copyToArray(gathered, size, bytes.size());
+      size = needed;
+    }
+
+    private void end() {
+      if (size < announced) {
+        giveUp(broken(null)); // unless already given up
+      } else if (!result.isDone()) {
+        result.complete(size == gathered.length ? gathered : Arrays.copyOf(gathered, size));
+      }
+      rest.ended();
+      completeStage();
+    }
+
+    private void giveUp(Refusal refusal) {
+      if (result.completeExceptionally(refusal)) {
+        gathered = null;
+        discard();
+      }
+    }
+
+    /** Switches from gathering to discarding. */
+    private void discard() {
+      rest.begin();
+      setKeepGoing(true); // a body that broke off has no more bytes, but its answer lingers too
+      scheduleAtFixedRate(STALLED, UnreadBody.SILENCE, UnreadBody.SILENCE);
+    }
+
+    @Override
+    public void onTimer(Object key) {
+      long now = nanos.getAsLong();
+      Duration quiet = arrival.quiet(now);
+      if (result.isDone()) {
+        if (quiet.compareTo(UnreadBody.SILENCE) >= 0 && !key.equals(STILL_SILENT)) {
+          // After a pause of this process, bytes may be waiting to be read.
+          scheduleOnce(STILL_SILENT, SECOND_LOOK);
+        } else if (!rest.wantsAfter(quiet)) {
+          cancelTimer(STALLED);
+          setKeepGoing(false);
+        }
+        return;
+      }
+      Duration left = arrival.left(now);
+      if (left.isNegative() || left.isZero()) {
+        giveUp(
+            new Refusal(
+                ProblemType.REQUEST_TIMEOUT, arrival.complaint(now, size) + "; nothing was done"));
+      } else {
+        scheduleOnce(STALLED, left);
+      }
+    }
+
+    @Override
+    public void postStop() {
+      result.completeExceptionally(broken(null)); // no effect where the body has ended
+      rest.ended();
+    }
+
+    private Refusal broken(Throwable failure) {
+      if (failure instanceof EntityStreamException e) {
+        String summary = e.info().summary();
+        return summary.startsWith("HTTP chunk of ") // a single chunk exceeds the limit
+            ? tooLarge(limit)
+            : Refusal.invalid("the body can't be read: " + summary);
+      }
+      return Refusal.invalid("the body broke off after " + size + " bytes");
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package aitta.server.frontend.http.object;
+
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.request.JsonBodies;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.syntax.Query;
+import aitta.server.store.Store;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code POST /v1/batch}: several operations in one request, each by itself or all together.
+ *
+ * @param clock wall clock, ms since 1970
+ */
+public record BatchHandlers(
+    Store store,
+    HttpServerSettings settings,
+    BodyReader bodies,
+    StoreCall storeCall,
+    FieldHandlers fields,
+    LongSupplier clock) {
+  /** Longest body and longest answer, in bytes. */
+  public static final int MAX_BYTES = 16 * 1024 * 1024;
+
+  /**
+   * Operations for which a batch that names no timeout gets the default once more. The first ones
+   * after a start take some ms of processor time each.
+   */
+  private static final int OPERATIONS_A_TIMEOUT = 100;
+
+  public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
+    Query query = call.query(BatchRequests.PARAMETERS);
+    RequestOptions options = RequestOptions.of(query, settings.replicas());
+    BatchRequests requests = new BatchRequests(store, settings, options, fields, clock);
+    Duration timeout = query.timeout(null);
+    boolean isAtomic = query.flag("atomic", false);
+    if (call.ifMatch() != null || call.ifNoneMatch() != null) {
+      throw Refusal.invalid(
+          "headers If-Match and If-None-Match do not apply to a batch; set ifMatch or ifNoneMatch"
+              + " on each operation instead");
+    }
+    JsonBodies.checkType(call);
+    storeCall.inFlight().checkRoom();
+    return bodies.with(call, MAX_BYTES, body -> run(call, requests, timeout, isAtomic, body));
+  }
+
+  private CompletionStage<HttpResponse> run(
+      ApiCall call, BatchRequests requests, Duration wanted, boolean isAtomic, byte[] body)
+      throws Refusal {
+    long nanos = System.nanoTime();
+    List<BatchItem> operations =
+        IdempotencyKey.forEach(call.idempotencyKey(), BatchParser.parse(body));
+    Duration timeout = wanted == null ? usualTimeout(operations.size()) : wanted;
+    if (isAtomic) {
+      return new AtomicBatch(call, requests, storeCall).run(operations, timeout);
+    }
+    long deadlineNanos = nanos + timeout.toNanos();
+    BatchRun batch = new BatchRun(call, requests, storeCall, operations, deadlineNanos, MAX_BYTES);
+    return batch.start().thenApply(Responses::ok).whenComplete((answer, failure) -> batch.end());
+  }
+
+  private Duration usualTimeout(int operations) {
+    Duration usual = settings.defaultTimeout().multipliedBy(1 + operations / OPERATIONS_A_TIMEOUT);
+    return usual.compareTo(HttpServerSettings.MAX_TIMEOUT) < 0
+        ? usual
+        : HttpServerSettings.MAX_TIMEOUT;
+  }
+}

@@ -1,0 +1,145 @@
+package aitta.server.frontend.http.object;
+
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.PartOrder;
+import aitta.core.quorum.PartRange;
+import aitta.core.quorum.Request;
+import aitta.core.strong.DecimalText;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.syntax.Cursor;
+import aitta.server.frontend.http.syntax.PercentText;
+import aitta.server.frontend.http.syntax.Query;
+import aitta.server.store.Store;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.DoubleFunction;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code /v1/buckets/{bucket}/keys/{key}/map}, and {@code set} and {@code ranking}: reads pages of
+ * an object's fields in a strong bucket.
+ */
+public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall storeCall) {
+  private static final List<String> PARAMETERS =
+      List.of("after", "cursor", "limit", "r", "strict", "timeout");
+  private static final List<String> OF_RANKING =
+      List.of("order", "min", "max", "after", "cursor", "limit", "r", "strict", "timeout");
+  private static final int DEFAULT_LIMIT = 1000;
+  private static final PartRange FIRST_PAGE =
+      new PartRange(PartOrder.NAME, new byte[0], new byte[0], DEFAULT_LIMIT);
+
+  /** Reads one page of the fields or elements of an object. */
+  public CompletionStage<HttpResponse> page(ApiCall call, Key key, PartKind kind) throws Refusal {
+    Query query = call.query(kind == PartKind.RANKING ? OF_RANKING : PARAMETERS);
+    BucketProperties properties = store.properties(key.bucket());
+    Request.Read options =
+        RequestOptions.of(query, settings.replicas())
+            .read(key, properties, query.timeout(settings.defaultTimeout()));
+    Request.ReadParts read = new Request.ReadParts(key, range(key, kind, query), options.timeout());
+    StrongBuckets.check(read, properties);
+    return storeCall.run(
+        read.timeout(),
+        () -> store.submit(read, call.beginTrace()),
+        outcome ->
+            outcome instanceof Outcome.PartsRead parts
+                ? FieldResponses.page(parts, kind)
+                : Problems.answer(OutcomeResponses.refusal(outcome)));
+  }
+
+  private static PartRange range(Key key, PartKind kind, Query query) throws Refusal {
+    String after = query.text("after");
+    String cursor = query.text("cursor");
+    String word = query.choice("order", List.of("name", "lowest", "highest"));
+    if (after != null && cursor != null) {
+      throw Refusal.invalid("parameters 'after' and 'cursor' don't go together: give one of them");
+    }
+    PartOrder order =
+        word == null ? PartOrder.NAME : PartOrder.valueOf(word.toUpperCase(Locale.ROOT));
+    if (order == PartOrder.NAME && (query.text("min") != null || query.text("max") != null)) {
+      throw Refusal.invalid("parameters 'min' and 'max' need order=lowest or order=highest");
+    }
+    if (order != PartOrder.NAME && after != null) {
+      throw Refusal.invalid("parameter 'after' is for the order of names; use cursor");
+    }
+    byte[] from;
+    byte[] to;
+    if (order == PartOrder.NAME) {
+      Key first =
+          after == null
+              ? ObjectHandlers.field(key, kind, new byte[0])
+              : PartText.part(key, kind, PercentText.bytes(after));
+      from = after == null ? PartOrder.ofName(first) : PartOrder.next(PartOrder.ofName(first));
+      to = new byte[] {(byte) (kind.code() + 1)};
+    } else {
+      boolean up = order == PartOrder.LOWEST;
+      from = bound(query, up ? "min" : "max", order::from);
+      to = bound(query, up ? "max" : "min", order::behind);
+    }
+    int limit = query.number("limit", 1, PartRange.MAX_LIMIT, DEFAULT_LIMIT);
+    PartRange range = new PartRange(order, from, to, limit);
+    return cursor == null
+        ? range
+        : range.from(PercentText.bytes(Cursor.decode(cursor, text(from), text(to))));
+  }
+
+  private static byte[] bound(Query query, String name, DoubleFunction<byte[]> position)
+      throws Refusal {
+    String text = query.text(name);
+    if (text == null) {
+      return new byte[0];
+    }
+    byte[] number = PercentText.bytes(text);
+    FieldValues.checkNumber("parameter '" + name + "'", number);
+    return position.apply(DecimalText.parse(number).doubleValue());
+  }
+
+  private static String text(byte[] position) {
+    return new String(position, StandardCharsets.ISO_8859_1);
+  }
+
+  /**
+   * Reads the value of a key or, if the object has fields, the first page of them. That page is
+   * never empty: if the object was deleted or replaced between the two requests, the read starts
+   * again.
+   */
+  CompletionStage<Outcome> readObject(Request.Read read, Caller caller) {
+    long deadlineNanos = System.nanoTime() + read.timeout().toNanos();
+    return store
+        .submit(read, caller)
+        .thenCompose(
+            outcome ->
+                outcome instanceof Outcome.ReadDone done && done.hasFields()
+                    ? readFirstPage(read, deadlineNanos, caller)
+                    : CompletableFuture.completedFuture(outcome));
+  }
+
+  private CompletionStage<Outcome> readFirstPage(
+      Request.Read read, long deadlineNanos, Caller caller) {
+    Key key = read.key();
+    return store
+        .submit(new Request.ReadParts(key, FIRST_PAGE, until(deadlineNanos)), caller)
+        .thenCompose(
+            outcome ->
+                outcome instanceof Outcome.PartsRead first && first.page().parts().isEmpty()
+                    ? readObject(
+                        new Request.Read(key, read.r(), read.strict(), until(deadlineNanos)),
+                        caller)
+                    : CompletableFuture.completedFuture(outcome));
+  }
+
+  private static Duration until(long deadlineNanos) {
+    return Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
+  }
+}

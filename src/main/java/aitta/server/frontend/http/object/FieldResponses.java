@@ -1,0 +1,107 @@
+package aitta.server.frontend.http.object;
+
+import aitta.api.BatchAnswer;
+import aitta.api.FieldPage;
+import aitta.api.ProblemType;
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.PartOrder;
+import aitta.core.quorum.PartPage;
+import aitta.core.strong.DecimalText;
+import aitta.core.version.Version;
+import aitta.server.frontend.http.response.HttpDates;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.syntax.Cursor;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** Builds the responses that show a page of an object's fields. Only strong buckets have fields. */
+final class FieldResponses {
+  private FieldResponses() {}
+
+  /**
+   * Answers a read of an object that has fields.
+   *
+   * @param read the first page, which is not empty
+   * @param context token for the object's last change
+   */
+  static HttpResponse ofObject(Outcome.PartsRead read, String context, ReadConditions conditions) {
+    HttpResponse answer =
+        switch (conditions.judgeFields()) {
+          case SEND -> page(read, kindOf(read.page()));
+          case NOT_MODIFIED -> Responses.empty(304);
+          case FAILED ->
+              Problems.answer(
+                  ProblemType.PRECONDITION_FAILED, "the key has fields, and so no ETag");
+        };
+    return answer.addHeader(RawHeader.create("Aitta-Context", context));
+  }
+
+  /** Builds the batch result that corresponds to {@link #ofObject}. */
+  static BatchAnswer.Result toOperation(Outcome.PartsRead read, String context) {
+    return BatchAnswer.Result.of(document(read.page(), kindOf(read.page())), context);
+  }
+
+  /** Answers 200 with a page, which may be empty. */
+  static HttpResponse page(Outcome.PartsRead read, PartKind kind) {
+    List<HttpHeader> headers =
+        Responses.headersWith("Aitta-Quorum", read.answered() + "/" + read.n());
+    headers.add(RawHeader.create("Aitta-Kind", kind.label()));
+    long expires = expiresAtMillis(read.page());
+    if (expires != 0) {
+      headers.add(RawHeader.create("Aitta-Expires", HttpDates.header(expires)));
+    }
+    return Responses.json(200, headers, document(read.page(), kind));
+  }
+
+  private static FieldPage document(PartPage page, PartKind kind) {
+    long expires = expiresAtMillis(page);
+    return new FieldPage(
+        kind.label(),
+        page.parts().stream().map(FieldResponses::field).toList(),
+        expires == 0 ? null : HttpDates.json(expires),
+        page.hasMore()
+            ? Cursor.encode(new String(PartOrder.next(page.last()), StandardCharsets.ISO_8859_1))
+            : null);
+  }
+
+  private static PartKind kindOf(PartPage page) {
+    return page.parts().get(0).key().kind();
+  }
+
+  /** Returns the object's expiry, which every field carries; 0 for none or for an empty page. */
+  private static long expiresAtMillis(PartPage page) {
+    return page.parts().isEmpty() ? 0 : versionOf(page.parts().get(0)).expiresAtMillis();
+  }
+
+  /** A field always has exactly one version. */
+  private static Version versionOf(PartPage.Part part) {
+    return part.siblings().versions().get(0);
+  }
+
+  private static FieldPage.Field field(PartPage.Part part) {
+    Key key = part.key();
+    String name = PartText.name(key);
+    Version version = versionOf(part);
+    boolean isNumber =
+        key.kind() == PartKind.RANKING
+            || version.contentType().equals(DecimalText.TYPE)
+                && DecimalText.parse(version.value()) != null;
+    if (isNumber || key.kind() == PartKind.SET) {
+      String number = isNumber ? new String(version.value(), StandardCharsets.US_ASCII) : null;
+      return new FieldPage.Field(name, number, version.etag(), null, null, null);
+    }
+    return new FieldPage.Field(
+        name,
+        null,
+        version.etag(),
+        PartText.type(key, version.contentType()),
+        version.contentEncoding().isEmpty() ? null : version.contentEncoding(),
+        PartText.shown(key, version.value()));
+  }
+}

@@ -1,0 +1,183 @@
+package aitta.server.frontend.http.object;
+
+import aitta.api.BucketProperty;
+import aitta.core.model.Key;
+import aitta.core.model.PartKind;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.strong.DecimalText;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.request.ContentTypeText;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.frontend.http.syntax.PercentText;
+import aitta.server.frontend.http.syntax.Query;
+import aitta.server.store.Store;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code /v1/buckets/{bucket}/keys/{key}}: reads, writes and deletes one key. In a strong bucket,
+ * {@code map/{field}}, {@code set/{field}} and {@code ranking/{field}} below the key do the same
+ * with one field, {@code add} increments a counter, and {@code touch} sets a new time to live.
+ *
+ * @param clock wall clock, ms since 1970
+ */
+public record ObjectHandlers(
+    Store store,
+    HttpServerSettings settings,
+    BodyReader bodies,
+    StoreCall storeCall,
+    FieldHandlers fields,
+    LongSupplier clock) {
+  private static final List<String> OF_READ =
+      List.of("r", "timeout", "strict", "sibling", "explain");
+  private static final List<String> OF_EXPLAIN = List.of("explain", "timeout");
+  private static final List<String> OF_WRITE = List.of("w", "timeout", "strict", "return", "ttl");
+  private static final List<String> OF_ADDITION =
+      List.of("number", "w", "timeout", "strict", "ttl");
+  private static final List<String> OF_TOUCH = List.of("ttl", "timeout");
+  private static final List<String> OF_DELETE = List.of("w", "timeout", "strict");
+
+  /** Names a field, or refuses it with the rule that it breaks. */
+  public static Key field(Key object, PartKind kind, byte[] name) throws Refusal {
+    try {
+      return object.part(kind, name);
+    } catch (IllegalArgumentException e) {
+      throw Refusal.invalid(e.getMessage());
+    }
+  }
+
+  /** Increments a counter or a numeric field. */
+  public CompletionStage<HttpResponse> add(ApiCall call, Key key) throws Refusal {
+    Query query = call.query(OF_ADDITION);
+    BucketProperties bucket = store.properties(key.bucket());
+    byte[] number = PercentText.bytes(query.required("number"));
+    if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
+      throw Refusal.invalid("an addition takes neither a context nor a precondition");
+    }
+    BodyReader.expectNone(call);
+    Duration ttl =
+        query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
+    Duration timeout = query.timeout(settings.defaultTimeout());
+    Request.Write write =
+        RequestOptions.of(query, settings.replicas())
+            .write(
+                key,
+                bucket,
+                WriteConditions.ADDITION,
+                FieldValues.addition("parameter 'number'", number).lasting(ttl, clock.getAsLong()),
+                call.idempotencyKey(),
+                timeout);
+    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
+    return storeCall.run(
+        timeout,
+        () -> store.submit(write, call.beginTrace()),
+        outcome -> answers.toWrite(outcome, true, call.accept()));
+  }
+
+  /** Sets a new time to live on an existing object, without changing its contents. */
+  public CompletionStage<HttpResponse> touch(ApiCall call, Key key) throws Refusal {
+    Query query = call.query(OF_TOUCH);
+    BucketProperties bucket = store.properties(key.bucket());
+    StrongBuckets.require(key, bucket);
+    Duration ttl =
+        query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
+    if (ttl == null) {
+      query.required("ttl"); // reports it missing: the bucket has no default either
+    }
+    if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
+      throw Refusal.invalid("a touch takes neither a context nor a precondition");
+    }
+    BodyReader.expectNone(call);
+    Duration timeout = query.timeout(settings.defaultTimeout());
+    Request.Content content = Request.Content.present(0).lasting(ttl, clock.getAsLong());
+    Request.Write write =
+        RequestOptions.of(query, settings.replicas())
+            .write(key, bucket, WriteConditions.TOUCH, content, call.idempotencyKey(), timeout);
+    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
+    return storeCall.run(timeout, () -> store.submit(write, call.beginTrace()), answers::toTouch);
+  }
+
+  public CompletionStage<HttpResponse> read(ApiCall call, Key key) throws Refusal {
+    Query query = call.query(OF_READ);
+    if (query.flag("explain", false)) {
+      return explain(call, key);
+    }
+    BucketProperties bucket = store.properties(key.bucket());
+    Request.Read read =
+        RequestOptions.of(query, settings.replicas())
+            .read(key, bucket, query.timeout(settings.defaultTimeout()));
+    ReadConditions conditions = ReadConditions.of(call);
+    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
+    String sibling = query.etag("sibling");
+    return storeCall.run(
+        read.timeout(),
+        () -> fields.readObject(read, call.beginTrace()),
+        outcome ->
+            outcome instanceof Outcome.PartsRead fields
+                ? FieldResponses.ofObject(fields, answers.token(fields.object()), conditions)
+                : answers.toRead(outcome, sibling, conditions, call.accept()));
+  }
+
+  private CompletionStage<HttpResponse> explain(ApiCall call, Key key) throws Refusal {
+    Duration timeout = call.query(OF_EXPLAIN).timeout(settings.defaultTimeout());
+    if (key.isPart()) {
+      StrongBuckets.require(key, store.properties(key.bucket()));
+    }
+    return storeCall.run(
+        timeout, () -> store.explain(key, timeout), reply -> Responses.of(reply, Responses::ok));
+  }
+
+  public CompletionStage<HttpResponse> delete(ApiCall call, Key key) throws Refusal {
+    Query query = call.query(OF_DELETE);
+    BucketProperties bucket = store.properties(key.bucket());
+    WriteConditions conditions = WriteConditions.of(call, key, store.tokens());
+    Duration timeout = query.timeout(settings.defaultTimeout());
+    Request.Write write =
+        RequestOptions.of(query, settings.replicas())
+            .write(key, bucket, conditions, null, call.idempotencyKey(), timeout);
+    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
+    return storeCall.run(timeout, () -> store.submit(write, call.beginTrace()), answers::toDelete);
+  }
+
+  public CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {
+    Query query = call.query(OF_WRITE);
+    if (call.contentRange() != null) { // RFC 9110, section 14.5
+      throw Refusal.invalid(
+          "header Content-Range says that the body is a part; a value is only written as a whole");
+    }
+    BucketProperties bucket = store.properties(key.bucket());
+    boolean wantsBody = query.word("return", "body");
+    Duration ttl =
+        query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
+    String type = key.kind() == PartKind.RANKING ? DecimalText.TYPE : ContentTypeText.of(call);
+    String encoding = ContentTypeText.encoding(call);
+    WriteConditions conditions = WriteConditions.of(call, key, store.tokens());
+    RequestOptions options = RequestOptions.of(query, settings.replicas());
+    Duration timeout = query.timeout(settings.defaultTimeout());
+    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
+    storeCall.inFlight().checkRoom();
+    return bodies.with(
+        call,
+        settings.maxValueBytes(),
+        value -> {
+          FieldValues.check(key, value);
+          Request.Content content =
+              new Request.Content(value, type, encoding, 0).lasting(ttl, clock.getAsLong());
+          Request.Write write =
+              options.write(key, bucket, conditions, content, call.idempotencyKey(), timeout);
+          return storeCall.run(
+              timeout,
+              () -> store.submit(write, call.beginTrace()),
+              outcome -> answers.toWrite(outcome, wantsBody, call.accept()));
+        });
+  }
+}

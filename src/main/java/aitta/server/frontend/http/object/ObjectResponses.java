@@ -1,0 +1,259 @@
+package aitta.server.frontend.http.object;
+
+import aitta.api.BatchAnswer;
+import aitta.api.Problem;
+import aitta.api.ProblemType;
+import aitta.api.SiblingList;
+import aitta.core.model.Key;
+import aitta.core.quorum.Outcome;
+import aitta.core.version.ClientContext;
+import aitta.core.version.ClientView;
+import aitta.core.version.Context;
+import aitta.core.version.ContextTokens;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.response.SiblingsJson;
+import aitta.server.frontend.http.syntax.MediaRanges;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * Shapes the answers about one key.
+ *
+ * @param clock wall clock, ms since 1970
+ */
+record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, LongSupplier clock) {
+  /**
+   * Answers a read.
+   *
+   * @param sibling ETag, without quotes, of the one version that is wanted; null for all
+   */
+  HttpResponse toRead(Outcome outcome, String sibling, ReadConditions conditions, String accept) {
+    if (!(outcome instanceof Outcome.ReadDone done)) {
+      return other(outcome);
+    }
+    long now = clock.getAsLong();
+    ClientView view = view(done.siblings());
+    ClientContext seen = done.siblings().seen();
+    String quorum = quorum(done.answered(), done.n());
+    if (view == ClientView.Nothing.INSTANCE) {
+      return nothing(done.siblings(), quorum);
+    }
+    if (sibling != null) {
+      Version version = find(view, sibling);
+      if (version == null) {
+        return absent(
+            ClientContext.NOTHING,
+            quorum,
+            "the key has no version with the ETag \"" + sibling + '"');
+      }
+      seen = new ClientContext(Context.ofDot(version.dot()), version.timestamp());
+      if (version.deleted()) {
+        return absent(seen, quorum, "the version with the ETag \"" + sibling + "\" is a delete");
+      }
+      view = new ClientView.One(version);
+    }
+    return switch (conditions.judge(view, now)) {
+      case FAILED -> failed(seen, view);
+      case NOT_MODIFIED ->
+          Responses.notModified(view.currentEtag(), Responses.headers(token(seen), quorum));
+      default -> shown(view, seen, quorum, () -> SiblingsForm.of(accept), now);
+    };
+  }
+
+  private ClientView view(Siblings siblings) {
+    return ClientView.of(siblings, bucket.latest(), bucket.expiryMillis(clock.getAsLong()));
+  }
+
+  private static Version find(ClientView view, String etag) {
+    List<Version> versions =
+        view instanceof ClientView.One one
+            ? List.of(one.version())
+            : ((ClientView.Several) view).versions();
+    return versions.stream().filter(version -> version.etag().equals(etag)).findAny().orElse(null);
+  }
+
+  /**
+   * Answers a write.
+   *
+   * @param accept preferred form for siblings; ignored where neither form fits, since a successful
+   *     write must not look refused
+   */
+  HttpResponse toWrite(Outcome outcome, boolean wantsBody, String accept) {
+    if (!(outcome instanceof Outcome.WriteDone done)) {
+      return other(outcome);
+    }
+    String quorum = quorum(done.answered(), done.n());
+    if (wantsBody) {
+      long now = clock.getAsLong();
+      ClientView view = view(done.siblings());
+      if (view != ClientView.Nothing.INSTANCE) { // otherwise it is superseded or expired
+        return shown(view, done.siblings().seen(), quorum, () -> SiblingsForm.orJson(accept), now);
+      }
+    }
+    List<HttpHeader> headers = Responses.headers(token(done.seen()), quorum);
+    headers.add(Responses.etag(done.dot().etag()));
+    return Responses.empty(204, headers);
+  }
+
+  /** Answers a touch. Its precondition fails only if the key does not exist. */
+  HttpResponse toTouch(Outcome outcome) {
+    return outcome instanceof Outcome.PreconditionFailed failed
+        ? nothing(failed.current(), null)
+        : toWrite(outcome, false, null);
+  }
+
+  HttpResponse toDelete(Outcome outcome) {
+    if (!(outcome instanceof Outcome.WriteDone done)) {
+      return other(outcome);
+    }
+    String quorum = quorum(done.answered(), done.n());
+    return Responses.empty(204, Responses.headers(token(done.seen()), quorum));
+  }
+
+  /**
+   * Answers one operation of a batch.
+   *
+   * @param kind of the operation: an addition is answered with the new number
+   */
+  BatchAnswer.Result toOperation(Outcome outcome, BatchItem.Kind kind) {
+    if (outcome instanceof Outcome.ReadDone done) {
+      return read(done.siblings());
+    }
+    if (outcome instanceof Outcome.PartsRead fields) {
+      return FieldResponses.toOperation(fields, token(fields.object()));
+    }
+    if (outcome instanceof Outcome.WriteDone done) {
+      if (kind == BatchItem.Kind.ADD) {
+        return read(done.siblings());
+      }
+      String etag = kind == BatchItem.Kind.DELETE ? null : done.dot().etag();
+      return BatchAnswer.Result.of(204, etag, token(done.seen()));
+    }
+    if (outcome instanceof Outcome.PreconditionFailed failed) {
+      ClientView view = view(failed.current());
+      Problem problem = preconditionFailed(view);
+      return BatchAnswer.Result.of(problem, view.currentEtag(), token(failed.current().seen()));
+    }
+    return BatchAnswer.Result.of(OutcomeResponses.refusal(outcome).problem());
+  }
+
+  private BatchAnswer.Result read(Siblings siblings) {
+    long now = clock.getAsLong();
+    ClientView view = view(siblings);
+    ClientContext seen = siblings.seen();
+    if (view == ClientView.Nothing.INSTANCE) {
+      return BatchAnswer.Result.of(404, null, siblings.isEmpty() ? null : token(seen));
+    }
+    String context = token(seen);
+    if (view instanceof ClientView.Several several) {
+      List<SiblingList.Sibling> all = SiblingsJson.of(several, now).siblings();
+      return BatchAnswer.Result.of(all, several.etag(), context);
+    }
+    return BatchAnswer.Result.of(SiblingsJson.of(((ClientView.One) view).version(), now), context);
+  }
+
+  private HttpResponse shown(
+      ClientView view, ClientContext seen, String quorum, Supplier<SiblingsForm> form, long now) {
+    List<HttpHeader> headers = Responses.headers(token(seen), quorum);
+    if (view instanceof ClientView.One one) {
+      return Responses.value(one.version(), headers, now);
+    }
+    ClientView.Several several = (ClientView.Several) view;
+    return switch (form.get()) {
+      case JSON -> Responses.siblings(several, headers, now);
+      case MULTIPART -> Responses.parts(several, headers, now);
+      default ->
+          Problems.answer(
+              ProblemType.NOT_ACCEPTABLE,
+              "the key has several versions, which can be sent as application/json or"
+                  + " multipart/mixed");
+    };
+  }
+
+  private HttpResponse nothing(Siblings siblings, String quorum) {
+    return absent(siblings.seen(), quorum, "key " + key.encodedName() + " has no live version");
+  }
+
+  /**
+   * Answers 404.
+   *
+   * @param quorum null where unknown
+   */
+  private HttpResponse absent(ClientContext seen, String quorum, String detail) {
+    List<HttpHeader> headers = new ArrayList<>(2);
+    headers.add(RawHeader.create("Aitta-Context", token(seen)));
+    if (quorum != null) {
+      headers.add(RawHeader.create("Aitta-Quorum", quorum));
+    }
+    return Problems.answer(Problem.of(ProblemType.NOT_FOUND, detail), headers);
+  }
+
+  private HttpResponse other(Outcome outcome) {
+    if (outcome instanceof Outcome.PreconditionFailed failed) {
+      return failed(failed.current().seen(), view(failed.current()));
+    }
+    return Problems.answer(OutcomeResponses.refusal(outcome));
+  }
+
+  private HttpResponse failed(ClientContext current, ClientView view) {
+    String etag = view.currentEtag();
+    List<HttpHeader> headers = new ArrayList<>(2);
+    headers.add(RawHeader.create("Aitta-Context", token(current)));
+    if (etag != null) {
+      headers.add(Responses.etag(etag));
+    }
+    return Problems.answer(preconditionFailed(view), headers);
+  }
+
+  private static Problem preconditionFailed(ClientView current) {
+    String etag = current.currentEtag();
+    return Problem.of(
+        ProblemType.PRECONDITION_FAILED,
+        etag == null
+            ? "the key has no live version; nothing was done"
+            : "the key's present ETag is \"" + etag + "\"; nothing was done");
+  }
+
+  String token(ClientContext seen) {
+    return tokens.encode(key, seen);
+  }
+
+  private static String quorum(int answered, int n) {
+    return answered + "/" + n;
+  }
+
+  /** Form in which siblings are sent. */
+  private enum SiblingsForm {
+    JSON,
+    MULTIPART,
+    /** The client accepts neither form. */
+    NONE;
+
+    private static final String MIXED = "multipart/mixed";
+
+    /** Form that {@code Accept} prefers; JSON where both weigh the same. */
+    static SiblingsForm of(String accept) {
+      double json = MediaRanges.weight(accept, MediaRanges.JSON);
+      double multipart = MediaRanges.weight(accept, MIXED);
+      if (json <= 0 && multipart <= 0) {
+        return NONE;
+      }
+      return multipart > json ? MULTIPART : JSON;
+    }
+
+    /** Form that {@code Accept} prefers; JSON where it accepts neither. */
+    static SiblingsForm orJson(String accept) {
+      SiblingsForm form = of(accept);
+      return form == NONE ? JSON : form;
+    }
+  }
+}

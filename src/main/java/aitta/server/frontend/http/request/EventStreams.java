@@ -1,0 +1,57 @@
+package aitta.server.frontend.http.request;
+
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.syntax.MediaRanges;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reports temporary failures to clients that read a feed as server-sent events. A browser's {@code
+ * EventSource} treats any status other than 200 as final, but reconnects when a stream ends (HTML,
+ * section 9.2.3).
+ */
+public final class EventStreams {
+  public static final String TYPE = "text/event-stream";
+
+  /** Asks the client to reconnect one second after the stream ends. */
+  public static final ByteString RETRY = ByteString.fromString("retry: 1000\n\n");
+
+  private static final String LINES = "application/x-ndjson";
+  private static final Pattern FEED = Pattern.compile("/v1/buckets/[^/]+/changes");
+
+  private EventStreams() {}
+
+  /**
+   * Whether a request asks for a feed as server-sent events.
+   *
+   * @param accept null if the request has no such header
+   */
+  public static boolean isRequested(String method, String path, String accept) {
+    return method.equals("GET") && FEED.matcher(path).matches() && isPreferred(accept);
+  }
+
+  /** Whether an Accept header prefers events to lines of JSON. */
+  public static boolean isPreferred(String accept) {
+    return MediaRanges.weight(accept, TYPE) > MediaRanges.weight(accept, LINES);
+  }
+
+  /** Replaces a 429 or 503 for such a client with {@link #retry}; returns other responses as is. */
+  public static HttpResponse retryIfTemporary(ApiCall call, HttpResponse response) {
+    int status = response.status().intValue();
+    boolean isTemporary = status == 429 || status == 503;
+    return isTemporary && isRequested(call.method(), call.target().path(), call.accept())
+        ? retry()
+        : response;
+  }
+
+  /** Returns a stream that has no events and asks the client to reconnect. */
+  public static HttpResponse retry() {
+    List<HttpHeader> headers = Responses.headers();
+    return Responses.answer(200, headers, HttpEntities.create(ContentTypes.parse(TYPE), RETRY));
+  }
+}

@@ -1,0 +1,54 @@
+package aitta.server.frontend.http.response;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
+import java.util.Locale;
+import org.apache.pekko.http.javadsl.model.DateTime;
+
+/** Reads and writes times in headers (RFC 9110, section 5.6.7) and JSON (RFC 3339). */
+public final class HttpDates {
+  private static final int CENTURY_WINDOW_START = 1970;
+
+  private static final DateTimeFormatter FIXED =
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US);
+  private static final DateTimeFormatter RFC_850 =
+      new DateTimeFormatterBuilder()
+          .appendPattern("EEEE, dd-MMM-")
+          .appendValueReduced(ChronoField.YEAR, 2, 2, CENTURY_WINDOW_START)
+          .appendPattern(" HH:mm:ss 'GMT'")
+          .toFormatter(Locale.US);
+  private static final DateTimeFormatter ASCTIME =
+      DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.US);
+
+  private HttpDates() {}
+
+  /**
+   * Reads any of the three forms of an HTTP date.
+   *
+   * @return ms since 1970, a whole second; null where {@code text} is no HTTP date, and the header
+   *     is to be ignored
+   */
+  public static Long parse(String text) {
+    int comma = text.indexOf(',');
+    DateTimeFormatter form = comma < 0 ? ASCTIME : comma == 3 ? FIXED : RFC_850;
+    try {
+      return LocalDateTime.parse(text, form).toInstant(ZoneOffset.UTC).toEpochMilli();
+    } catch (DateTimeException e) {
+      return null;
+    }
+  }
+
+  /** Writes a time as {@code Sun, 06 Nov 1994 08:49:37 GMT}; fractions of a second are cut. */
+  public static String header(long millis) {
+    return DateTime.create(millis).toRfc1123DateTimeString();
+  }
+
+  public static String json(long millis) {
+    return Instant.ofEpochMilli(millis).toString();
+  }
+}

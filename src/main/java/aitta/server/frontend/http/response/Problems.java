@@ -1,0 +1,68 @@
+package aitta.server.frontend.http.response;
+
+import aitta.api.Problem;
+import aitta.api.ProblemType;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns failures into answers. */
+public final class Problems {
+  private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
+  private static final ContentType TYPE = ContentTypes.parse("application/problem+json");
+
+  private Problems() {}
+
+  public static HttpResponse answer(Problem problem, List<HttpHeader> extra) {
+    List<HttpHeader> headers = Responses.headers();
+    headers.addAll(extra);
+    return Responses.answer(
+        problem.status(), headers, HttpEntities.create(TYPE, Responses.line(problem)));
+  }
+
+  public static HttpResponse answer(ProblemType type, String detail) {
+    return answer(Problem.of(type, detail), List.of());
+  }
+
+  public static HttpResponse answer(Refusal refusal) {
+    return answer(refusal.problem(), refusal.headers());
+  }
+
+  /** Logs a defect with its stack under a new id, and tells the client only that id. */
+  public static Refusal internal(String what, Throwable defect) {
+    String id = String.format("%012x", ThreadLocalRandom.current().nextLong() >>> 16);
+    LOG.error("request {} failed, id {}", what, id, defect);
+    return new Refusal(
+        Problem.internalError(id, "this node failed; its log has the reason under id " + id));
+  }
+
+  public static Refusal notReady(String detail) {
+    return later(ProblemType.NOT_READY, detail);
+  }
+
+  public static Refusal busy(String detail) {
+    return later(ProblemType.BUSY, detail + "; nothing was done, try again later");
+  }
+
+  private static Refusal later(ProblemType type, String detail) {
+    return new Refusal(type, detail, RawHeader.create("Retry-After", "1"));
+  }
+
+  public static Refusal notFound(String detail) {
+    return new Refusal(ProblemType.NOT_FOUND, detail);
+  }
+
+  public static Refusal methodNotAllowed(String method, String allowed) {
+    return new Refusal(
+        ProblemType.METHOD_NOT_ALLOWED,
+        method + " is not allowed here; allowed are " + allowed,
+        RawHeader.create("Allow", allowed));
+  }
+}

@@ -1,0 +1,230 @@
+package aitta.server.frontend.http.response;
+
+import aitta.api.Json;
+import aitta.core.version.ClientView;
+import aitta.core.version.Version;
+import aitta.server.cluster.request.NodeReply;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.DateTime;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ResponseEntity;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.Date;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.scaladsl.model.headers.CustomHeader;
+import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
+
+/** Shapes answers with their headers. Headers that never change are made once. */
+public final class Responses {
+  public static final HttpHeader NO_CACHE = RawHeader.create("Cache-Control", "no-cache");
+  static final HttpHeader VARY_ACCEPT = RawHeader.create("Vary", "Accept");
+  private static final HttpHeader NO_SNIFF = RawHeader.create("X-Content-Type-Options", "nosniff");
+  private static final HttpHeader SANDBOX = RawHeader.create("Content-Security-Policy", "sandbox");
+  private static final ByteString LINE_END = ByteString.fromString("\n");
+  private static final int HEADERS = 14;
+
+  private Responses() {}
+
+  /** Headers of every answer under {@code /v1}. */
+  public static List<HttpHeader> headers() {
+    List<HttpHeader> headers = new ArrayList<>(HEADERS);
+    headers.add(NO_CACHE);
+    headers.add(VARY_ACCEPT);
+    return headers;
+  }
+
+  /** Headers of every answer under {@code /v1}, and one more. */
+  public static List<HttpHeader> headersWith(String name, String value) {
+    List<HttpHeader> headers = headers();
+    headers.add(RawHeader.create(name, value));
+    return headers;
+  }
+
+  /** Headers of every answer about a key. */
+  public static List<HttpHeader> headers(String context, String quorum) {
+    List<HttpHeader> headers = headersWith("Aitta-Context", context);
+    headers.add(RawHeader.create("Aitta-Quorum", quorum));
+    return headers;
+  }
+
+  public static HttpHeader etag(String etag) {
+    return RawHeader.create("ETag", '"' + etag + '"');
+  }
+
+  /**
+   * 200 with a value as it was stored.
+   *
+   * @param headers of this answer; added to
+   * @param nowMillis wall clock; a version with a later timestamp is reported as modified now
+   */
+  public static HttpResponse value(Version version, List<HttpHeader> headers, long nowMillis) {
+    addLastModified(version, headers, nowMillis);
+    headers.add(etag(version.etag()));
+    headers.add(new StoredType(version.contentType()));
+    if (!version.contentEncoding().isEmpty()) {
+      headers.add(RawHeader.create("Content-Encoding", version.contentEncoding()));
+    }
+    if (version.expiresAtMillis() != 0) {
+      headers.add(RawHeader.create("Aitta-Expires", HttpDates.header(version.expiresAtMillis())));
+    }
+    headers.add(NO_SNIFF);
+    headers.add(SANDBOX);
+    ByteString bytes = ByteString.fromArrayUnsafe(version.value()); // values are never written to
+    return answer(200, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, bytes));
+  }
+
+  /** 304 for an unchanged representation. */
+  public static HttpResponse notModified(String etag, List<HttpHeader> headers) {
+    headers.add(etag(etag));
+    return empty(304, headers);
+  }
+
+  /** 300 with all versions as JSON. */
+  public static HttpResponse siblings(
+      ClientView.Several several, List<HttpHeader> headers, long nowMillis) {
+    headers.add(etag(several.etag()));
+    return json(300, headers, SiblingsJson.of(several, nowMillis));
+  }
+
+  /** 300 with all versions as {@code multipart/mixed}, one part each. */
+  public static HttpResponse parts(
+      ClientView.Several several, List<HttpHeader> headers, long nowMillis) {
+    headers.add(etag(several.etag()));
+    Multipart parts = Multipart.of(several, nowMillis);
+    headers.add(new StoredType(parts.contentType()));
+    return answer(300, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, parts.bytes()));
+  }
+
+  /** Adds Last-Modified, and a Date that is never earlier than it: Pekko's own may lag a second. */
+  private static void addLastModified(Version version, List<HttpHeader> headers, long nowMillis) {
+    headers.add(Date.create(DateTime.create(nowMillis)));
+    long modified = Math.min(version.lastModifiedMillis(), nowMillis);
+    headers.add(RawHeader.create("Last-Modified", HttpDates.header(modified)));
+  }
+
+  /** 200 with a document as JSON. */
+  public static HttpResponse ok(Object document) {
+    return json(200, headers(), document);
+  }
+
+  public static HttpResponse json(int status, List<HttpHeader> headers, Object document) {
+    return answer(
+        status, headers, HttpEntities.create(ContentTypes.APPLICATION_JSON, line(document)));
+  }
+
+  /** A document as JSON, on a line of its own. */
+  public static ByteString line(Object document) {
+    return ByteString.fromArrayUnsafe(Json.bytes(document)).concat(LINE_END);
+  }
+
+  public static <T> HttpResponse of(NodeReply<T> reply, Function<T, HttpResponse> answer) {
+    if (reply instanceof NodeReply.NotReady<T> notReady) {
+      return Problems.answer(Problems.notReady(notReady.detail()));
+    }
+    return answer.apply(((NodeReply.Given<T>) reply).value());
+  }
+
+  public static HttpResponse empty(int status) {
+    return empty(status, headers());
+  }
+
+  public static HttpResponse empty(int status, List<HttpHeader> headers) {
+    return answer(status, headers, HttpEntities.EMPTY);
+  }
+
+  public static HttpResponse answer(int status, List<HttpHeader> headers, ResponseEntity entity) {
+    return HttpResponse.create()
+        .withStatus(StatusCodes.get(status))
+        .withHeaders(headers)
+        .withEntity(entity);
+  }
+
+  /**
+   * Several versions in one body, each a part with its own headers, byte for byte as it was stored.
+   * RFC 2046, section 5.1.
+   *
+   * <p>The boundary is 122 random bits, so no value can contain it on purpose.
+   */
+  private record Multipart(String contentType, ByteString bytes) {
+
+    static Multipart of(ClientView.Several several, long nowMillis) {
+      String boundary = "aitta-" + UUID.randomUUID();
+      ByteStringBuilder body = new ByteStringBuilder();
+      for (Version version : several.versions()) {
+        append(body, "--" + boundary + "\r\n" + head(version, nowMillis) + "\r\n");
+        if (!version.deleted()) {
+          body.append(ByteString.fromArrayUnsafe(version.value())); // values are never written to
+        }
+        append(body, "\r\n");
+      }
+      append(body, "--" + boundary + "--\r\n");
+      return new Multipart("multipart/mixed; boundary=" + boundary, body.result());
+    }
+
+    private static String head(Version version, long nowMillis) {
+      StringBuilder head = new StringBuilder(200);
+      header(head, "Content-Type", version.contentType());
+      if (!version.contentEncoding().isEmpty()) {
+        header(head, "Content-Encoding", version.contentEncoding());
+      }
+      header(head, "ETag", '"' + version.etag() + '"');
+      long modified = Math.min(version.lastModifiedMillis(), nowMillis);
+      header(head, "Last-Modified", HttpDates.header(modified));
+      if (version.expiresAtMillis() != 0) {
+        header(head, "Aitta-Expires", HttpDates.header(version.expiresAtMillis()));
+      }
+      if (version.deleted()) {
+        header(head, "Aitta-Deleted", "true");
+      }
+      return head.toString();
+    }
+
+    private static void header(StringBuilder head, String name, String value) {
+      head.append(name).append(": ").append(value).append("\r\n");
+    }
+
+    private static void append(ByteStringBuilder body, String text) {
+      body.append(ByteString.fromArrayUnsafe(text.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+  }
+
+  /**
+   * Content-Type of a value, exactly as it was stored. Pekko renders its own headers from its model
+   * of types; only custom headers pass unchanged.
+   */
+  private static final class StoredType extends CustomHeader {
+    private final String type;
+
+    StoredType(String type) {
+      this.type = type;
+    }
+
+    @Override
+    public String name() {
+      return "Content-Type";
+    }
+
+    @Override
+    public String value() {
+      return type;
+    }
+
+    @Override
+    public boolean renderInRequests() {
+      return false;
+    }
+
+    @Override
+    public boolean renderInResponses() {
+      return true;
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package aitta.server.frontend.http.syntax;
+
+import aitta.server.frontend.http.response.Refusal;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The value of {@code If-Match} or {@code If-None-Match}. RFC 9110, sections 8.8.3 and 13.1.
+ *
+ * @param any whether it is {@code *}
+ * @param strong the strong tags, without quotes
+ * @param weak the weak ones, likewise
+ */
+public record EntityTags(boolean any, Set<String> strong, Set<String> weak) {
+  /** The next tag, and behind it a comma or the end. */
+  private static final Pattern TAG = Pattern.compile("\\G[ ,]*+(W/)?\"([^\" ]*+)\"(?= *+(?:,|$))");
+
+  public EntityTags {
+    strong = Set.copyOf(strong);
+    weak = Set.copyOf(weak);
+  }
+
+  /** Whether {@code etag} is among the tags, weak or strong, as {@code If-None-Match} compares. */
+  public boolean hasWeakly(String etag) {
+    return any || strong.contains(etag) || weak.contains(etag);
+  }
+
+  /** Whether {@code etag} is among the strong tags, as {@code If-Match} compares. */
+  public boolean hasStrongly(String etag) {
+    return any || strong.contains(etag);
+  }
+
+  /** All tags, weak and strong. */
+  public Set<String> all() {
+    Set<String> all = new LinkedHashSet<>(strong);
+    all.addAll(weak);
+    return all;
+  }
+
+  /**
+   * Reads a header's value.
+   *
+   * @param header its name, for the refusal
+   */
+  public static EntityTags parse(String header, String value) throws Refusal {
+    if (value.equals("*")) {
+      return new EntityTags(true, Set.of(), Set.of());
+    }
+    Set<String> strong = new LinkedHashSet<>();
+    Set<String> weak = new LinkedHashSet<>();
+    int end = 0;
+    for (Matcher tag = TAG.matcher(value); tag.find(); end = tag.end()) {
+      (tag.group(1) == null ? strong : weak).add(tag.group(2));
+    }
+    boolean isWhole = value.substring(end).chars().allMatch(rest -> rest == ' ' || rest == ',');
+    if (!isWhole || strong.isEmpty() && weak.isEmpty()) {
+      throw illFormed(header, value);
+    }
+    return new EntityTags(false, strong, weak);
+  }
+
+  private static Refusal illFormed(String header, String value) {
+    String shown = Refusal.shown(value);
+    return Refusal.invalid(
+        String.format(
+            "header %s is '%s'; it must be * or entity tags in double quotes, separated by commas",
+            header, shown));
+  }
+}

@@ -1,0 +1,71 @@
+package aitta.server.frontend.http.syntax;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Weighs media types by an {@code Accept} header. RFC 9110, section 12.5.1. */
+public final class MediaRanges {
+  public static final String JSON = "application/json";
+
+  /** What stands between commas outside of quotes. */
+  private static final Pattern ELEMENT =
+      Pattern.compile("(?:[^,\"]++|\"(?:[^\"\\\\]++|\\\\.)*+\"?)++");
+
+  private static final Pattern WEIGHT = Pattern.compile("; *+[qQ]=([^;]*+)");
+
+  private MediaRanges() {}
+
+  /**
+   * Whether the client accepts JSON.
+   *
+   * @param accept null where the header was not sent
+   */
+  public static boolean takeJson(String accept) {
+    return weight(accept, JSON) > 0;
+  }
+
+  /**
+   * Weight of a type, 0 to 1; 0 where it is not acceptable.
+   *
+   * @param accept null where the header was not sent
+   * @param type such as {@code application/json}, in lower case
+   */
+  public static double weight(String accept, String type) {
+    if (accept == null) {
+      return 1;
+    }
+    int closest = 0;
+    double weight = 0;
+    boolean someRange = false;
+    for (Matcher element = ELEMENT.matcher(accept); element.find(); ) {
+      String range = element.group().split(";", 2)[0].trim();
+      int closeness = closeness(range, type);
+      someRange |= range.indexOf('/') > 0;
+      if (closeness > 0 && closeness >= closest) {
+        double own = weightOf(element.group());
+        weight = closeness > closest ? own : Math.max(weight, own);
+        closest = closeness;
+      }
+    }
+    return closest > 0 ? weight : someRange ? 0 : 1;
+  }
+
+  private static int closeness(String range, String type) {
+    if (range.equalsIgnoreCase(type)) {
+      return 3;
+    }
+    if (range.equalsIgnoreCase(type.substring(0, type.indexOf('/')) + "/*")) {
+      return 2;
+    }
+    return range.equals("*/*") ? 1 : 0;
+  }
+
+  private static double weightOf(String element) {
+    Matcher weight = WEIGHT.matcher(element);
+    try {
+      return weight.find() ? Double.parseDouble(weight.group(1)) : 1;
+    } catch (NumberFormatException e) {
+      return 1; // a malformed weight excludes nothing
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package aitta.server.frontend.http.syntax;
+
+import aitta.api.DurationText;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.settings.HttpServerSettings;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Query parameters. Unknown, repeated or malformed ones are refused by name, since ignoring one
+ * would do something other than its sender meant.
+ */
+public final class Query {
+  private static final Query NONE = new Query(List.of(), List.of(), Duration.ZERO);
+  private static final Pattern TIMEOUT = Pattern.compile("(?:^|&)timeout=(\\w+)");
+
+  private final List<String> names;
+  private final List<String> values; // one character per byte, see PercentText
+  private final Duration waited;
+
+  private Query(List<String> names, List<String> values, Duration waited) {
+    this.names = names;
+    this.values = values;
+    this.waited = waited;
+  }
+
+  /** Copies the query of a request that has used up some of its timeout. */
+  public Query after(Duration waiting) {
+    return new Query(names, values, waiting);
+  }
+
+  /** Finds the timeout in a query of which the rest may be wrong. */
+  public static Duration timeoutIn(String raw, Duration otherwise) {
+    Matcher asked = TIMEOUT.matcher(raw == null ? "" : raw);
+    Duration timeout = asked.find() ? DurationText.parse(asked.group(1)) : null;
+    return timeout == null ? otherwise : timeout;
+  }
+
+  /**
+   * Parses a query.
+   *
+   * @param raw null for none
+   * @param known parameters allowed here
+   */
+  public static Query parse(String raw, List<String> known) throws Refusal {
+    if (raw == null || raw.isEmpty()) {
+      return NONE;
+    }
+    Query query = new Query(new ArrayList<>(), new ArrayList<>(), Duration.ZERO);
+    int start = 0;
+    while (start <= raw.length()) {
+      int end = raw.indexOf('&', start);
+      end = end < 0 ? raw.length() : end;
+      if (end > start) {
+        query.add(raw.substring(start, end), known);
+      }
+      start = end + 1;
+    }
+    return query;
+  }
+
+  private void add(String pair, List<String> known) throws Refusal {
+    int equals = pair.indexOf('=');
+    String name = PercentText.decodeForm(equals < 0 ? pair : pair.substring(0, equals));
+    if (!known.contains(name)) {
+      throw Refusal.invalid(
+          "parameter '"
+              + shown(name)
+              + "' is unknown here; "
+              + (known.isEmpty() ? "none are allowed" : "known are " + String.join(", ", known)));
+    }
+    if (names.contains(name)) {
+      throw Refusal.invalid("parameter '" + name + "' is given twice; give it once");
+    }
+    names.add(name);
+    values.add(equals < 0 ? "" : PercentText.decodeForm(pair.substring(equals + 1)));
+  }
+
+  /** Value of a parameter, one character per byte; null where it is not given. */
+  public String text(String name) {
+    int at = names.indexOf(name);
+    return at < 0 ? null : values.get(at);
+  }
+
+  /** Value of a mandatory parameter. */
+  public String required(String name) throws Refusal {
+    String text = text(name);
+    if (text == null) {
+      throw Refusal.invalid("parameter '" + name + "' is missing");
+    }
+    return text;
+  }
+
+  public ConsistencyLevel level(String name, int replicas, ConsistencyLevel otherwise)
+      throws Refusal {
+    String text = text(name);
+    if (text == null) {
+      return otherwise;
+    }
+    return ConsistencyLevel.parse(text, replicas)
+        .orElseThrow(
+            () -> illFormed(name, text, "a number from 1 to " + replicas + ", one, quorum or all"));
+  }
+
+  public boolean flag(String name, boolean otherwise) throws Refusal {
+    String text = text(name);
+    if (text == null) {
+      return otherwise;
+    }
+    if (!text.equals("true") && !text.equals("false")) {
+      throw illFormed(name, text, "true or false");
+    }
+    return text.equals("true");
+  }
+
+  public int number(String name, int least, int most, int otherwise) throws Refusal {
+    String text = text(name);
+    if (text == null) {
+      return otherwise;
+    }
+    try {
+      int number = Integer.parseInt(text);
+      if (number >= least && number <= most) {
+        return number;
+      }
+    } catch (NumberFormatException e) {
+      // refused below
+    }
+    throw illFormed(name, text, "a number from " + least + " to " + most);
+  }
+
+  /** Whether the parameter is given; {@code word} is its only legal value. */
+  public boolean word(String name, String word) throws Refusal {
+    String text = text(name);
+    if (text != null && !text.equals(word)) {
+      throw illFormed(name, text, word);
+    }
+    return text != null;
+  }
+
+  /** Value of a parameter that must be one of {@code words}; null where it is not given. */
+  public String choice(String name, List<String> words) throws Refusal {
+    String text = text(name);
+    if (text != null && !words.contains(text)) {
+      throw illFormed(name, text, String.join(" or ", words));
+    }
+    return text;
+  }
+
+  /** Entity tag, given with or without its quotes; null where the parameter is not given. */
+  public String etag(String name) throws Refusal {
+    String text = text(name);
+    if (text == null) {
+      return null;
+    }
+    boolean quoted = text.length() > 2 && text.startsWith("\"") && text.endsWith("\"");
+    String etag = quoted ? text.substring(1, text.length() - 1) : text;
+    if (!etag.matches("[!#-~]+")) {
+      throw illFormed(name, text, "the ETag of one version");
+    }
+    return etag;
+  }
+
+  public Duration duration(String name, Duration least, Duration most, Duration otherwise)
+      throws Refusal {
+    String text = text(name);
+    if (text == null) {
+      return otherwise;
+    }
+    Duration duration = DurationText.parse(text, least, most);
+    if (duration == null) {
+      String bounds = DurationText.format(least) + " to " + DurationText.format(most);
+      throw illFormed(
+          name, text, "a duration from " + bounds + ": a whole number with ms, s, m, h or d");
+    }
+    return duration;
+  }
+
+  /** Time that is left for the request, 1 ms or more; {@code otherwise} may be null. */
+  public Duration timeout(Duration otherwise) throws Refusal {
+    Duration least = HttpServerSettings.MIN_TIMEOUT;
+    Duration timeout = duration("timeout", least, HttpServerSettings.MAX_TIMEOUT, otherwise);
+    if (timeout == null || waited.isZero()) {
+      return timeout;
+    }
+    Duration left = timeout.minus(waited);
+    return left.compareTo(least) < 0 ? least : left;
+  }
+
+  private static Refusal illFormed(String name, String value, String right) {
+    return Refusal.invalid(
+        "parameter '" + name + "' is '" + shown(value) + "'; it must be " + right);
+  }
+
+  private static String shown(String decoded) {
+    return Refusal.shown(new String(PercentText.bytes(decoded), StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,225 @@
+package aitta.server.frontend.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests with a processor that runs a task when the test says so. */
+class AdmissionQueueTest {
+  private static final long LONGEST = TimeUnit.SECONDS.toNanos(1);
+
+  private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final Queue<Runnable> sweeps = new ArrayDeque<>();
+  private long now;
+  private final AdmissionQueue line =
+      new AdmissionQueue(tasks::add, sweeps::add, () -> now, LONGEST);
+
+  private void work(long delayMillis) {
+    now += TimeUnit.MILLISECONDS.toNanos(delayMillis);
+    while (!tasks.isEmpty()) {
+      tasks.poll().run();
+    }
+  }
+
+  /** Returns requests that run; one more would have to wait. */
+  private Deque<AdmissionQueue.Permit> fill() {
+    Deque<AdmissionQueue.Permit> running = new ArrayDeque<>();
+    for (int i = 0; i < AdmissionQueue.LEAST; i++) {
+      running.add(line.enter());
+    }
+    assertThat(running).allMatch(AdmissionQueueTest::runs);
+    return running;
+  }
+
+  private static boolean runs(AdmissionQueue.Permit turn) {
+    return turn.isDone() && !turn.isCompletedExceptionally() && turn.join();
+  }
+
+  @Test
+  void whoComesFirstRunsFirstWhereTheProcessorIsBehind() {
+    Deque<AdmissionQueue.Permit> running = fill();
+    List<AdmissionQueue.Permit> turns =
+        new ArrayList<>(List.of(line.enter(), line.enter(), line.enter()));
+    work(50);
+    assertThat(turns).noneMatch(AdmissionQueue.Permit::isDone);
+    running.poll().leave();
+    work(0);
+    assertThat(runs(turns.get(0))).isTrue();
+    turns.get(1).leave();
+    running.poll().leave();
+    work(0);
+    assertThat(runs(turns.get(2))).isTrue();
+  }
+
+  @Test
+  void nobodyWaitsWhileTheProcessorKeepsUp() {
+    assertThat(manyThatNeedNotWait()).allMatch(AdmissionQueueTest::runs);
+  }
+
+  private Deque<AdmissionQueue.Permit> manyThatNeedNotWait() {
+    Deque<AdmissionQueue.Permit> running = fill();
+    for (int i = 0; i < 1000; i++) {
+      running.add(line.enter());
+      work(1);
+    }
+    return running;
+  }
+
+  @Test
+  void fewerRunOnceTheProcessorFallsBehind() {
+    Deque<AdmissionQueue.Permit> running = manyThatNeedNotWait();
+    for (int i = 0; i < 1000; i++) {
+      running.poll().leave();
+      AdmissionQueue.Permit next = line.enter();
+      work(50);
+      if (next.complete(false)) { // has to wait, and gives up
+        break;
+      }
+      running.add(next);
+    }
+    assertThat(line.enter().isDone()).isFalse();
+    running.forEach(AdmissionQueue.Permit::leave);
+    work(0);
+    assertThat(runs(line.enter())).isTrue();
+  }
+
+  @Test
+  void tasksThatWaitALittleLeaveRoomForTheUsualNumberAndLongWaitsForFew() {
+    Deque<AdmissionQueue.Permit> running = manyThatNeedNotWait();
+    for (int i = 0; i < 2000; i++) {
+      running.add(line.enter());
+    }
+    assertThat(runAfterMany(running, 10)).isEqualTo(AdmissionQueue.USUAL);
+    assertThat(runAfterMany(running, 100)).isEqualTo(AdmissionQueue.LEAST);
+  }
+
+  /** Number of requests that run after many have ended, while each measurement takes so long. */
+  private long runAfterMany(Deque<AdmissionQueue.Permit> turns, long delayMillis) {
+    for (int i = 0; i < 1200; i++) {
+      turns.poll().leave();
+      sweeps.remove().run();
+      work(delayMillis);
+    }
+    return turns.stream().filter(AdmissionQueueTest::runs).count();
+  }
+
+  @Test
+  void crowdThatComesAtOnceIsLetInOneAfterTheOther() {
+    fill();
+    List<AdmissionQueue.Permit> crowd = Stream.generate(line::enter).limit(100).toList();
+    crowd.forEach(turn -> turn.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
+    work(0);
+    assertThat(crowd).filteredOn(AdmissionQueueTest::runs).hasSize(1);
+  }
+
+  @Test
+  void newestOfACrowdRunsWhereTheFirstHasLittleTimeLeft() {
+    Deque<AdmissionQueue.Permit> running = fill();
+    List<AdmissionQueue.Permit> crowd = waitFor(AdmissionQueue.USUAL + 3, Duration.ofMillis(900));
+    running.poll().leave();
+    work(500);
+    assertThat(runs(crowd.get(0))).as("while there is time").isTrue();
+    work(101);
+    crowd.get(crowd.size() - 1).leave();
+    running.poll().leave();
+    work(50);
+    assertThat(crowd)
+        .filteredOn(AdmissionQueueTest::runs)
+        .containsExactly(crowd.get(0), crowd.get(crowd.size() - 2));
+  }
+
+  @Test
+  void shortLineKeepsItsOrderHoweverLateItIs() {
+    Deque<AdmissionQueue.Permit> running = fill();
+    List<AdmissionQueue.Permit> few = waitFor(AdmissionQueue.USUAL, Duration.ofMillis(900));
+    work(800);
+    running.poll().leave();
+    work(50);
+    assertThat(few).filteredOn(AdmissionQueueTest::runs).containsExactly(few.get(0));
+  }
+
+  private List<AdmissionQueue.Permit> waitFor(int count, Duration patience) {
+    List<AdmissionQueue.Permit> turns = Stream.generate(line::enter).limit(count).toList();
+    turns.forEach(turn -> turn.refuseAfter(patience));
+    return turns;
+  }
+
+  @Test
+  void whoWouldBeTooLateIsRefusedAtOnceButFewAtATime() {
+    Deque<AdmissionQueue.Permit> running = fill();
+    line.enter();
+    work(1001);
+    List<AdmissionQueue.Permit> refused = new ArrayList<>();
+    for (int i = 0; i < AdmissionQueue.LEAST / 4; i++) {
+      refused.add(line.enter());
+    }
+    assertThat(refused).allMatch(turn -> turn.isDone() && !turn.join());
+    assertThat(line.enter().isDone()).isFalse();
+    refused.get(0).leave();
+    assertThat(line.enter().isDone()).isTrue();
+    running.poll().leave();
+    running.poll().leave();
+    work(50);
+    assertThat(line.enter().isDone()).isFalse(); // the first is not late any more
+  }
+
+  @Test
+  void placeOfOneThatGivesUpAtItsTurnIsFree() {
+    Deque<AdmissionQueue.Permit> running = fill();
+    AdmissionQueue.Permit turn = line.enter();
+    work(50);
+    running.poll().leave(); // its turn comes with the next task
+    turn.leave();
+    work(0);
+    assertThat(runs(line.enter())).isTrue();
+  }
+
+  @Test
+  void lineMovesOnceTheProcessorKeepsUpThoughNobodyComesOrLeaves() {
+    fill();
+    AdmissionQueue.Permit turn = line.enter();
+    work(50);
+    assertThat(turn).isNotDone();
+    sweeps.remove().run();
+    work(0);
+    assertThat(runs(turn)).isTrue();
+    sweeps.remove().run();
+    assertThat(sweeps).as("as nobody waits").isEmpty();
+  }
+
+  @Test
+  void whoseTurnDoesNotComeIsRefusedWhenItsPatienceIsOver() {
+    fill();
+    AdmissionQueue.Permit patient = line.enter();
+    patient.refuseAfter(Duration.ofSeconds(45));
+    AdmissionQueue.Permit hasty = line.enter();
+    hasty.refuseAfter(Duration.ofMillis(100));
+    work(100);
+    sweeps.remove().run();
+    assertThat(hasty).isNotDone();
+    work(50);
+    sweeps.remove().run();
+    assertThat(hasty).isCompletedWithValue(false);
+    hasty.leave();
+    work(50);
+    assertThat(patient).as("as no place has become free").isNotDone();
+  }
+
+  @Test
+  void thoseWhoAreRefusedFindOutThatTheProcessorKeepsUpAgain() {
+    fill();
+    AdmissionQueue.Permit first = line.enter();
+    work(1001);
+    assertThat(line.enter().join()).isFalse();
+    work(0);
+    assertThat(runs(first)).isTrue();
+  }
+}

@@ -1,0 +1,95 @@
+package aitta.server.frontend.http.limit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.server.frontend.http.RunningEdge;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BodySinkTest {
+  private static final BodyPace.Limits PACE = new BodyPace.Limits(Duration.ofSeconds(30), 1);
+  private static final ByteString FIVE = ByteString.fromString("hello");
+  private final InFlightRequests inFlight = new InFlightRequests(1, 100);
+
+  private BodySink run(long announced, int limit, Source<ByteString, ?> body) {
+    BodySink sink = BodySink.gathering(announced, limit, PACE, inFlight.room());
+    body.runWith(Sink.fromGraph(sink), RunningEdge.SYSTEM);
+    return sink;
+  }
+
+  private static byte[] got(CompletableFuture<byte[]> result) throws Exception {
+    return result.get(5, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void bodyIsGatheredWhetherItsLengthIsKnownOrNot() throws Exception {
+    Source<ByteString, ?> body = Source.from(List.of(FIVE, FIVE));
+    assertThat(got(run(10, 10, body).result())).asString().isEqualTo("hellohello");
+    assertThat(got(run(-1, 10, body).result())).asString().isEqualTo("hellohello");
+    assertThat(got(run(-1, 10, Source.empty()).result())).isEmpty();
+  }
+
+  @Test
+  void bodyShorterThanAnnouncedHasBrokenOff() {
+    BodySink sink = run(10, 10, Source.single(FIVE));
+    assertThatThrownBy(() -> got(sink.result())).hasMessageContaining("broke off after 5 bytes");
+  }
+
+  /**
+   * The fake clock advances only when bytes arrive. Pekko passes a chunk on only when all of it has
+   * come.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void bodyThatKeepsArrivingHasNotStalled(boolean inOneChunk) throws Exception {
+    Duration stall = Duration.ofMillis(20);
+    AtomicLong nanos = new AtomicLong();
+    BodySink sink =
+        new BodySink(-1, 25, new BodyPace.Limits(stall, 0), inFlight.room(), nanos::get);
+    Source<ByteString, ?> arriving =
+        Source.tick(stall.multipliedBy(2), stall.multipliedBy(2), FIVE)
+            .take(5)
+            .map(
+                bytes -> {
+                  nanos.addAndGet(stall.toNanos() * 3 / 4);
+                  sink.taken(bytes.size());
+                  return bytes;
+                });
+    (inOneChunk ? arriving.fold(ByteString.emptyByteString(), ByteString::concat) : arriving)
+        .runWith(Sink.fromGraph(sink), RunningEdge.SYSTEM);
+    assertThat(got(sink.result())).hasSize(25);
+  }
+
+  @Test
+  void excessIsRefusedAtOnceAndTheRestIsDiscarded() throws Exception {
+    List<ByteString> excess = List.of(FIVE, FIVE);
+    BodySink endless = run(-1, 9, Source.from(excess).concat(Source.maybe()));
+    assertThatThrownBy(() -> got(endless.result())).hasMessageContaining("9 bytes");
+    BodySink sink = run(-1, 9, Source.from(excess).concat(Source.single(FIVE)));
+    assertThatThrownBy(() -> got(sink.result())).hasMessageContaining("9 bytes");
+    assertThat(sink.rest().endedShortly().get(5, TimeUnit.SECONDS)).isTrue();
+    sink.rest().over().get(5, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void restThatIsLongOrSilentIsNotAwaited() throws Exception {
+    BodySink silent = BodySink.discarding(-1);
+    Source.<ByteString>maybe().runWith(Sink.fromGraph(silent), RunningEdge.SYSTEM);
+    assertThat(silent.rest().endedShortly().get(5, TimeUnit.SECONDS)).isFalse();
+    silent.rest().over().get(5, TimeUnit.SECONDS);
+    BodySink endless = BodySink.discarding(-1);
+    ByteString many = ByteString.fromArray(new byte[1 << 20]);
+    Source.repeat(many).runWith(Sink.fromGraph(endless), RunningEdge.SYSTEM);
+    endless.rest().over().get(5, TimeUnit.SECONDS);
+  }
+}

@@ -1,0 +1,69 @@
+package aitta.server.frontend.http.limit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.api.ProblemType;
+import aitta.server.frontend.http.response.Refusal;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.junit.jupiter.api.Test;
+
+class StoreCallTest {
+  private final InFlightRequests inFlight = new InFlightRequests(1, 1);
+  private final StoreCall backendCall = new StoreCall(inFlight, Duration.ofMillis(1));
+
+  private CompletableFuture<HttpResponse> run(Supplier<CompletionStage<Integer>> question) {
+    return run(Duration.ofMinutes(1), question);
+  }
+
+  private CompletableFuture<HttpResponse> run(
+      Duration timeout, Supplier<CompletionStage<Integer>> question) {
+    return backendCall
+        .run(timeout, question, status -> HttpResponse.create().withStatus(status))
+        .toCompletableFuture();
+  }
+
+  @Test
+  void placeIsTakenUntilTheAnswerIsMade() {
+    CompletableFuture<Integer> question = new CompletableFuture<>();
+    CompletableFuture<HttpResponse> answer = run(() -> question);
+    assertThat(inFlight.requests()).isEqualTo(1);
+    assertThat(run(() -> question)).isCompletedExceptionally();
+    question.complete(200);
+    assertThat(answer.join().status().intValue()).isEqualTo(200);
+    assertThat(inFlight.requests()).isZero();
+  }
+
+  @Test
+  void placeComesBackHoweverTheQuestionFails() {
+    assertThat(run(() -> CompletableFuture.failedFuture(new RuntimeException())))
+        .isCompletedExceptionally();
+    assertThat(
+            run(
+                () -> {
+                  throw new IllegalStateException();
+                }))
+        .isCompletedExceptionally();
+    assertThat(run(() -> null)).isCompletedExceptionally();
+    assertThat(run(() -> CompletableFuture.completedFuture(-1))).isCompletedExceptionally();
+    assertThat(inFlight.requests()).isZero();
+  }
+
+  @Test
+  void backendThatNeverAnswersIsGivenUpSomeTimeAfterItsPromise() {
+    assertThat(run(Duration.ofMillis(1), CompletableFuture::new))
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableOfType(ExecutionException.class)
+        .havingCause()
+        .withMessageContaining("may still take effect")
+        .isInstanceOfSatisfying(
+            Refusal.class,
+            refusal ->
+                assertThat(refusal.problem().type()).isEqualTo(ProblemType.QUORUM_NOT_MET.uri()));
+    assertThat(inFlight.requests()).isZero();
+  }
+}
