@@ -4,18 +4,22 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.testing.ScalaVisibility;
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.properties.CanBeAnnotated;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.resolvers.SelectedClassResolverFromClasspath;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorSystem;
@@ -40,6 +44,7 @@ class PekkoPublicApiTest {
 
   @Test
   void onlyOnePackageUsesInternals() {
+    URL mainClasses = Main.class.getProtectionDomain().getCodeSource().getLocation();
     classes()
         .that()
         .resideOutsideOfPackage("aitta.server.support.internals")
@@ -51,10 +56,7 @@ class PekkoPublicApiTest {
                     .forEach(use -> events.add(SimpleConditionEvent.violated(type, use)));
               }
             })
-        .check(
-            new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages("aitta"));
+        .check(withPekko(importer -> importer.importUrl(mainClasses)));
   }
 
   /** Uses each kind of internal API once, and some public API. */
@@ -82,11 +84,23 @@ class PekkoPublicApiTest {
 
   @Test
   void ruleRecognizesEachKindOfInternalApi() {
-    List<String> uses = internalUses(new ClassFileImporter().importClass(Offender.class));
+    List<String> uses =
+        internalUses(
+            withPekko(importer -> importer.importClasses(Offender.class)).get(Offender.class));
     List<String> expected =
         List.of("aroundReceive", "FanIn$OnError", "ReplayMessages", "recoveryPermitter");
     assertThat(uses).hasSameSizeAs(expected);
     expected.forEach(name -> assertThat(uses).anyMatch(use -> use.contains(name)));
+  }
+
+  /** Also imports the Pekko classes that are referenced, for their members and annotations. */
+  private static JavaClasses withPekko(Function<ClassFileImporter, JavaClasses> importing) {
+    return ArchConfiguration.withThreadLocalScope(
+        configuration -> {
+          configuration.setClassResolver(SelectedClassResolverFromClasspath.class);
+          configuration.setClassResolverArguments("org.apache.pekko");
+          return importing.apply(new ClassFileImporter());
+        });
   }
 
   private List<String> internalUses(JavaClass type) {
