@@ -1,6 +1,6 @@
 package aitta.simulation;
 
-import aitta.server.node.Decommission;
+import aitta.server.cluster.handoff.Decommission;
 import java.util.function.BooleanSupplier;
 
 /** Decommissions a leaving node with the steps of {@link Decommission}, without an actor system. */

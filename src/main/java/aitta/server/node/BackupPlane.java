@@ -6,6 +6,7 @@ import aitta.api.DurationText;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.RouteTable;

@@ -1,6 +1,7 @@
 package aitta.server.node;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.peer.Peers;

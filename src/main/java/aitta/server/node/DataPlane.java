@@ -3,6 +3,8 @@ package aitta.server.node;
 import static aitta.server.support.concurrent.Supervision.every;
 
 import aitta.api.MetricsReport;
+import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.handoff.Decommission;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.ExitReason;

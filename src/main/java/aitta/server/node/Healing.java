@@ -5,12 +5,14 @@ import static aitta.server.support.concurrent.Supervision.restarting;
 import static aitta.server.support.concurrent.Supervision.restartingAlone;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.handoff.Rebalancer;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.RangeTransfer;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.RuntimeSettings;
+import aitta.server.cluster.settings.ThrottlingSources;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.ComparedEpochs;
 import aitta.server.eventual.antientropy.RangeSteward;

@@ -1,6 +1,7 @@
 package aitta.server.node;
 
 import aitta.core.codec.FeatureLevel;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.RingBootstrap;
 import aitta.server.cluster.membership.RingKeeper;
@@ -15,6 +16,7 @@ import aitta.server.cluster.membership.view.RestartHistory;
 import aitta.server.cluster.membership.view.ViewBoard;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.BucketSnapshot;
+import aitta.server.cluster.settings.LogLevels;
 import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.cluster.settings.SettingsTable;

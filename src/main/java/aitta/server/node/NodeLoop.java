@@ -3,6 +3,7 @@ package aitta.server.node;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.MemberRoles;

@@ -6,6 +6,8 @@ import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.config.Settings;
+import aitta.server.support.process.LogFiles;
+import aitta.server.support.process.Signals;
 import aitta.server.support.security.AuditFile;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import aitta.api.ClusterReport;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.OrphanedFolders;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.peer.Peers;

@@ -1,6 +1,7 @@
 package aitta.server.node;
 
 import aitta.core.ring.Owners;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DataDirectory.KeptLostLogs;
 import aitta.server.cluster.membership.directory.ExcusedMarks;

@@ -1,5 +1,6 @@
 package aitta.server.node;
 
+import aitta.server.cluster.NodeContext;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,7 @@
 package aitta.server.node;
 
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.frontend.metrics.NodeMetrics;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.AuditLog;
 import aitta.server.support.security.Credentials;

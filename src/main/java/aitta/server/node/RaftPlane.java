@@ -11,6 +11,7 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.row.Notice;
 import aitta.core.version.Dot;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.membership.Membership;

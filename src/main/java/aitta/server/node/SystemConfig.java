@@ -3,6 +3,7 @@ package aitta.server.node;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.frontend.redis.RedisPorts;
 import aitta.server.support.config.Settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;

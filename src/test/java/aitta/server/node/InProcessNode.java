@@ -1,5 +1,6 @@
 package aitta.server.node;
 
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ClusterView;

@@ -12,6 +12,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.Precondition;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketUpdate;

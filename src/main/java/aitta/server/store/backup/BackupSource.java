@@ -2,9 +2,9 @@ package aitta.server.store.backup;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlRequests;
 import aitta.server.eventual.hint.SavedHints;
-import aitta.server.node.NodeContext;
 import aitta.server.node.StartupReplay;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.TableScan;

@@ -15,7 +15,6 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.RangeTransfer;
-import aitta.server.node.StartScripts;
 import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
-package aitta.server.node;
+package aitta.server.cluster.settings;
 
-import aitta.server.cluster.settings.RuntimeSetting;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -11,7 +10,7 @@ import java.util.Set;
 import org.slf4j.LoggerFactory;
 
 /** Sets the levels of loggers while the node runs. */
-final class LogLevels {
+public final class LogLevels {
   private static final String OWN = "aitta";
 
   /**
@@ -21,7 +20,7 @@ final class LogLevels {
   private static final Map<String, Level> BEFORE = new HashMap<>();
 
   /** Sets the levels. Loggers that are not named any more get their earlier level back. */
-  void set(Map<String, String> values) {
+  public void set(Map<String, String> values) {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
       synchronized (BEFORE) {
         set(loggers, values);

@@ -1,11 +1,8 @@
-package aitta.server.node;
+package aitta.server.frontend.redis;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
-import aitta.server.frontend.redis.ClusterNodes;
-import aitta.server.frontend.redis.RedisServer;
-import aitta.server.frontend.redis.RedisTraffic;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.store.Store;
 import aitta.server.support.config.HostPort;
@@ -34,7 +31,7 @@ import org.apache.pekko.cluster.typed.Cluster;
  * know a cluster; either may be missing. Where the latter reach it, each node tells the others by a
  * role of its Pekko member.
  */
-final class RedisPorts {
+public final class RedisPorts {
   private static final String ROLE = "redis=";
 
   private final List<RedisServer> servers = new ArrayList<>();
@@ -44,12 +41,12 @@ final class RedisPorts {
     this.traffic = traffic;
   }
 
-  RedisTraffic traffic() {
+  public RedisTraffic traffic() {
     return traffic;
   }
 
   /** Roles that tell the other nodes where clients of a cluster reach this one. */
-  static Stream<String> roles(Settings settings) {
+  public static Stream<String> roles(Settings settings) {
     return settings.redis().clusterPort() == 0
         ? Stream.empty()
         : Stream.of(ROLE + clusterAddress(settings));
@@ -62,7 +59,7 @@ final class RedisPorts {
   /**
    * @param leaders the likely leader of each range; none before there is a ring
    */
-  static RedisPorts bind(
+  public static RedisPorts bind(
       ActorSystem<?> system,
       Settings settings,
       Store backend,
@@ -129,7 +126,7 @@ final class RedisPorts {
     return others;
   }
 
-  CompletionStage<Done> stop(Duration within) {
+  public CompletionStage<Done> stop(Duration within) {
     CompletionStage<Done> stopped = CompletableFuture.completedStage(Done.getInstance());
     for (RedisServer server : servers) {
       stopped = stopped.thenCombine(server.stop(within), (one, other) -> other);

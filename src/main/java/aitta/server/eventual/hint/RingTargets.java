@@ -1,11 +1,11 @@
-package aitta.server.node;
+package aitta.server.eventual.hint;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Route;
-import aitta.server.eventual.hint.HintTargets;
+import aitta.server.cluster.handoff.Decommission;
 import java.util.List;
 
 /** Answers the hint store from this node's ring. */

@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.cluster;
 
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.RingKeeper;

@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.cluster.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.frontend.metrics;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;

@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.frontend.metrics;
 
 import aitta.api.MetricsReport;
 import aitta.core.quorum.Outcome;

@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.frontend.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

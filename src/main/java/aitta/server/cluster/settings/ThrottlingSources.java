@@ -1,7 +1,5 @@
-package aitta.server.node;
+package aitta.server.cluster.settings;
 
-import aitta.server.cluster.settings.RuntimeSetting;
-import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.throttle.QueueDelayProbe;
@@ -16,7 +14,7 @@ import scala.concurrent.ExecutionContext;
  * Rates of background transfers, which are throttled while requests have to wait. Safe for use by
  * many threads.
  */
-final class ThrottlingSources {
+public final class ThrottlingSources {
   private final LongAdder requests = new LongAdder();
   private final RuntimeSettings runtimeSettings;
   private final Rate handoff;
@@ -24,7 +22,8 @@ final class ThrottlingSources {
   private final Rate hints;
   private final ServedTransfers served;
 
-  ThrottlingSources(ActorSystem<?> system, NodeClock clock, RuntimeSettings runtimeSettings) {
+  public ThrottlingSources(
+      ActorSystem<?> system, NodeClock clock, RuntimeSettings runtimeSettings) {
     this.runtimeSettings = runtimeSettings;
     QueueDelayProbe probe =
         new QueueDelayProbe(
@@ -61,27 +60,27 @@ final class ThrottlingSources {
   }
 
   /** Counts a request of a client or of another node's coordinator. */
-  void requested() {
+  public void requested() {
     requests.increment();
   }
 
   /** Rate of handoff to and from this node. */
-  Rate handoff() {
+  public Rate handoff() {
     return handoff;
   }
 
   /** Rate of anti-entropy for the ranges of this node. */
-  Rate repair() {
+  public Rate repair() {
     return repair;
   }
 
   /** Rate of hint delivery to one target. */
-  Rate hints() {
+  public Rate hints() {
     return hints;
   }
 
   /** Throttled answers to other nodes that fetch data. */
-  ServedTransfers served() {
+  public ServedTransfers served() {
     return served;
   }
 }

@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.store.admin;
 
 import java.io.IOException;
 import java.nio.file.Files;

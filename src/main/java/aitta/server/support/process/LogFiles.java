@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.support.process;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Files that this process logs to. */
-final class LogFiles {
+public final class LogFiles {
   private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
   private LogFiles() {}
 
   /** Opens them anew by their names: others may have renamed them, and wait for that. */
-  static void reopen() {
+  public static void reopen() {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
       loggers.getLoggerList().forEach(logger -> reopen(logger.iteratorForAppenders()));
       LOG.info("Files of the log were opened anew");

@@ -1,8 +1,9 @@
-package aitta.server.node;
+package aitta.server.cluster.handoff;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;

@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.support.process;
 
 import java.lang.reflect.Proxy;
 
@@ -9,7 +9,7 @@ import java.lang.reflect.Proxy;
  * <p>Uses reflection, as the compiler warns of every mention of {@code sun.misc.Signal}. All Java
  * runtimes since 9 have it, and there is no replacement.
  */
-final class Signals {
+public final class Signals {
   private Signals() {}
 
   /**
@@ -17,7 +17,7 @@ final class Signals {
    *
    * @return false if the Java runtime has no signals, so that nothing has changed
    */
-  static boolean onRequestToEnd(Runnable action) {
+  public static boolean onRequestToEnd(Runnable action) {
     return on("TERM", action) && on("INT", action);
   }
 
@@ -25,7 +25,7 @@ final class Signals {
    * Runs {@code action} instead of ending the process on SIGHUP, which the rotation of logs and the
    * end of a terminal send.
    */
-  static void onHangUp(Runnable action) {
+  public static void onHangUp(Runnable action) {
     on("HUP", action);
   }
 
