@@ -1,5 +1,7 @@
 package aitta.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.server.frontend.redis.RespClient;
@@ -15,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Writers that add to strong objects all the time, on each port of several nodes. A writer has one
@@ -39,6 +42,10 @@ final class AdditionWorkload {
 
   private static final int RANGES = 16; // of a test cluster
   private static final int WORD = 6;
+
+  /** Length of every second request to Redis: long enough that its replies need their own row. */
+  private static final int PIPELINED = 20;
+
   private static final int UNKNOWN = 0; // place of an addition that may have been done
   private static final int REFUSED = -1; // of one that was not
 
@@ -116,27 +123,37 @@ final class AdditionWorkload {
       while (!over.get()) {
         Work.think();
         if (isTime.test(isFaulty)) {
-          add(writer, new Access(node, port, keys.get(count++ % keys.size())));
+          int length = port != Port.HTTP && count % 2 == 0 ? PIPELINED : 1;
+          add(writer, new Access(node, port, keys.get(count++ % keys.size())), length);
         }
       }
     }
     return count;
   }
 
-  private void add(Writer writer, Access access) throws IOException {
+  private void add(Writer writer, Access access, int length) throws IOException {
     AdditionLedger ledger = ledgers.get(access.port()).get(access.key());
-    String word = Integer.toString(words.getAndIncrement(), 36);
+    List<String> added =
+        Stream.generate(() -> Integer.toString(words.getAndIncrement(), 36)).limit(length).toList();
     boolean isAfter = isFaulty;
     long begun = System.nanoTime();
-    int place = writer.add(access.key(), word);
+    List<Integer> places = writer.add(access.key(), added);
     long ended = System.nanoTime();
-    if (place > 0) {
-      ledger.answered(word, place, begun, ended);
-      answered.incrementAndGet();
-    } else if (place == UNKNOWN) {
-      ledger.lost(word);
+    for (int i = 0; i < length; i++) {
+      if (places.get(i) > 0) {
+        ledger.answered(added.get(i), places.get(i), begun, ended);
+      } else if (places.get(i) == UNKNOWN) {
+        ledger.lost(added.get(i));
+      }
     }
-    if (isAfter && place > 0) {
+    assertThat(places.stream().filter(place -> place > 0).toList())
+        .as("positions of the pipelined additions %s to %s", added, access)
+        .isSorted();
+    boolean isAnswered = places.get(length - 1) > 0;
+    if (isAnswered) {
+      answered.incrementAndGet();
+    }
+    if (isAfter && isAnswered) {
       recovered.putIfAbsent(access, ended - faultNanos);
     } else if (isAfter) {
       recovered.remove(access);
@@ -206,9 +223,9 @@ final class AdditionWorkload {
   /** Connection of one writer. */
   private interface Writer extends AutoCloseable {
     /**
-     * @return place of the addition, {@link #UNKNOWN} or {@link #REFUSED}
+     * @return for each word the place of its addition, {@link #UNKNOWN} or {@link #REFUSED}
      */
-    int add(String key, String word) throws IOException;
+    List<Integer> add(String key, List<String> words) throws IOException;
 
     @Override
     void close() throws IOException;
@@ -222,8 +239,12 @@ final class AdditionWorkload {
     }
 
     @Override
-    public int add(String key, String word) {
-      String reply = client.ask("APPEND", key, word);
+    public List<Integer> add(String key, List<String> words) {
+      client.pipeline(words.stream().map(word -> "APPEND " + key + " " + word).toList());
+      return client.read(words.size()).stream().map(this::placeIn).toList();
+    }
+
+    private int placeIn(String reply) {
       int place = reply.matches("[0-9]+") ? Integer.parseInt(reply) / WORD : refusal(reply);
       if (place == UNKNOWN) {
         unclear.add(reply);
@@ -246,10 +267,11 @@ final class AdditionWorkload {
     }
 
     @Override
-    public int add(String key, String word) throws IOException {
+    public List<Integer> add(String key, List<String> words) throws IOException {
       String path = Paths.key(fresh, key) + "/add?number=1";
       Reply reply = session.exchange(node, "POST", path, new byte[0]);
-      return reply.status() == 200 ? Integer.parseInt(reply.text()) : refusal(reply.text());
+      return List.of(
+          reply.status() == 200 ? Integer.parseInt(reply.text()) : refusal(reply.text()));
     }
 
     @Override

@@ -63,6 +63,7 @@ final class JobClients {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int MAX_AT_A_NODE = 3;
   private static final int LAST_REQUESTS = 12;
+  private static final int[] PIPELINE_LENGTHS = {1, 2, 3, 5, 40};
   private static final String NOTHING = "nothing";
 
   private final SimulatedCluster cluster;
@@ -87,7 +88,7 @@ final class JobClients {
     List<Worker> here = workers.stream().filter(one -> one.node == node && one.isAlive()).toList();
     int choice = random.nextInt(10);
     if (choice < 5) {
-      push(node);
+      push(node, cluster.has(Option.PIPELINES) ? PIPELINE_LENGTHS[choice] : 1);
     } else if (choice < 9 || here.isEmpty()) {
       Worker free = here.stream().filter(one -> !one.isWaiting).findAny().orElse(null);
       if (free == null && here.size() < MAX_AT_A_NODE) {
@@ -108,23 +109,27 @@ final class JobClients {
     worker.node.run(() -> worker.process.release(worker.id, isGone));
   }
 
-  private void push(SimulatedNode node) {
-    String job = "j" + ++pushed;
+  private void push(SimulatedNode node, int count) {
+    List<String> jobs = Stream.generate(() -> "j" + ++pushed).limit(count).toList();
+    List<List<String>> pushes = jobs.stream().map(job -> List.of("RPUSH", name(), job)).toList();
     SimulatedProcess process = node.process();
-    cluster.tell(() -> "client of " + node.id + " pushes " + job);
+    cluster.tell(() -> "client of " + node.id + " pushes " + String.join(" ", jobs));
     node.run(
-        () ->
-            process.submit(
-                commands(null, "RPUSH", name(), job), () -> true, outcome -> pushed(job, outcome)));
+        () -> process.submit(commands(null, pushes), () -> true, outcome -> pushed(jobs, outcome)));
   }
 
-  private void pushed(String job, Outcome outcome) {
-    cluster.tell(() -> "  " + job + ": " + outcome.getClass().getSimpleName());
-    if (outcome instanceof Outcome.CommandsDone) {
-      acknowledged.add(job);
+  /**
+   * The jobs of a pipeline that have no reply must never be pushed: their client sends them again.
+   */
+  private void pushed(List<String> jobs, Outcome outcome) {
+    cluster.tell(() -> "  " + String.join(" ", jobs) + ": " + outcome.getClass().getSimpleName());
+    if (outcome instanceof Outcome.CommandsDone done) {
+      int replies = new String(done.reply(), StandardCharsets.US_ASCII).split("\r\n").length;
+      acknowledged.addAll(jobs.subList(0, replies));
+      refused.addAll(jobs.subList(replies, jobs.size()));
     } else if (!(outcome instanceof Outcome.QuorumNotMet notMet)
         || notMet.detail().endsWith("nothing was done")) {
-      refused.add(job);
+      refused.addAll(jobs);
     }
   }
 
@@ -139,7 +144,7 @@ final class JobClients {
     worker.node.run(
         () ->
             worker.process.await(
-                commands(waiter, "BLPOP", name(), "" + millis / 1e3),
+                commands(waiter, List.of(List.of("BLPOP", name(), "" + millis / 1e3))),
                 outcome -> taken(worker, Turn.of(waiter), outcome)));
   }
 
@@ -173,12 +178,15 @@ final class JobClients {
     return new String(list.name(), StandardCharsets.US_ASCII);
   }
 
-  private Request.RunCommands commands(Request.Waiter waiter, String... words) {
-    List<byte[]> command =
-        Stream.of(words).map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList();
+  private Request.RunCommands commands(Request.Waiter waiter, List<List<String>> pipeline) {
+    List<List<byte[]>> all =
+        pipeline.stream()
+            .map(
+                words ->
+                    words.stream().map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList())
+            .toList();
     byte[] commands =
-        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false)
-            .encode();
+        new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), all, false).encode();
     return new Request.RunCommands(list, commands, false, TIMEOUT, waiter);
   }
 
@@ -230,7 +238,13 @@ final class JobClients {
     StoredList jobs = new ObjectStore(new Transaction(rows, 1L << 40, 0)).list(list);
     Set<String> left = new LinkedHashSet<>();
     for (long i = 0; i < jobs.count(); i++) {
-      left.add(new String(jobs.get(i), StandardCharsets.US_ASCII));
+      String job = new String(jobs.get(i), StandardCharsets.US_ASCII);
+      cluster
+          .audit()
+          .require(
+              Check.JOB_DELIVERY,
+              left.add(job) && !refused.contains(job),
+              () -> job + " was pushed twice, or although it was refused");
     }
     return left;
   }

@@ -41,6 +41,8 @@ enum Option {
   RAFT_STORAGE_FAULTS,
   /** Strong writes carry a time to live instead of an absolute expiry. */
   STRONG_TTLS,
+  /** Clients push jobs in pipelines of up to 40 commands. */
+  PIPELINES,
   /** Clients stay connected to the feed of the strong bucket, see {@link ConnectedReaders}. */
   CONNECTED_READERS;
 

@@ -81,6 +81,8 @@ enum Scenario {
   STRONG_FEEDS(StrongScenarios::feeds),
   /** Workers block on a list to which other clients push jobs. */
   JOBS(StrongScenarios::jobs),
+  /** As {@link #JOBS}, but the jobs are pushed in pipelines. */
+  PIPELINED_JOBS((seed, random) -> StrongScenarios.jobs(seed, random).with(Option.PIPELINES)),
   /** Raft logs meet damaged tables, full disks and little memory. */
   RAFT_STORAGE_FAULTS(StrongScenarios::storageFaults),
   /** Strong and eventual requests meet the same faults, including those of storage. */

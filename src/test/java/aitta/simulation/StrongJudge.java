@@ -97,17 +97,25 @@ final class StrongJudge implements RequestExecutor {
 
   /** Returns a judge that notes the requests which make the bucket grow while a disk is full. */
   RequestExecutor watch(RequestExecutor judge, BooleanSupplier isFull) {
-    return (request, objects, n) -> {
-      if (!isFull.getAsBoolean() || !request.key().equals(history)) {
-        return judge.run(request, objects, n);
+    return new RequestExecutor() {
+      @Override
+      public Outcome run(Request request, ObjectStore objects, int n) {
+        if (!isFull.getAsBoolean() || !request.key().equals(history)) {
+          return judge.run(request, objects, n);
+        }
+        Bucket bucket = objects.bucket(history.bucket());
+        long before = bucket.size().bytes();
+        Outcome outcome = judge.run(request, objects, n);
+        if (bucket.size().bytes() > before && outcome instanceof Outcome.CommandsDone done) {
+          withoutRoom.add(new String(done.reply(), StandardCharsets.US_ASCII));
+        }
+        return outcome;
       }
-      Bucket bucket = objects.bucket(history.bucket());
-      long before = bucket.size().bytes();
-      Outcome outcome = judge.run(request, objects, n);
-      if (bucket.size().bytes() > before && outcome instanceof Outcome.CommandsDone done) {
-        withoutRoom.add(new String(done.reply(), StandardCharsets.US_ASCII));
+
+      @Override
+      public List<Request> split(Request request) {
+        return requestIn(request) == null ? RedisCommandExecutor.split(request) : List.of(request);
       }
-      return outcome;
     };
   }
 

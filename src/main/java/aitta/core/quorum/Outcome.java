@@ -83,7 +83,15 @@ public sealed interface Outcome {
   record PreconditionFailed(Siblings current) implements Outcome {}
 
   /** Too few replicas answered in time. A write may still take effect. */
-  record QuorumNotMet(int required, int received, String detail) implements Outcome {}
+  record QuorumNotMet(int required, int received, String detail) implements Outcome {
+    /** Detail for a repeated write that took effect, but whose reply was too long to be stored. */
+    public static final String REPLY_LOST = "it was done, but its answer was lost with the leader";
+
+    /** Whether it is unknown if the write took effect, or still will. */
+    public boolean leavesEffectUnknown() {
+      return !detail.endsWith("nothing was done") && !detail.equals(REPLY_LOST);
+    }
+  }
 
   /** The write would make too many siblings, or too many bytes of them; nothing was done. */
   record TooManySiblings(int count, long bytes) implements Outcome {}

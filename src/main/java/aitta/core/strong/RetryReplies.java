@@ -23,8 +23,13 @@ public final class RetryReplies {
    */
   private static final long KEPT_MILLIS = 24 * 3_600_000L;
 
-  /** Longest answer that is kept. */
-  private static final int MAX_BYTES = 100;
+  /** Longest reply that is stored. The replies of a pipeline count as one. */
+  public static final int MAX_BYTES = 16 << 10;
+
+  /**
+   * Longest reply in a shared row. A longer one has its own row, so that shared rows stay small.
+   */
+  private static final int MAX_SHARED_BYTES = 100;
 
   /** Places that share a row. */
   private static final int TOGETHER = 16;
@@ -67,7 +72,34 @@ public final class RetryReplies {
       }
     }
     long turn = in.remaining() == 0 ? 0 : in.getVarint();
-    return turn < place.turn() ? null : turn == place.turn() ? readAnswer(in) : FORGOTTEN;
+    if (turn != place.turn()) {
+      return turn < place.turn() ? null : FORGOTTEN;
+    }
+    byte[] reply = readAnswer(in);
+    return reply == FORGOTTEN ? findLong(place) : reply;
+  }
+
+  private static byte[] ownRowOf(Place place) {
+    return Layout.joined(nameOf(place), new byte[] {(byte) (place.number() % TOGETHER)});
+  }
+
+  private byte[] findLong(Place place) {
+    byte[] row = rows.get(ownRowOf(place));
+    if (row == null) {
+      return FORGOTTEN;
+    }
+    Input in = new Input(row);
+    in.getVarint(); // the expiry
+    return in.getVarint() == place.turn() ? in.getBytes() : FORGOTTEN;
+  }
+
+  private void keepLong(Place place, byte[] reply) {
+    byte[] name = ownRowOf(place);
+    byte[] row = rows.get(name);
+    long endBefore = row == null ? 0 : new Input(row).getVarint();
+    long end = BlockingReplies.keepUntil(rows, name, endBefore, KEPT_MILLIS);
+    Output out = new Output(reply.length + 24);
+    rows.put(name, out.putVarint(end).putVarint(place.turn()).putBytes(reply).toBytes());
   }
 
   private static byte[] readAnswer(Input in) {
@@ -81,7 +113,7 @@ public final class RetryReplies {
     byte[] row = rows.get(name);
     Input in = new Input(row == null ? NOTHING : row);
     long end = BlockingReplies.keepUntil(rows, name, row == null ? 0 : in.getVarint(), KEPT_MILLIS);
-    Output out = new Output((row == null ? 0 : row.length) + MAX_BYTES);
+    Output out = new Output((row == null ? 0 : row.length) + MAX_SHARED_BYTES);
     out.putVarint(end);
     int own = place.number() % TOGETHER;
     for (int i = 0; i <= own || in.remaining() > 0; i++) {
@@ -96,10 +128,13 @@ public final class RetryReplies {
       }
     }
     rows.put(name, out.toBytes());
+    if (answer.length > MAX_SHARED_BYTES && answer.length <= MAX_BYTES) {
+      keepLong(place, answer);
+    }
   }
 
   private static void write(Output out, byte[] answer) {
-    if (answer == FORGOTTEN || answer.length > MAX_BYTES) {
+    if (answer == FORGOTTEN || answer.length > MAX_SHARED_BYTES) {
       out.putVarint(IS_FORGOTTEN);
     } else if (Arrays.equals(answer, OK)) {
       out.putVarint(IS_OK);

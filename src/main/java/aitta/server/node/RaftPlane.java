@@ -62,6 +62,11 @@ final class RaftPlane {
     }
 
     @Override
+    public List<Request> split(Request request) {
+      return RedisCommandExecutor.split(request);
+    }
+
+    @Override
     public Aside runAside(
         Request request,
         ObjectStore objects,

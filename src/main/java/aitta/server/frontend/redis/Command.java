@@ -48,6 +48,12 @@ record Command(
     CompletionStage<Reply> run(Invocation call);
   }
 
+  /**
+   * Handler that, before it returns, either fails or calls {@link Invocation#forward} once, and
+   * does not change the session. Only commands with such a handler join a {@link Pipeline}.
+   */
+  interface Forwarding extends Handler {}
+
   /** Copies this with another handler. */
   Command with(Handler other) {
     return new Command(name, arity, access, keys, family, other);

@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis;
 
+import aitta.core.model.Spread;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.channel.Channels;
@@ -53,20 +54,52 @@ record CommandRunner(
   private static final Set<String> NOTHING_DONE =
       Set.of("TRYAGAIN", "CLUSTERDOWN", "LOADING", "BUSY");
 
-  /** Whether a command may run beside others of its kind: it changes nothing. */
-  boolean mayOverlap(List<byte[]> arguments) {
-    Command command = table.find(arguments.get(0));
+  /** Result of {@link #rangeOf} for a command that cannot join a pipeline. */
+  static final int NOT_PIPELINED = -1;
+
+  /**
+   * Whether a command may run concurrently with other reads of its connection. Only the cluster
+   * port needs this, because consecutive keys rarely share a range there.
+   */
+  boolean mayOverlap(Session session, List<byte[]> arguments) {
+    Command command = session.isOfCluster() ? table.find(arguments.get(0)) : null;
     return command != null && command.mayOverlap();
   }
 
-  /** Runs a command; the stage never fails. */
-  CompletionStage<Reply> run(Session session, List<byte[]> arguments, HeldMemory.Loan loan) {
+  /**
+   * Finds the range whose pipeline a command can join.
+   *
+   * @return 0 on the plain port, where a database has one range; or {@link #NOT_PIPELINED}
+   */
+  int rangeOf(Session session, List<byte[]> arguments) {
+    Command command = table.find(arguments.get(0));
+    if (command == null
+        || !(command.handler() instanceof Command.Forwarding)
+        || session.waiting() != null) {
+      return NOT_PIPELINED;
+    }
+    if (!session.isOfCluster()) {
+      return 0;
+    }
+    List<byte[]> keys = command.keys().of(arguments);
+    return keys.isEmpty() || backend.notReadyBecause() != null
+        ? NOT_PIPELINED
+        : (int) ((long) Spread.slotOf(keys.get(0)) * backend.ranges() / Spread.SLOTS);
+  }
+
+  /**
+   * Runs a command; the stage never fails.
+   *
+   * @param pipeline that the command joins if it passes its checks; null to run it by itself
+   */
+  CompletionStage<Reply> run(
+      Session session, List<byte[]> arguments, HeldMemory.Loan loan, Pipeline pipeline) {
     Command command = table.find(arguments.get(0));
     CommandFamily family = command == null ? CommandFamily.OTHER : command.family();
     long begunNanos = System.nanoTime();
     session.begins(command, begunNanos);
     Invocation call = new Invocation(session, this, loan, arguments);
-    return run(call, command, loan)
+    return run(call, command, loan, pipeline)
         .thenApply(
             reply -> {
               long nanos = call.hasWaited() ? -1 : System.nanoTime() - begunNanos;
@@ -75,7 +108,8 @@ record CommandRunner(
             });
   }
 
-  private CompletionStage<Reply> run(Invocation call, Command command, HeldMemory.Loan loan) {
+  private CompletionStage<Reply> run(
+      Invocation call, Command command, HeldMemory.Loan loan, Pipeline pipeline) {
     Session session = call.session();
     List<byte[]> arguments = call.arguments();
     String refusal = refusal(session, command, arguments);
@@ -92,40 +126,53 @@ record CommandRunner(
     if (session.waiting() != null && !Transactions.isOfTransaction(command)) {
       return Transactions.queue(session, table.scripts(), arguments).now();
     }
-    long untilNanos = System.nanoTime() + timeout.toNanos();
-    Supplier<CompletionStage<Reply>> handler =
-        () -> attempt(command, call, untilNanos, PAUSE_MILLIS);
-    return command.access().role() == null ? handler.get() : inTurn(call, handler);
+    Supplier<CompletionStage<Reply>> handler = () -> command.handler().run(call);
+    CompletionStage<Reply> reply;
+    if (pipeline != null) {
+      call.join(pipeline); // which passes admission control and retries for all its commands
+      reply = start(handler);
+    } else if (command.access().role() == null) {
+      reply = attempt(call, handler, System.nanoTime() + timeout.toNanos(), PAUSE_MILLIS);
+    } else {
+      reply = admit(call, handler);
+    }
+    return reply.exceptionally(failure -> failed(command, call, Stages.cause(failure)));
   }
 
   /** Runs a command that is a part of another one; the stage never fails. */
   CompletionStage<Reply> runWithin(Invocation call) {
-    return attempt(table.find(call.bytes(0)), call, System.nanoTime(), PAUSE_MILLIS);
+    Command command = table.find(call.bytes(0));
+    return start(() -> command.handler().run(call))
+        .exceptionally(failure -> failed(command, call, Stages.cause(failure)));
   }
 
-  private CompletionStage<Reply> attempt(
-      Command command, Invocation call, long untilNanos, long pauseMillis) {
-    CompletionStage<Reply> reply;
+  private static <T> CompletionStage<T> start(Supplier<CompletionStage<T>> work) {
     try {
-      reply = command.handler().run(call);
+      return work.get();
     } catch (RuntimeException e) {
-      reply = CompletableFuture.failedStage(e);
+      return CompletableFuture.failedStage(e);
     }
-    return reply.exceptionallyCompose(
-        failure -> {
-          Throwable cause = Stages.cause(failure);
-          long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
-          return next - untilNanos < 0 && isUndone(call, cause)
-              ? CompletableFuture.supplyAsync(
-                      () -> {
-                        call.endBy(untilNanos);
-                        return attempt(command, call, untilNanos, 2 * pauseMillis);
-                      },
-                      CompletableFuture.delayedExecutor(
-                          pauseMillis, TimeUnit.MILLISECONDS, executor))
-                  .thenCompose(again -> again)
-              : failed(command, call, cause).now();
-        });
+  }
+
+  /** Runs work, and retries it with backoff while it fails without having changed anything. */
+  private <T> CompletionStage<T> attempt(
+      Invocation call, Supplier<CompletionStage<T>> work, long untilNanos, long pauseMillis) {
+    return start(work)
+        .exceptionallyCompose(
+            failure -> {
+              Throwable cause = Stages.cause(failure);
+              long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+              return next - untilNanos < 0 && isUndone(call, cause)
+                  ? CompletableFuture.supplyAsync(
+                          () -> {
+                            call.endBy(untilNanos);
+                            return attempt(call, work, untilNanos, 2 * pauseMillis);
+                          },
+                          CompletableFuture.delayedExecutor(
+                              pauseMillis, TimeUnit.MILLISECONDS, executor))
+                      .thenCompose(again -> again)
+                  : CompletableFuture.failedStage(cause);
+            });
   }
 
   /** Whether a command has failed, may succeed a moment later, and has changed nothing. */
@@ -152,7 +199,9 @@ record CommandRunner(
     return new Reply.Error("ERR internal error; the log of this node says more", true);
   }
 
-  private CompletionStage<Reply> inTurn(Invocation call, Supplier<CompletionStage<Reply>> handler) {
+  /** Runs work once admission control allows it, with retries until the timeout. */
+  <T> CompletionStage<T> admit(Invocation call, Supplier<CompletionStage<T>> work) {
+    long untilNanos = System.nanoTime() + timeout.toNanos();
     AdmissionQueue.Permit turn = line.enter();
     long patienceNanos = timeout.toNanos() / 4 * 3;
     if (!turn.isDone()) {
@@ -161,14 +210,13 @@ record CommandRunner(
     return turn.thenCompose(
         mayRun -> {
           call.takeTurn(turn);
-          CompletionStage<Reply> reply =
+          CompletionStage<T> result =
               mayRun && turn.ageNanos() < patienceNanos
-                  ? handler.get()
-                  : new Reply.Error(
-                          "TRYAGAIN this node is asked for more than it can do; nothing was done",
-                          true)
-                      .now();
-          return reply.whenComplete((done, failure) -> call.endTurn());
+                  ? attempt(call, work, untilNanos, PAUSE_MILLIS)
+                  : CompletableFuture.failedStage(
+                      new RedisError(
+                          "TRYAGAIN this node is asked for more than it can do; nothing was done"));
+          return result.whenComplete((done, failure) -> call.endTurn());
         });
   }
 

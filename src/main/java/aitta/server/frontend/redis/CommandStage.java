@@ -26,12 +26,12 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Answers the commands of one connection in their order. Those that only read run beside each
- * other; one that may change something runs alone. Replies that are ready together are sent
- * together.
+ * Answers the commands of one connection in their order. Consecutive commands for one range form a
+ * {@link Pipeline}. Any other command waits for all earlier ones, and later ones wait for it; only
+ * reads on the cluster port run concurrently. Replies that are ready together are sent together.
  */
 final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
-  /** Commands that run beside each other. */
+  /** Number of running commands at which no further concurrent read begins. */
   private static final int MAX_RUNNING = 32;
 
   /** Bytes of replies that are not sent, after which no further one is written or begun. */
@@ -103,12 +103,15 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final IncomingCommands incoming = new IncomingCommands();
     private final RespWriter writer = new RespWriter();
     private final Deque<Running> running = new ArrayDeque<>();
+    private final Deque<Pipeline> pipelines = new ArrayDeque<>(); // several only if they just read
+    private Pipeline joinable; // of the last command that began; null if it has none
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private boolean isWorking; // whether commands are under way, or the client listens
     private AsyncCallback<Done> wake;
     private boolean needsMore; // whether all that has come was read
     private boolean readsAhead; // whether more is read though replies wait for the client
     private boolean isAlone; // whether the last command that began may change something
+    private boolean overlaps; // whether the joinable pipeline began while other commands ran
     private boolean isOver; // whether no further command begins
     private boolean lacksMemory; // whether the command that is passed over would have had no room
     private long sending; // bytes
@@ -222,7 +225,10 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         endForWantOfMemory(); // it holds replies alone, which its client may never take
         return;
       }
-      boolean isIdle = running.stream().allMatch(Running::isDone);
+      boolean isIdle =
+          pipelines.isEmpty()
+              ? running.stream().allMatch(Running::isDone)
+              : pipelines.stream().noneMatch(Pipeline::isInFlight);
       boolean works = !isIdle || !session.subscriptions().isEmpty();
       if (works != isWorking) {
         isWorking = works;
@@ -285,33 +291,66 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     /** Begins the commands that may run now. */
     private void begin() {
+      pipelines.removeIf(Pipeline::removeAnswered);
       write();
       needsMore = false;
-      while (!isOver
-          && running.size() < MAX_RUNNING
-          && writer.size() < MAX_UNSENT
-          && !open.isClosing()) {
+      while (!isOver && running.size() < Pipeline.MAX_COMMANDS && mayProduceReplies()) {
         if (!read()) {
           needsMore = !isOver && !incoming.isAhead();
-          return;
+          break;
         }
-        boolean mayOverlap = runner.mayOverlap(incoming.next());
-        if (!running.isEmpty() && (isAlone || !mayOverlap)) {
-          return;
-        }
-        isAlone = !mayOverlap;
-        List<byte[]> command = incoming.take();
-        if (held > HeldMemory.SMALL) {
-          count(); // as the loan takes its bytes
-        }
-        HeldMemory.Loan loan = memory.new Loan(share);
-        CompletableFuture<Reply> reply = open.count(runner.run(session, command, loan));
-        running.add(new Running(reply, loan));
-        if (!reply.isDone()) {
-          reply.whenComplete((done, failure) -> wake());
+        if (!beginNext()) {
+          break;
         }
         write();
       }
+      pipelines.removeIf(Pipeline::removeAnswered);
+      write();
+      for (Pipeline pipeline : pipelines) {
+        // Only the oldest pipeline continues, because the replies of the others cannot be sent yet.
+        if (mayProduceReplies() && (pipeline == pipelines.peek() || !pipeline.hasBegun())) {
+          pipeline.sendNext();
+        }
+      }
+    }
+
+    private boolean mayProduceReplies() {
+      return writer.size() < MAX_UNSENT && !open.isClosing();
+    }
+
+    /** Begins the command that was read last; returns false if it has to wait for earlier ones. */
+    private boolean beginNext() {
+      boolean mayOverlap = runner.mayOverlap(session, incoming.next());
+      int range = runner.rangeOf(session, incoming.next());
+      if (joinable != null
+          && joinable == pipelines.peekLast()
+          && (mayOverlap || !overlaps)
+          && memory.isLessThanHalfFull()
+          && joinable.accepts(range, incoming.next())) {
+        isAlone |= !mayOverlap;
+      } else if (running.isEmpty() || mayOverlap && !isAlone && running.size() < MAX_RUNNING) {
+        isAlone = !mayOverlap;
+        overlaps = !running.isEmpty();
+        joinable = null;
+        if (range != CommandRunner.NOT_PIPELINED) {
+          joinable = new Pipeline(runner, open, range, this::wake);
+          pipelines.add(joinable);
+        }
+      } else {
+        return false;
+      }
+      List<byte[]> command = incoming.take();
+      if (held > HeldMemory.SMALL) {
+        count(); // as the loan takes its bytes
+      }
+      HeldMemory.Loan loan = memory.new Loan(share);
+      CompletableFuture<Reply> reply =
+          runner.run(session, command, loan, joinable).toCompletableFuture();
+      if (joinable == null && !reply.isDone()) {
+        open.count(reply).whenComplete((done, failure) -> wake());
+      }
+      running.add(new Running(reply, loan));
+      return true;
     }
 
     private void wake() {
@@ -386,6 +425,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private void forget() {
       running.forEach(one -> one.loan().giveBack());
       running.clear();
+      pipelines.clear();
     }
 
     @Override

@@ -1,9 +1,9 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.Command.Access;
-import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.command.DataCommand;
 import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.Patience;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -29,7 +29,9 @@ final class DataRequests {
               data.isRead() ? Access.READ : Access.WRITE,
               data.keys(),
               data.family(),
-              call -> run(call, data)));
+              data.patience() == Patience.NONE
+                  ? (Command.Forwarding) call -> run(call, data)
+                  : call -> run(call, data)));
     }
     Command copy = table.find(ascii("COPY"));
     table.add(copy.with(call -> copy(call, copy)));
@@ -45,12 +47,12 @@ final class DataRequests {
       call.arguments().forEach(call::checkSize);
     }
     boolean looks = data.isRead() && data.keys().first() > 0;
-    CommandRequest request = call.request(List.of(call.arguments()));
+
     long patience = data.patience().millis(call);
     if (patience > 0) {
-      return call.await(place, data.isRead(), request, patience);
+      return call.await(place, data.isRead(), call.request(List.of(call.arguments())), patience);
     }
-    return call.ask(call.session().bucket(), place, data.isRead(), request)
+    return call.forward(place, data.isRead(), call.arguments())
         .thenApply(
             reply -> {
               if (looks && reply[0] != '-') {

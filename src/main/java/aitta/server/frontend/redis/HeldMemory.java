@@ -45,6 +45,11 @@ final class HeldMemory {
     return bytes.get() < maxBytes;
   }
 
+  /** Whether there is memory to spare for commands that could also wait in the socket. */
+  boolean isLessThanHalfFull() {
+    return bytes.get() < maxBytes / 2;
+  }
+
   /** Bytes of arguments that wait, or of names. */
   static long sizeOf(List<byte[]> arguments) {
     long sum = (long) RespReader.ARGUMENT_BYTES * arguments.size();

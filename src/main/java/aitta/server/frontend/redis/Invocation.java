@@ -12,9 +12,11 @@ import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.store.Store;
+import aitta.server.support.concurrent.Stages;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,6 +34,7 @@ final class Invocation extends Arguments {
       new AtomicReference<>(); // null for none
   private volatile boolean hasWaited;
   private volatile Duration timeout;
+  private Pipeline pipeline; // null unless the command has joined one
 
   /**
    * @param loan counts what the command takes until its reply is sent
@@ -138,6 +141,30 @@ final class Invocation extends Arguments {
     return keys.isEmpty() ? ANY : keys.get(0);
   }
 
+  /** Makes {@link #forward} add the command to a pipeline. */
+  void join(Pipeline joined) {
+    pipeline = joined;
+  }
+
+  /**
+   * Has one command on the selected database run by the leader of its keys.
+   *
+   * @param place any of the keys
+   * @return the reply, encoded for the client
+   */
+  CompletionStage<byte[]> forward(byte[] place, boolean isRead, List<byte[]> command) {
+    if (pipeline == null) {
+      return ask(session.bucket(), place, isRead, request(List.of(command)));
+    }
+    return pipeline.add(this, key(session.bucket(), place), isRead, command).thenApply(this::hold);
+  }
+
+  /** Counts a reply against the memory limit until it is sent. */
+  private byte[] hold(byte[] reply) {
+    loan.take(reply.length);
+    return reply;
+  }
+
   /** Has a command run whose reply is for this node: in version 2 of the protocol. */
   CompletionStage<EncodedReply> ask(
       String bucket, byte[] place, boolean isRead, List<byte[]> command) {
@@ -193,17 +220,25 @@ final class Invocation extends Arguments {
               session.traffic().givePlace();
               session.rest().end();
             })
-        .thenApply(
-            reply -> {
-              boolean isNothing = reply[0] == '_' || reply[1] == '-';
-              Waiting.Reason reason = isNothing ? session.rest().reason() : Waiting.Reason.TIME;
-              if (reason == Waiting.Reason.STOP) {
-                session.kill(); // it will go to another node
-              } else if (reason == Waiting.Reason.UNBLOCKED) {
-                throw new RedisError("UNBLOCKED client unblocked via CLIENT UNBLOCK");
-              }
-              return Reply.encoded(reply);
-            });
+        .handle(this::replyAfterWaiting);
+  }
+
+  private Reply replyAfterWaiting(byte[] reply, Throwable failure) {
+    boolean isNothing = failure == null && (reply[0] == '_' || reply[1] == '-');
+    if ((isNothing || failure != null) && session.rest().hasClientEnded()) {
+      session.end(); // Redis closes the connection of a blocked client without a reply
+      return out -> {};
+    }
+    if (failure != null) {
+      throw new CompletionException(Stages.cause(failure));
+    }
+    Waiting.Reason reason = isNothing ? session.rest().reason() : Waiting.Reason.TIME;
+    if (reason == Waiting.Reason.STOP) {
+      session.kill(); // it will go to another node
+    } else if (reason == Waiting.Reason.UNBLOCKED) {
+      throw new RedisError("UNBLOCKED client unblocked via CLIENT UNBLOCK");
+    }
+    return Reply.encoded(reply);
   }
 
   private CompletionStage<byte[]> ask(Request request) {
@@ -218,8 +253,7 @@ final class Invocation extends Arguments {
                 hasWritten.set(true);
               }
               if (outcome instanceof Outcome.CommandsDone done) {
-                loan.take(done.reply().length);
-                return done.reply();
+                return hold(done.reply());
               }
               throw RedisError.of(outcome, isRead);
             });

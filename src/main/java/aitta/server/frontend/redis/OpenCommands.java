@@ -1,6 +1,5 @@
 package aitta.server.frontend.redis;
 
-import aitta.server.frontend.redis.protocol.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,8 +9,8 @@ final class OpenCommands {
   private final AtomicInteger running = new AtomicInteger();
   private volatile boolean isClosing;
 
-  /** Counts a command until its reply is made. */
-  CompletableFuture<Reply> count(CompletionStage<Reply> command) {
+  /** Counts a command, or a request of a pipeline, until it completes. */
+  <T> CompletableFuture<T> count(CompletionStage<T> command) {
     running.incrementAndGet();
     return command
         .whenComplete((reply, failure) -> running.decrementAndGet())

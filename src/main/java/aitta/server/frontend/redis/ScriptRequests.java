@@ -55,7 +55,12 @@ final class ScriptRequests {
       boolean isRead = name.endsWith("_RO");
       table.add(
           new Command(
-              name, -3, isRead ? Access.READ : Access.SCRIPT, keys, CommandFamily.KEY, this::run));
+              name,
+              -3,
+              isRead ? Access.READ : Access.SCRIPT,
+              keys,
+              CommandFamily.KEY,
+              (Command.Forwarding) this::run));
     }
     table.add("SCRIPT", -2, Access.SCRIPT, Keys.NONE, this::manage);
   }
@@ -89,11 +94,7 @@ final class ScriptRequests {
     call.arguments().forEach(call::checkSize);
     List<byte[]> command = prepared(call.session(), call.arguments());
     DataCommand eval = DataCommands.find(Arguments.word(command.get(0)));
-    return call.ask(
-            call.session().bucket(),
-            call.placeOf(eval.keysOf(command)),
-            eval.isRead(),
-            call.request(List.of(command)))
+    return call.forward(call.placeOf(eval.keysOf(command)), eval.isRead(), command)
         .thenApply(Reply::encoded);
   }
 

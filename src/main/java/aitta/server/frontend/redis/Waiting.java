@@ -47,6 +47,11 @@ final class Waiting {
     return reason;
   }
 
+  /** Whether the client has closed its sending side, or the whole connection. */
+  synchronized boolean hasClientEnded() {
+    return hasClientEnded;
+  }
+
   synchronized boolean isOn() {
     return backend != null;
   }

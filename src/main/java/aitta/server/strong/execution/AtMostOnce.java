@@ -4,6 +4,11 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RetryReplies;
+import aitta.core.strong.row.EntryFullException;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs no request twice. Say leader A has a change decided, and dies before it answers. The
@@ -16,24 +21,77 @@ import aitta.core.strong.RetryReplies;
  * @param n owners of the range
  */
 record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
-  /** Runs a request, unless it has come to an earlier leader, too, and was done there. */
-  Outcome run(Request request, ObjectStore objects) {
+  /** Limit for the replies of a pipeline that only reads, which need not be stored. */
+  private static final int MAX_READ_BYTES = 1 << 20;
+
+  /**
+   * Runs a request, unless an earlier leader has already run it.
+   *
+   * <p>Of a pipeline, this runs a prefix of at least one command, and the sender submits the rest
+   * as a new request. The prefix ends before a command that does not fit into the entry, is
+   * refused, takes long, or would make the replies too long to store. A repeated pipeline therefore
+   * returns the same prefix.
+   *
+   * @param betweenCommands called between two commands; returns whether the pipeline may continue
+   */
+  Outcome run(Request request, ObjectStore objects, BooleanSupplier betweenCommands) {
     Outcome known = known(request, objects);
     if (known != null) {
       return known;
     }
     Request.Place place = placeOf(request);
-    return whole.run(
-        request,
-        objects,
-        () -> {
-          long before = objects.changes();
-          Outcome outcome = judge.run(request, objects, n);
+    long before = objects.changes();
+    UnaryOperator<Outcome> store =
+        outcome -> {
           if (objects.changes() != before || place != null && place.isRepeated()) {
             keep(request, outcome, objects);
           }
           return outcome;
-        });
+        };
+    Iterator<Request> commands = judge.split(request).iterator();
+    Request first = commands.next();
+    Outcome outcome = whole.run(first, objects, () -> store.apply(judge.run(first, objects, n)));
+    int maxBytes = request.isRead() ? MAX_READ_BYTES : RetryReplies.MAX_BYTES;
+    try {
+      while (commands.hasNext()
+          && outcome instanceof Outcome.CommandsDone prefix
+          && prefix.reply().length < maxBytes
+          && betweenCommands.getAsBoolean()) {
+        Request next = commands.next();
+        Outcome extended =
+            whole.run(
+                next,
+                objects,
+                () -> store.apply(append(prefix, judge.run(next, objects, n), maxBytes)));
+        if (!(extended instanceof Outcome.CommandsDone)) {
+          break;
+        }
+        outcome = extended;
+      }
+    } catch (EntryFullException | TakesLongException | DoesNotFitException e) {
+      // That command was undone. It will be the first one of the sender's next request.
+    }
+    return outcome;
+  }
+
+  private static Outcome append(Outcome.CommandsDone prefix, Outcome next, int maxBytes) {
+    if (next instanceof Outcome.CommandsDone done
+        && done.reply().length <= maxBytes - prefix.reply().length) {
+      int at = prefix.reply().length;
+      byte[] replies = Arrays.copyOf(prefix.reply(), at + done.reply().length);
+      System.arraycopy(done.reply(), 0, replies, at, done.reply().length);
+      return new Outcome.CommandsDone(replies);
+    }
+    throw new DoesNotFitException();
+  }
+
+  /** Undoes a command whose reply cannot be added to those of its pipeline. */
+  private static final class DoesNotFitException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    DoesNotFitException() {
+      super(null, null, false, false);
+    }
   }
 
   /** Finds the outcome of a request that was done before; null for others. */
@@ -45,8 +103,7 @@ record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
       reply = objects.answers().find(run.waiter().id(), run.waiter().number());
     }
     if (reply == RetryReplies.FORGOTTEN) {
-      return new Outcome.QuorumNotMet(
-          n / 2 + 1, n / 2 + 1, "it was done, but its answer was lost with the leader");
+      return new Outcome.QuorumNotMet(n / 2 + 1, n / 2 + 1, Outcome.QuorumNotMet.REPLY_LOST);
     }
     return reply == null ? null : new Outcome.CommandsDone(reply);
   }

@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -314,6 +315,14 @@ public final class LeaderExecution {
 
   private void runAll(ObjectStore objects, List<Answer> answers) {
     long begunNanos = clock.nanos();
+    // As in Redis, blocked clients are served after each command of a pipeline. The notices stay
+    // with the pipeline, whose response has to wait for the messages that it has published.
+    BooleanSupplier betweenCommands =
+        () -> {
+          waiters.serve(
+              objects, (served, outcome) -> answers.add(new Answer(served, outcome, List.of())));
+          return clock.nanos() - begunNanos <= MAX_NANOS;
+        };
     while (!waiting.isEmpty()
         && answers.size() < MAX_TOGETHER
         && waiting.peek() != slow
@@ -330,7 +339,7 @@ public final class LeaderExecution {
         outcome =
             mayWait
                 ? waiters.run(request, (Request.RunCommands) request.request(), objects)
-                : once.run(request.request(), objects);
+                : once.run(request.request(), objects, betweenCommands);
       } catch (TakesLongException e) {
         slow = request; // so it runs by itself once the others are answered
         return;

@@ -29,6 +29,17 @@ public interface RequestExecutor {
   Outcome run(Request request, ObjectStore objects, int n);
 
   /**
+   * Splits a pipeline into one request per command. The leader runs as many of them as fit, in
+   * order, and responds with their concatenated replies. {@link #run} and {@link #runAside} run
+   * only the first command of a pipeline.
+   *
+   * @return at least one request; just {@code request} if it is not a pipeline
+   */
+  default List<Request> split(Request request) {
+    return List.of(request);
+  }
+
+  /**
    * Runs a request in a thread of its own, as soon as there is one.
    *
    * @param objects which that thread alone uses until the end

@@ -3,14 +3,10 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
 import aitta.server.support.security.Protection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -21,53 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Order, ends and limits of connections. */
 class ConnectionTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
-
-  private record Asked(Request request, CompletableFuture<Outcome> outcome) {
-    void answer() {
-      outcome.complete(REDIS.store.done(request));
-    }
-  }
-
-  private final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
-
-  /** Lets each request wait until it is told to go on. */
-  private void hold() {
-    REDIS.backend.script =
-        request -> {
-          Asked one = new Asked(request, new CompletableFuture<>());
-          asked.add(one);
-          return one.outcome();
-        };
-  }
-
-  private List<String> names() {
-    return asked.stream()
-        .map(one -> new String(one.request().key().name(), StandardCharsets.US_ASCII))
-        .toList();
-  }
-
-  @Test
-  void readsOverlapAndWritesWaitForAllBeforeThem() {
-    hold();
-    try (RespClient client = REDIS.connect()) {
-      client.send("GET", "a").send("GET", "b").send("SET", "c", "1").send("SET", "d", "1");
-      client.send("GET", "c").send("GET", "d");
-      Awaitility.await().untilAsserted(() -> assertThat(names()).containsExactly("a", "b"));
-      Asked first = asked.poll();
-      asked.poll().answer();
-      assertThat(names()).isEmpty();
-      first.answer();
-      for (String next : List.of("c", "d")) {
-        Awaitility.await().untilAsserted(() -> assertThat(names()).containsExactly(next));
-        asked.poll().answer();
-      }
-      Awaitility.await().untilAsserted(() -> assertThat(names()).containsExactly("c", "d"));
-      asked.forEach(Asked::answer);
-      assertThat(List.of(client.read(), client.read())).containsExactly("nil", "nil");
-      assertThat(List.of(client.read(), client.read())).containsExactly("+OK", "+OK");
-      assertThat(List.of(client.read(), client.read())).containsExactly("\"1\"", "\"1\"");
-    }
-  }
 
   /** As some programs do, which would else wait for ever. */
   @Test

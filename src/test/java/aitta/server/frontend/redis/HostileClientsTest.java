@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,18 +129,16 @@ class HostileClientsTest {
     command[0] = "MGET";
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     REDIS.backend.script = request -> late;
-    RespClient client = hostile();
-    for (int i = 0; i < 32; i++) {
-      client.send(command);
+    for (int i = 0; i < 8; i++) {
+      long handled = REDIS.backend.requests.size() + REDIS.traffic.errors();
+      hostile().send(command);
+      Awaitility.await()
+          .until(() -> REDIS.backend.requests.size() + REDIS.traffic.errors() > handled);
     }
-    Awaitility.await().until(() -> REDIS.traffic.errors() > 0);
     assertThat(REDIS.traffic.heldBytes()).isBetween(4L << 20, 16L << 20);
     REDIS.beforeEach(null);
     late.complete(REDIS.store.run(command));
-    List<String> replies = new ArrayList<>();
-    for (int i = 0; i < 32; i++) {
-      replies.add(client.read());
-    }
+    List<String> replies = hostile.stream().map(RespClient::read).toList();
     assertThat(replies.get(0)).startsWith("[nil, nil");
     assertThat(replies).filteredOn(one -> one.startsWith("-")).isNotEmpty();
     assertThat(replies).allMatch(one -> one.startsWith("[nil") || one.startsWith(NO_MEMORY));
@@ -201,13 +200,10 @@ class HostileClientsTest {
   }
 
   @Test
-  void repliesThatComeTogetherAndAreNeverRead() {
+  void pipelineWhoseRepliesAreNeverRead() {
     CompletableFuture<Outcome> late = answerLate();
-    RespClient client = hostile();
-    for (int i = 0; i < 12; i++) {
-      client.send("GET", "late");
-    }
-    Awaitility.await().until(() -> REDIS.backend.requests.size() > 12);
+    hostile().pipeline(Collections.nCopies(12, "GET late"));
+    Awaitility.await().until(() -> REDIS.backend.requests.size() > 1);
     late.complete(REDIS.store.run("GET", "large"));
     String[] five = {"MGET", "large", "large", "large", "large", "large"};
     Awaitility.await().until(() -> good.ask(five).startsWith("["));

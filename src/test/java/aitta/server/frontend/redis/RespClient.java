@@ -71,6 +71,13 @@ public final class RespClient implements AutoCloseable {
     }
   }
 
+  /** Sends commands in one write. Spaces separate the words of each. */
+  public RespClient pipeline(List<String> commands) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    commands.forEach(line -> all.writeBytes(command(line.split(" "))));
+    return send(all.toByteArray());
+  }
+
   /** Sends no more; replies still come. */
   void finish() {
     try {
@@ -98,9 +105,9 @@ public final class RespClient implements AutoCloseable {
         case '*' ->
             rest.equals("-1")
                 ? "no array"
-                : "[" + String.join(", ", several(Integer.parseInt(rest))) + "]";
-        case '>' -> ">[" + String.join(", ", several(Integer.parseInt(rest))) + "]";
-        case '~' -> "(" + String.join(", ", several(Integer.parseInt(rest))) + ")";
+                : "[" + String.join(", ", read(Integer.parseInt(rest))) + "]";
+        case '>' -> ">[" + String.join(", ", read(Integer.parseInt(rest))) + "]";
+        case '~' -> "(" + String.join(", ", read(Integer.parseInt(rest))) + ")";
         case '%' -> {
           List<String> pairs = new ArrayList<>();
           for (int i = Integer.parseInt(rest); i > 0; i--) {
@@ -117,7 +124,8 @@ public final class RespClient implements AutoCloseable {
     }
   }
 
-  private List<String> several(int count) {
+  /** Reads several replies. */
+  public List<String> read(int count) {
     List<String> replies = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       replies.add(read());

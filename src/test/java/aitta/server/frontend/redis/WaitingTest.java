@@ -3,9 +3,11 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.core.quorum.Outcome;
 import aitta.server.support.security.Protection;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -120,17 +122,25 @@ class WaitingTest {
   }
 
   @Test
-  void aClientThatEndsItsSideWaitsNoLongerAndReadsAllReplies() {
-    await() // until it is fast enough not to count as one that has given up
-        .until(
-            () -> {
-              try (RespClient client = REDIS.connect()) {
-                String commands = "BLPOP a 0\r\nBLPOP b 0\r\nPING\r\n";
-                client.send(commands.getBytes(StandardCharsets.US_ASCII)).finish();
-                return List.of(client.read(), client.read(), client.read(), client.read())
-                    .equals(List.of("no array", "no array", "+PONG", "end"));
-              }
-            });
+  void blockedClientThatClosesItsSendingSideIsDisconnectedWithoutAReply() {
+    try (RespClient client = REDIS.connect()) {
+      client.pipeline(List.of("SET before 1", "BLPOP a 0", "SET after 1")).finish();
+      assertThat(client.read(2)).containsExactly("+OK", "end");
+    }
+    assertThat(REDIS.store.has("redis-0", "after")).isFalse();
+  }
+
+  /** A real node answers this way for a client that has been blocked for a while. */
+  @Test
+  void blockedClientThatClosesItsSendingSideLaterGetsNoError() {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    REDIS.backend.script = request -> outcome;
+    REDIS.backend.releases = id -> outcome.complete(new Outcome.NotReady("the client has gone"));
+    try (RespClient client = REDIS.connect()) {
+      wait(client, "BRPOPLPUSH", "jobs", "active", "0");
+      client.finish();
+      assertThat(client.read()).isEqualTo("end");
+    }
   }
 
   @Test

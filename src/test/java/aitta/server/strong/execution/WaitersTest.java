@@ -124,6 +124,16 @@ class WaitersTest {
     assertThat(next()).isEqualTo("7 :1 ");
   }
 
+  @Test
+  void blockedClientIsServedBetweenTheCommandsOfAPipeline() throws InterruptedException {
+    log.run(command(null, "DEL", "jobs")); // once it leads
+    ask(1, SELF, command(waiter(5, 11), "BLPOP", "jobs", "0"));
+    assertThat(next()).isEqualTo("1 nothing yet");
+    ask(2, SELF, AtMostOnceTest.pipeline(List.of("RPUSH jobs a", "LPOP jobs")));
+    assertThat(next()).isEqualTo("11 *2 $4 jobs $1 a ");
+    assertThat(next()).isIn("2 :1 $-1 ", "2 :1 "); // a slow leader ends the pipeline early
+  }
+
   /** Its node cannot know whether a leader that died has done it. */
   @Test
   void aChangeThatComesAgainIsDoneOnce() throws InterruptedException {

@@ -83,6 +83,11 @@ public final class RaftReplicaUnderTest {
     }
 
     @Override
+    public List<Request> split(Request request) {
+      return RedisCommandExecutor.split(request);
+    }
+
+    @Override
     public Aside runAside(
         Request request,
         ObjectStore objects,

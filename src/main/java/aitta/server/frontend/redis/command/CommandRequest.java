@@ -13,7 +13,8 @@ import java.util.List;
  * @param ttlMillis time to live of values for which none is given; 0 for ever
  * @param maxValueBytes largest value
  * @param maxBytes what the replies may take in memory
- * @param isTransaction whether the commands run as one, with an array for all their replies
+ * @param isTransaction whether the commands run atomically, with an array for all their replies.
+ *     Otherwise they are a pipeline, of which the leader runs a prefix
  * @param watched keys that must not have changed since; else nothing is done
  * @param hasSeldomEvents whether somebody wants to be told of keys that are new or were not found
  */

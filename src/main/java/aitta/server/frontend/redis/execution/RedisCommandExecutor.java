@@ -76,7 +76,21 @@ public final class RedisCommandExecutor {
     return threads;
   }
 
-  /** Runs commands and replies as the client understands it. */
+  /** Splits a pipeline into its commands; see {@link RequestExecutor#split}. */
+  public static List<Request> split(Request request) {
+    if (!(request instanceof Request.RunCommands run)) {
+      return List.of(request);
+    }
+    CommandRequest pipeline = CommandRequest.decode(run.commands());
+    if (pipeline.isTransaction() || pipeline.commands().size() <= 1) {
+      return List.of(request);
+    }
+    return pipeline.commands().stream()
+        .<Request>map(command -> run.with(pipeline.with(command).encode()))
+        .toList();
+  }
+
+  /** Runs one command or transaction, and encodes the reply for the client. */
   public Outcome run(Request.RunCommands request, ObjectStore objects) {
     return run(request, objects, new RunningScripts(scripts, longest, true).begin());
   }
@@ -164,7 +178,8 @@ public final class RedisCommandExecutor {
       out.array(commands.commands().size());
     }
     boolean hasWaited = request.waiter() != null && request.waiter().waitedMillis() > 0;
-    for (List<byte[]> arguments : commands.commands()) {
+    List<List<byte[]>> all = commands.commands();
+    for (List<byte[]> arguments : commands.isTransaction() ? all : all.subList(0, 1)) {
       Call call =
           new Call(arguments, commands, bucket, objects, random, cursors, running, hasWaited);
       DataCommands.run(call).writeTo(out);

@@ -57,6 +57,10 @@ public final class EncodedReply {
     }
   }
 
+  public boolean hasNext() {
+    return at < bytes.length;
+  }
+
   /** All that was not read, as it is. */
   public byte[] rest() {
     return Arrays.copyOfRange(bytes, at, bytes.length);

@@ -76,7 +76,7 @@ public final class RespWriter {
   }
 
   public void simple(String text) {
-    line('+', text);
+    line('+', text.replace('\r', ' ').replace('\n', ' '));
   }
 
   /**

@@ -1,0 +1,189 @@
+package aitta.server.frontend.redis;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.frontend.redis.protocol.EncodedReply;
+import aitta.server.frontend.redis.protocol.RedisError;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Consecutive commands of one connection for one range. They travel to the leader in one request
+ * and are committed in one Raft entry, but they are not a transaction: each has its own reply.
+ *
+ * <p>One request is in flight at a time, which keeps the order. The leader runs a prefix of its
+ * commands and stores their replies in the same entry, so the next leader recognizes the request if
+ * it is repeated. The remaining commands, and those that have arrived meanwhile, form the next
+ * request. For example, if the leader returns two replies for A B C, and D has arrived, the next
+ * request is C D.
+ *
+ * <p>A command is sent again only if it has certainly not run. If a request is refused, its first
+ * command gets the error and the others continue. If its effect is unknown, all its commands get
+ * the error.
+ *
+ * <p>Only the connection's stage may call the methods of this class.
+ */
+final class Pipeline {
+  /** Most commands without a reply. */
+  static final int MAX_COMMANDS = 1024;
+
+  /** Most bytes of these commands, unless there is only one. */
+  private static final long MAX_BYTES = 1 << 20;
+
+  private record Step(
+      Invocation call,
+      Key key,
+      boolean isRead,
+      List<byte[]> command,
+      long bytes,
+      CompletableFuture<byte[]> reply) {}
+
+  private final CommandRunner runner;
+  private final OpenCommands open;
+  private final int range;
+  private final Runnable wake;
+  private final Deque<Step> steps = new ArrayDeque<>();
+  private long bytes;
+  private CompletableFuture<?> request; // null while none is in flight
+  private boolean hasBegun;
+
+  /**
+   * Most commands in the next request. It follows the length of the last prefix, so that commands
+   * are not sent hundreds of times when the leader can run only a few at a time.
+   */
+  private int window = MAX_COMMANDS;
+
+  private int sent; // commands in the last request
+
+  /**
+   * @param range as {@link CommandRunner#rangeOf} returns it
+   * @param wake called by any thread when a request has completed
+   */
+  Pipeline(CommandRunner runner, OpenCommands open, int range, Runnable wake) {
+    this.runner = runner;
+    this.open = open;
+    this.range = range;
+    this.wake = wake;
+  }
+
+  /** Whether a command for this range can be added now. */
+  boolean accepts(int commandRange, List<byte[]> command) {
+    return commandRange == range
+        && steps.size() < MAX_COMMANDS
+        && bytes + HeldMemory.sizeOf(command) <= MAX_BYTES;
+  }
+
+  /**
+   * Adds a command, which {@link #sendNext} sends.
+   *
+   * @param key any key in the range
+   * @return the reply, encoded for the client
+   */
+  CompletionStage<byte[]> add(Invocation call, Key key, boolean isRead, List<byte[]> command) {
+    Step step =
+        new Step(call, key, isRead, command, HeldMemory.sizeOf(command), new CompletableFuture<>());
+    steps.add(step);
+    bytes += step.bytes();
+    return step.reply();
+  }
+
+  /**
+   * Removes the commands that the last request has answered, if it has completed.
+   *
+   * @return whether all commands have their replies
+   */
+  boolean removeAnswered() {
+    if (request != null && request.isDone()) {
+      request = null;
+      int answered = 0;
+      for (; !steps.isEmpty() && steps.peek().reply().isDone(); answered++) {
+        bytes -= steps.remove().bytes();
+      }
+      window = answered < sent ? 2 * answered : Math.min(MAX_COMMANDS, 2 * window);
+    }
+    return request == null && steps.isEmpty();
+  }
+
+  boolean hasBegun() {
+    return hasBegun;
+  }
+
+  boolean isInFlight() {
+    return request != null;
+  }
+
+  /** Sends the commands that have no reply yet, unless a request is in flight. */
+  void sendNext() {
+    if (request != null || steps.isEmpty()) {
+      return;
+    }
+    List<Step> batch = steps.stream().limit(window).toList();
+    Step first = batch.get(0);
+    hasBegun = true;
+    sent = batch.size();
+    request =
+        open.count(
+            runner
+                .admit(first.call(), () -> submit(batch))
+                .whenComplete((done, failure) -> fail(List.of(first), failure)));
+    request.whenComplete((done, failure) -> wake.run());
+  }
+
+  /** Fails if the first command has no reply, so that the caller can retry what was refused. */
+  private static CompletionStage<Void> submit(List<Step> batch) {
+    Invocation call = batch.get(0).call();
+    boolean isRead = batch.stream().allMatch(Step::isRead);
+    byte[] commands = call.request(batch.stream().map(Step::command).toList()).encode();
+    Request request = new Request.RunCommands(batch.get(0).key(), commands, isRead, call.timeout());
+    List<Step> others = batch.subList(1, batch.size());
+    return call.backend()
+        .submit(request, call.session().caller())
+        .whenComplete((outcome, failure) -> fail(others, failure))
+        .thenAccept(
+            outcome -> {
+              if (outcome instanceof Outcome.CommandsDone done) {
+                complete(batch, done.reply());
+                return;
+              }
+              RedisError error = RedisError.of(outcome, isRead);
+              if (!concernsOnlyFirst(outcome, isRead)) {
+                fail(others, error);
+              }
+              throw error;
+            });
+  }
+
+  private static void complete(List<Step> batch, byte[] replies) {
+    if (batch.size() == 1) {
+      batch.get(0).reply().complete(replies);
+      return;
+    }
+    EncodedReply reader = new EncodedReply(replies);
+    for (int i = 0; reader.hasNext(); i++) {
+      batch.get(i).reply().complete(reader.next());
+    }
+  }
+
+  /**
+   * Whether the other commands of a failed request should be sent again. Reads that found no leader
+   * fail together, because each would otherwise wait for a timeout of its own.
+   */
+  private static boolean concernsOnlyFirst(Outcome outcome, boolean isRead) {
+    return outcome instanceof Outcome.Overloaded
+        || outcome instanceof Outcome.Busy
+        || !isRead && outcome instanceof Outcome.QuorumNotMet few && !few.leavesEffectUnknown();
+  }
+
+  /**
+   * @param failure null for none
+   */
+  private static void fail(List<Step> failed, Throwable failure) {
+    if (failure != null) {
+      failed.forEach(step -> step.reply().completeExceptionally(failure));
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package aitta.server.strong.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.strong.DecidedRows;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.RetryReplies;
+import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.execution.RedisCommandExecutor;
+import aitta.server.frontend.redis.script.LuaScripts;
+import aitta.server.strong.replica.RaftCapacity;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Pipelines at the leader. Each request runs in one entry, at a leader that has only the rows. */
+class AtMostOnceTest {
+  private static final Request.Place PLACE = new Request.Place(7, 20, 3);
+
+  private final DecidedRows rows = new DecidedRows();
+  private final AtomicBoolean isDiskFull = new AtomicBoolean();
+  private BooleanSupplier hasTime = () -> true;
+
+  static Request.RunCommands pipeline(List<String> lines) {
+    List<List<byte[]>> commands =
+        lines.stream()
+            .map(
+                line ->
+                    Stream.of(line.split(" "))
+                        .map(word -> word.getBytes(StandardCharsets.US_ASCII))
+                        .toList())
+            .toList();
+    CommandRequest request =
+        new CommandRequest(2, 0, 16 << 20, 1L << 30, false, List.of(), commands, false);
+    return new Request.RunCommands(
+        Key.of("redis-0", "any"), request.encode(), false, Duration.ofSeconds(9));
+  }
+
+  private Outcome run(Request request) {
+    RedisCommandExecutor commands =
+        new RedisCommandExecutor(new Random(1), new LuaScripts(), RequestExecutor.LONGEST);
+    RequestExecutor executor =
+        new RequestExecutor() {
+          @Override
+          public Outcome run(Request one, ObjectStore objects, int n) {
+            return commands.runBriefly((Request.RunCommands) one, objects);
+          }
+
+          @Override
+          public List<Request> split(Request all) {
+            return RedisCommandExecutor.split(all);
+          }
+        };
+    AllOrNothing whole = new AllOrNothing(1, new RaftCapacity(0, 0, isDiskFull::get), damage -> {});
+    AtMostOnce leader = new AtMostOnce(executor, 1, whole);
+    return rows.decide(objects -> leader.run(request, objects, hasTime));
+  }
+
+  private String replies(Request request) {
+    byte[] replies = ((Outcome.CommandsDone) run(request)).reply();
+    return new String(replies, StandardCharsets.US_ASCII).replace("\r\n", " ").trim();
+  }
+
+  private String replies(String... lines) {
+    return replies(pipeline(List.of(lines)));
+  }
+
+  @Test
+  void commandsRunInOrderAndFailIndividually() {
+    assertThat(replies("SET a 1", "LPUSH a x", "INCR a", "GET a"))
+        .matches("\\+OK -WRONGTYPE .* :2 \\$1 2");
+  }
+
+  @Test
+  void repeatedPipelineReturnsTheSameRepliesAndRunsNothingAgain() {
+    Request.RunCommands request = pipeline(Collections.nCopies(500, "INCR a"));
+    String first = replies(request.at(PLACE));
+    assertThat(first).startsWith(":1 :2 ").endsWith(" :500");
+    replies(pipeline(List.of("INCR b")).at(new Request.Place(7, 21, 1))); // shares a row with PLACE
+    assertThat(replies(request.at(PLACE.repeated()))).isEqualTo(first);
+    assertThat(replies("GET a")).isEqualTo("$3 500");
+  }
+
+  @Test
+  void repeatedPipelineEndsWhereTheFirstLeaderEndedIt() {
+    Request.RunCommands request = pipeline(List.of("INCR a", "INCR a"));
+    hasTime = () -> false;
+    assertThat(replies(request.at(PLACE))).isEqualTo(":1");
+    hasTime = () -> true;
+    assertThat(replies(request.at(PLACE.repeated()))).isEqualTo(":1");
+    assertThat(replies("GET a")).isEqualTo("$1 1");
+  }
+
+  @Test
+  void commandWhoseReplyCannotBeStoredIsUndone() {
+    String job = "x".repeat(RetryReplies.MAX_BYTES / 3);
+    replies("RPUSH jobs " + String.join(" ", Collections.nCopies(5, job)));
+    Request.RunCommands request = pipeline(Collections.nCopies(5, "LPOP jobs"));
+    String first = replies(request.at(PLACE));
+    assertThat(first.split(" ")).filteredOn(job::equals).hasSize(2);
+    assertThat(replies(request.at(PLACE.repeated()))).isEqualTo(first);
+    assertThat(replies("LLEN jobs")).isEqualTo(":3");
+  }
+
+  @Test
+  void firstCommandWhoseReplyCannotBeStoredRunsAloneAndOnce() {
+    replies("RPUSH jobs " + "x".repeat(RetryReplies.MAX_BYTES) + " b c");
+    Request.RunCommands request = pipeline(List.of("LPOP jobs", "LPOP jobs"));
+    assertThat(replies(request.at(PLACE))).endsWith("xx");
+    assertThat(((Outcome.QuorumNotMet) run(request.at(PLACE.repeated()))).leavesEffectUnknown())
+        .isFalse();
+    assertThat(replies("LLEN jobs")).isEqualTo(":2");
+  }
+
+  @Test
+  void pipelineEndsBeforeTheEntryIsFull() {
+    int offset = 6 << 20;
+    assertThat(
+            replies(
+                    Stream.of("a", "b", "c")
+                        .map(key -> "SETRANGE " + key + " " + offset + " x")
+                        .toArray(String[]::new))
+                .split(" "))
+        .containsExactly(":" + (offset + 1), ":" + (offset + 1));
+    assertThat(replies("EXISTS a b", "EXISTS c")).isEqualTo(":2 :0");
+  }
+
+  @Test
+  void pipelineEndsBeforeACommandThatAFullDiskRefuses() {
+    replies("SET a 1", "SET b 1");
+    isDiskFull.set(true);
+    assertThat(replies("DEL a", "SET c 1", "DEL b")).isEqualTo(":1");
+    Outcome refusal = run(pipeline(List.of("SET c 1", "DEL b")));
+    assertThat(((Outcome.QuorumNotMet) refusal).leavesEffectUnknown()).isFalse();
+    assertThat(replies("EXISTS b", "EXISTS c")).isEqualTo(":1 :0");
+  }
+
+  @Test
+  void longScriptMovesToItsOwnThreadOnlyAsTheFirstCommand() {
+    String script = "EVAL redis.call('INCR','a')while(true)do\tend 0";
+    assertThat(replies("INCR a", script, "INCR a")).isEqualTo(":1");
+    assertThatThrownBy(() -> replies(script, "INCR a")).isInstanceOf(TakesLongException.class);
+    assertThat(replies("GET a")).isEqualTo("$1 1");
+  }
+}
