@@ -69,18 +69,16 @@ final class RaftRows implements Rows {
   }
 
   @Override
-  public Row ceiling(byte[] row) {
+  public Row first(byte[] from, byte[] to) {
     try (RowScan rows = disk.scan(table, FIRST, END)) {
-      rows.seek(row);
-      return rows.next() ? new Row(rows.row(), rows.value()) : null;
+      return rows.seekFirst(from, to) ? new Row(rows.row(), rows.value()) : null;
     }
   }
 
   @Override
-  public Row lower(byte[] row) {
+  public Row last(byte[] from, byte[] to) {
     try (RowScan rows = disk.scan(table, FIRST, END)) {
-      rows.seek(row);
-      return rows.previous() ? new Row(rows.row(), rows.value()) : null;
+      return rows.seekLast(from, to) ? new Row(rows.row(), rows.value()) : null;
     }
   }
 

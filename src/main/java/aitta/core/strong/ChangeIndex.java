@@ -118,10 +118,8 @@ public final class ChangeIndex {
 
   /** When a deleted object is to be forgotten next; {@link ObjectStore#NEVER} if there is none. */
   public static long nextEnd(Rows rows, long graceMillis) {
-    Row first = rows.ceiling(Layout.DELETED_LAST);
-    return first != null && first.startsWith(Layout.DELETED_LAST)
-        ? new Input(first.value()).getVarint() + graceMillis
-        : ObjectStore.NEVER;
+    Row first = rows.first(Layout.DELETED_LAST);
+    return first != null ? new Input(first.value()).getVarint() + graceMillis : ObjectStore.NEVER;
   }
 
   /**
@@ -191,8 +189,8 @@ public final class ChangeIndex {
     List<Key> keys = new ArrayList<>();
     byte[] at = Layout.CHANGES;
     while (keys.size() <= max) {
-      Row row = rows.ceiling(at);
-      if (row == null || !row.startsWith(Layout.CHANGES)) {
+      Row row = rows.first(at, Layout.behind(Layout.CHANGES));
+      if (row == null) {
         return keys;
       }
       String bucket = Layout.bucketOf(row.name());

@@ -28,10 +28,11 @@ final class RandomRow {
     if (count < 1) {
       return null;
     }
-    Row row = count <= COUNTED ? rows.ceiling(prefix) : somewhere(rows, prefix, random);
+    Row row = count <= COUNTED ? rows.first(prefix) : somewhere(rows, prefix, random);
+    byte[] end = Layout.behind(prefix);
     for (int i = random.nextInt((int) Math.min(count, COUNTED)); i > 0; i--) {
-      Row next = rows.ceiling(Layout.next(row.name()));
-      row = next != null && next.startsWith(prefix) ? next : rows.ceiling(prefix);
+      Row next = rows.first(Layout.next(row.name()), end);
+      row = next != null ? next : rows.first(prefix);
     }
     return row;
   }
@@ -43,15 +44,15 @@ final class RandomRow {
   private static Row somewhere(Rows rows, byte[] prefix, RandomGenerator random) {
     byte[] at = prefix;
     while (true) {
-      byte[] first = rows.ceiling(at).name();
-      Row last = rows.lower(Layout.behind(at));
+      byte[] first = rows.first(at).name();
+      Row last = rows.last(at, Layout.behind(at));
       int same = Arrays.mismatch(first, last.name());
       if (same < 0) {
         return last;
       }
       at = below(rows, first, last.name(), same, random);
       if (at.length == same) {
-        return rows.ceiling(at);
+        return rows.first(at);
       }
     }
   }
@@ -68,7 +69,7 @@ final class RandomRow {
         return first;
       }
       drawn[same] = (byte) next;
-      byte[] found = rows.ceiling(drawn).name();
+      byte[] found = rows.first(drawn, Layout.next(last)).name();
       if (found[same] == drawn[same] || i == TRIES - 1) {
         return Arrays.copyOf(found, same + 1);
       }

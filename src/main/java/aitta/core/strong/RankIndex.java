@@ -61,8 +61,7 @@ final class RankIndex {
   }
 
   private Row partOf(byte[] position) {
-    Row part = rows.lower(Layout.next(Layout.joined(parts, position)));
-    return part != null && part.startsWith(parts) ? part : null;
+    return rows.last(parts, Layout.next(Layout.joined(parts, position)));
   }
 
   private static long count(Row part) {

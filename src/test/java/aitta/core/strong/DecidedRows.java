@@ -69,19 +69,23 @@ public final class DecidedRows implements Rows {
   }
 
   @Override
-  public Row ceiling(byte[] row) {
+  public Row first(byte[] from, byte[] to) {
     sought++;
-    return row(rows.ceilingEntry(row));
+    return row(rows.ceilingEntry(from), from, to);
   }
 
   @Override
-  public Row lower(byte[] row) {
+  public Row last(byte[] from, byte[] to) {
     sought++;
-    return row(rows.lowerEntry(row));
+    return row(rows.lowerEntry(to), from, to);
   }
 
-  private static Row row(Map.Entry<byte[], byte[]> entry) {
-    return entry == null ? null : new Row(entry.getKey(), entry.getValue());
+  private static Row row(Map.Entry<byte[], byte[]> entry, byte[] from, byte[] to) {
+    return entry == null
+            || Arrays.compareUnsigned(entry.getKey(), from) < 0
+            || Arrays.compareUnsigned(entry.getKey(), to) >= 0
+        ? null
+        : new Row(entry.getKey(), entry.getValue());
   }
 
   /** Rows of the objects that there are, without the index of their changes. */

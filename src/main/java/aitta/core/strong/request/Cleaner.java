@@ -59,9 +59,8 @@ public final class Cleaner {
    * @param graceMillis see {@link #forget}
    */
   public long nextEnd(long graceMillis) {
-    Row first = rows.ceiling(Layout.TIMES);
-    boolean isThere = first != null && first.startsWith(Layout.TIMES);
-    long ends = isThere ? Layout.numberOf(first.name()) : ObjectStore.NEVER;
+    Row first = rows.first(Layout.TIMES);
+    long ends = first != null ? Layout.numberOf(first.name()) : ObjectStore.NEVER;
     long forgets = ChangeIndex.nextEnd(rows, graceMillis);
     return ends == ObjectStore.NEVER || forgets != ObjectStore.NEVER && forgets < ends
         ? forgets

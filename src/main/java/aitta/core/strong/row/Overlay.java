@@ -65,46 +65,54 @@ public final class Overlay implements Rows {
   }
 
   @Override
-  public Row ceiling(byte[] row) {
-    byte[] from = gaps.skip(row);
-    for (boolean passed = false; ; passed = true) {
-      Map.Entry<byte[], byte[]> own = changed.ceilingEntry(from);
-      Row other = below.ceiling(from);
-      boolean isOwn =
-          own != null && (other == null || Arrays.compareUnsigned(own.getKey(), other.name()) <= 0);
-      if (!isOwn || own.getValue() != DELETED) {
-        Row found = isOwn ? new Row(own.getKey(), own.getValue()) : other;
-        if (passed && found != null) {
-          gaps.add(row, found.name());
-        }
-        return found;
+  public Row first(byte[] from, byte[] to) {
+    byte[] start = gaps.skip(from);
+    Row found = null;
+    boolean passedDeletes = false;
+    while (Arrays.compareUnsigned(start, to) < 0) {
+      Row other = below.first(start, to);
+      Map.Entry<byte[], byte[]> own =
+          changed
+              .subMap(start, true, other == null ? to : other.name(), other != null)
+              .firstEntry();
+      if (own == null || own.getValue() != DELETED) {
+        found = own == null ? other : new Row(own.getKey(), own.getValue());
+        break;
       }
-      from = Layout.next(own.getKey());
+      passedDeletes = true;
+      start = gaps.skip(Layout.next(own.getKey()));
     }
+    if (passedDeletes) {
+      gaps.add(from, found == null ? to : found.name());
+    }
+    return found;
   }
 
   @Override
-  public Row lower(byte[] row) {
-    byte[] to = gaps.skipBack(row);
-    for (boolean passed = false; ; passed = true) {
-      Map.Entry<byte[], byte[]> own = changed.lowerEntry(to);
-      Row other = below.lower(to);
-      boolean isOwn =
-          own != null && (other == null || Arrays.compareUnsigned(own.getKey(), other.name()) >= 0);
-      if (!isOwn || own.getValue() != DELETED) {
-        Row found = isOwn ? new Row(own.getKey(), own.getValue()) : other;
-        if (passed && found != null) {
-          gaps.add(Layout.next(found.name()), row);
-        }
-        return found;
+  public Row last(byte[] from, byte[] to) {
+    byte[] end = gaps.skipBack(to);
+    Row found = null;
+    boolean passedDeletes = false;
+    while (Arrays.compareUnsigned(from, end) < 0) {
+      Row other = below.last(from, end);
+      Map.Entry<byte[], byte[]> own =
+          changed.subMap(other == null ? from : other.name(), true, end, false).lastEntry();
+      if (own == null || own.getValue() != DELETED) {
+        found = own == null ? other : new Row(own.getKey(), own.getValue());
+        break;
       }
-      to = own.getKey();
+      passedDeletes = true;
+      end = gaps.skipBack(own.getKey());
     }
+    if (passedDeletes) {
+      gaps.add(found == null ? from : Layout.next(found.name()), to);
+    }
+    return found;
   }
 
   /**
-   * Parts of the order in which all rows are deleted, as somebody has looked through them. Who
-   * takes rows from an end again and again would otherwise pass all that are gone each time.
+   * Key ranges in which a search has found only deleted rows. Without them, each pop from a queue
+   * would pass all rows that earlier pops in this overlay have deleted.
    */
   private static final class Gaps {
     private final TreeMap<byte[], byte[]> ends = new TreeMap<>(Arrays::compareUnsigned);
@@ -129,10 +137,12 @@ public final class Overlay implements Rows {
       ends.put(first, end);
     }
 
-    /** Notes that a row is there from now on. */
+    /** Splits the gap that contains a row that was just written. */
     void fill(byte[] row) {
-      if (!ends.isEmpty() && skip(row) != row) {
-        ends.remove(ends.floorKey(row));
+      byte[] end = skip(row);
+      if (end != row) {
+        ends.put(ends.floorKey(row), row);
+        ends.merge(Layout.next(row), end, (other, ignored) -> other);
       }
     }
 

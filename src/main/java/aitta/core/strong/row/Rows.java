@@ -15,9 +15,14 @@ public interface Rows {
   /** Value of the row; null if there is none. */
   byte[] get(byte[] row);
 
-  /** First row from this one on; null if there is none. */
-  Row ceiling(byte[] row);
+  /** Returns the first row with {@code from <= name < to}, or null. */
+  Row first(byte[] from, byte[] to);
 
-  /** Last row before this one; null if there is none. */
-  Row lower(byte[] row);
+  /** Returns the last row with {@code from <= name < to}, or null. */
+  Row last(byte[] from, byte[] to);
+
+  /** Returns the first row whose name starts with {@code prefix}, or null. */
+  default Row first(byte[] prefix) {
+    return first(prefix, Layout.behind(prefix));
+  }
 }

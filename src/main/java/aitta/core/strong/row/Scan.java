@@ -1,7 +1,6 @@
 package aitta.core.strong.row;
 
 import aitta.core.strong.row.Rows.Row;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
@@ -32,8 +31,8 @@ public record Scan<T>(Rows rows, byte[] from, byte[] to, boolean reversed, Funct
       @Override
       public boolean hasNext() {
         while (next == null && at != null) {
-          Row row = reversed ? rows.lower(at) : rows.ceiling(at);
-          if (row == null || isOutside(row.name())) {
+          Row row = reversed ? rows.last(from, at) : rows.first(at, to);
+          if (row == null) {
             at = null;
           } else {
             at = reversed ? row.name() : Layout.next(row.name());
@@ -53,11 +52,5 @@ public record Scan<T>(Rows rows, byte[] from, byte[] to, boolean reversed, Funct
         return found;
       }
     };
-  }
-
-  private boolean isOutside(byte[] name) {
-    return reversed
-        ? Arrays.compareUnsigned(name, from) < 0
-        : Arrays.compareUnsigned(name, to) >= 0;
   }
 }

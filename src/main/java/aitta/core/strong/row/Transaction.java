@@ -106,13 +106,13 @@ public final class Transaction implements Rows {
   }
 
   @Override
-  public Row ceiling(byte[] row) {
-    return rows.ceiling(row);
+  public Row first(byte[] from, byte[] to) {
+    return rows.first(from, to);
   }
 
   @Override
-  public Row lower(byte[] row) {
-    return rows.lower(row);
+  public Row last(byte[] from, byte[] to) {
+    return rows.last(from, to);
   }
 
   /** Begins a part that may be undone by itself. Parts lie in each other. */

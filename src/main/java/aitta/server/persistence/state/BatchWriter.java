@@ -9,7 +9,6 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteBatchInterface;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -67,12 +66,13 @@ record BatchWriter(
       add(table, changes, batch);
       batch.put(RowKeys.section(table, RowKeys.MARK), mark.encode());
       rocks.write(withoutLog, batch);
+      state.tombstones().written(changes);
       hold(state, mark, HeldRows.NONE);
       errors.succeeded();
     }
   }
 
-  static void add(TableId table, List<RowChange> changes, WriteBatchInterface batch)
+  private static void add(TableId table, List<RowChange> changes, WriteBatch batch)
       throws RocksDBException {
     for (RowChange change : changes) {
       byte[] row = RowKeys.of(table, RowKeys.ROW, change.row());

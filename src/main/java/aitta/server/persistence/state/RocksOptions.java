@@ -3,6 +3,7 @@ package aitta.server.persistence.state;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -16,11 +17,14 @@ import org.rocksdb.RocksObject;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.Statistics;
 import org.rocksdb.StatsLevel;
+import org.rocksdb.TablePropertiesCollectorFactory;
 
 /** RocksDB's options and the native objects that they refer to. To be closed after the database. */
 final class RocksOptions implements AutoCloseable {
   private static final long MIB = 1L << 20;
   private static final int FILTER_BITS_PER_KEY = 10;
+  private static final int TOMBSTONE_WINDOW = 150_000;
+  private static final int TOMBSTONES_IN_WINDOW = 100_000;
 
   private final Deque<RocksObject> owned = new ArrayDeque<>();
   private final Options options;
@@ -37,6 +41,7 @@ final class RocksOptions implements AutoCloseable {
     files(settings);
     writing(settings);
     blobs(settings);
+    tombstones();
     checking();
     logging();
   }
@@ -105,6 +110,19 @@ final class RocksOptions implements AutoCloseable {
         .setEnableBlobGarbageCollection(true)
         .setBlobGarbageCollectionAgeCutoff(0.25)
         .setBlobGarbageCollectionForceThreshold(0.5);
+  }
+
+  /**
+   * Compacts files that contain a long, dense run of tombstones, as a mass delete leaves them. The
+   * threshold is above what a memtable of ordinary overwrites contains, because compacting after
+   * every flush would multiply the write amplification.
+   */
+  private void tombstones() {
+    options.setTablePropertiesCollectorFactory(
+        List.of(
+            own(
+                TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                    TOMBSTONE_WINDOW, TOMBSTONES_IN_WINDOW, 0))));
   }
 
   private void checking() {

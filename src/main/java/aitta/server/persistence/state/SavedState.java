@@ -124,7 +124,8 @@ public final class SavedState implements TableRows, AutoCloseable {
   public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
     long pass = guard.enter();
     try {
-      return new TableScan(table, fromInclusive, toExclusive, HeldRows.NONE, guard, scans, rocks);
+      return new TableScan(
+          table, fromInclusive, toExclusive, new TableState(null), guard, scans, rocks);
     } finally {
       guard.leave(pass);
     }

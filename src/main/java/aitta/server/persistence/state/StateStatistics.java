@@ -11,6 +11,7 @@ import org.rocksdb.TickerType;
  *
  * @param stallMicros total time that writes waited for flush or compaction
  * @param filterHits reads of absent rows answered by a filter alone
+ * @param skippedEntries tombstones and old versions that closed scans have stepped over
  * @param level0Files files that every read must check; many mean that compaction is behind
  * @param writesStopped whether writes wait now
  * @param backgroundErrors failed flushes and compactions since the store was opened
@@ -25,6 +26,7 @@ public record StateStatistics(
     long blockCacheHits,
     long blockCacheMisses,
     long filterHits,
+    long skippedEntries,
     long flushedBytes,
     long compactionReadBytes,
     long compactionWrittenBytes,
@@ -46,6 +48,7 @@ public record StateStatistics(
         counters.getTickerCount(TickerType.BLOCK_CACHE_HIT),
         counters.getTickerCount(TickerType.BLOCK_CACHE_MISS),
         counters.getTickerCount(TickerType.BLOOM_FILTER_USEFUL),
+        counters.getTickerCount(TickerType.NUMBER_ITER_SKIP),
         counters.getTickerCount(TickerType.FLUSH_WRITE_BYTES),
         counters.getTickerCount(TickerType.COMPACT_READ_BYTES),
         counters.getTickerCount(TickerType.COMPACT_WRITE_BYTES),

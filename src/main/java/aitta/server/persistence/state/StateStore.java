@@ -141,12 +141,9 @@ public final class StateStore implements RowStore, AutoCloseable {
   public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
     long pass = guard.enter();
     try {
-      TableState state = tables.get(table);
-      if (state == null) {
-        return new TableScan(table, fromInclusive, toExclusive, HeldRows.NONE, guard, scans, rocks);
-      }
+      TableState state = tables.getOrDefault(table, new TableState(null));
       synchronized (state) { // so that the held rows and RocksDB's are of one moment
-        return new TableScan(table, fromInclusive, toExclusive, state.held(), guard, scans, rocks);
+        return new TableScan(table, fromInclusive, toExclusive, state, guard, scans, rocks);
       }
     } finally {
       guard.leave(pass);

@@ -6,15 +6,11 @@ import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.StoreClosedException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
-import org.rocksdb.Snapshot;
-import org.rocksdb.WriteBatchWithIndex;
 
 /**
  * Iterates over a table's rows in order, as they were when the scan was opened.
@@ -26,110 +22,104 @@ public final class TableScan implements RowScan {
   private final TableId table;
   private final NativeGuard guard;
   private final Set<TableScan> open;
-  private final RocksDB rocks;
   private final HeldRows held;
-  private final WriteBatchWithIndex heldWithin; // null if none lies within the bounds
-  private final Snapshot snapshot;
-  private final Slice start;
-  private final Slice end;
-  private final ReadOptions options;
-  private final RocksIterator rows;
-  private boolean begun;
+  private final List<RowChange> heldWithin; // sorted
+  private final List<byte[]> heldNames; // of heldWithin
+  private final byte[] start;
+  private final byte[] end;
+  private final SnapshotCursor stored;
+  private byte[] position; // the current row, or the key between rows at which the scan stands
+  private boolean isAtRow;
+  private RowChange heldRow; // the current row if it is held, otherwise null
 
-  /** Opens the scan. To be called inside {@code guard}. */
+  /** Opens the scan. The caller is inside {@code guard} and holds the lock of {@code state}. */
   TableScan(
       TableId table,
       byte[] from,
       byte[] to,
-      HeldRows held,
+      TableState state,
       NativeGuard guard,
       Set<TableScan> open,
       RocksDB rocks) {
     this.table = table;
     this.guard = guard;
     this.open = open;
-    this.rocks = rocks;
-    this.held = held;
-    heldWithin = indexed(held.sorted(from, to));
-    snapshot = rocks.getSnapshot();
-    start = new Slice(RowKeys.of(table, RowKeys.ROW, from));
-    end = new Slice(to == null ? RowKeys.end(table) : RowKeys.of(table, RowKeys.ROW, to));
-    // Scanned rows are seldom read again and should not displace others in the cache.
-    options =
-        new ReadOptions()
-            .setSnapshot(snapshot)
-            .setIterateLowerBound(start)
-            .setIterateUpperBound(end)
-            .setFillCache(false);
-    RocksIterator stored = rocks.newIterator(options);
-    rows = heldWithin == null ? stored : heldWithin.newIteratorWithBase(stored);
-    rows.seek(RowKeys.of(table, RowKeys.ROW, from));
+    // A scan does not write the held rows first, because it has to work while the disk is full.
+    held = state.held();
+    heldWithin = held.sorted(from, to);
+    heldNames = heldWithin.stream().map(RowChange::row).toList();
+    start = from;
+    end = to == null ? SnapshotCursor.END : to;
+    position = start;
+    stored = new SnapshotCursor(rocks, table, start, end, state.tombstones());
     open.add(this);
   }
 
   /**
-   * Prepares held rows to be laid over RocksDB's. A scan does not write them first: it has to work
-   * while the disk is full.
-   */
-  private WriteBatchWithIndex indexed(List<RowChange> changes) {
-    if (changes.isEmpty()) {
-      return null;
-    }
-    WriteBatchWithIndex batch = new WriteBatchWithIndex(true);
-    try {
-      BatchWriter.add(table, changes, batch);
-      return batch;
-    } catch (RocksDBException e) {
-      batch.close();
-      throw error(e);
-    }
-  }
-
-  /**
-   * Goes to the next row. The first call goes to the first row.
+   * Moves to the next row. The first call moves to the first row.
    *
-   * @return false behind the last row
+   * @return false after the last row
    * @throws aitta.server.persistence.state.table.CorruptionException if data on the way there is
    *     damaged; a scan that starts later may still work
    */
   @Override
   public boolean next() {
-    long pass = guard.enter();
-    try {
-      checkOpen();
-      if (begun && rows.isValid()) {
-        rows.next();
-      }
-      begun = true;
-      if (rows.isValid()) {
-        return true;
-      }
-      rows.status();
-      return false;
-    } catch (RocksDBException e) {
-      throw error(e);
-    } finally {
-      guard.leave(pass);
-    }
+    return seekFirst(isAtRow ? EmptyRanges.successor(position) : position, end);
   }
 
   @Override
   public boolean previous() {
+    return seekLast(start, position);
+  }
+
+  @Override
+  public void seek(byte[] row) {
+    guard.leave(guard.enter());
+    checkOpen();
+    position = row;
+    isAtRow = false;
+  }
+
+  @Override
+  public boolean seekFirst(byte[] from, byte[] to) {
+    return move(from, to, true);
+  }
+
+  @Override
+  public boolean seekLast(byte[] from, byte[] to) {
+    return move(from, to, false);
+  }
+
+  /** Merges the held rows with those of RocksDB. A held row hides a stored row of the same name. */
+  private boolean move(byte[] from, byte[] to, boolean forward) {
     long pass = guard.enter();
     try {
       checkOpen();
-      if (rows.isValid()) {
-        rows.prev();
-      } else {
-        rows.status();
-        rows.seekToLast();
+      byte[] low = Arrays.compareUnsigned(from, start) > 0 ? from : start;
+      byte[] high = Arrays.compareUnsigned(to, end) < 0 ? to : end;
+      position = forward ? low : high;
+      isAtRow = false;
+      while (Arrays.compareUnsigned(low, high) < 0) {
+        byte[] found = forward ? stored.first(low, high) : stored.last(low, high);
+        heldRow = heldAt(forward ? heldIndex(low) : heldIndex(high) - 1, low, high);
+        if (heldRow != null && found != null) {
+          int order = Arrays.compareUnsigned(found, heldRow.row());
+          heldRow = (forward ? order < 0 : order > 0) ? null : heldRow;
+        }
+        if (heldRow == null || !heldRow.isDelete()) {
+          position = heldRow == null ? found : heldRow.row();
+          isAtRow = position != null;
+          break;
+        } else if (forward) {
+          low = EmptyRanges.successor(heldRow.row());
+        } else {
+          high = heldRow.row();
+        }
       }
-      begun = rows.isValid();
-      if (!begun) {
-        rows.status();
-        rows.seekToFirst();
+      if (!isAtRow) {
+        position = forward ? high : low;
       }
-      return begun;
+      return isAtRow;
     } catch (RocksDBException e) {
       throw error(e);
     } finally {
@@ -137,16 +127,19 @@ public final class TableScan implements RowScan {
     }
   }
 
-  @Override
-  public void seek(byte[] row) {
-    long pass = guard.enter();
-    try {
-      checkOpen();
-      rows.seek(RowKeys.of(table, RowKeys.ROW, row));
-      begun = false;
-    } finally {
-      guard.leave(pass);
-    }
+  /** Returns the index of the first held row that is not less than {@code key}. */
+  private int heldIndex(byte[] key) {
+    int index = Collections.binarySearch(heldNames, key, Arrays::compareUnsigned);
+    return index < 0 ? -index - 1 : index;
+  }
+
+  private RowChange heldAt(int index, byte[] from, byte[] to) {
+    boolean isWithin =
+        index >= 0
+            && index < heldNames.size()
+            && Arrays.compareUnsigned(from, heldNames.get(index)) <= 0
+            && Arrays.compareUnsigned(heldNames.get(index), to) < 0;
+    return isWithin ? heldWithin.get(index) : null;
   }
 
   /** Costs a fraction of {@link #seek}, which reads a block at each level of the store. */
@@ -156,9 +149,7 @@ public final class TableScan implements RowScan {
     try {
       checkOpen();
       RowChange change = held.find(row);
-      return change != null
-          ? change.value()
-          : rocks.get(options, RowKeys.of(table, RowKeys.ROW, row));
+      return change != null ? change.value() : stored.get(row);
     } catch (RocksDBException e) {
       throw error(e);
     } finally {
@@ -172,7 +163,7 @@ public final class TableScan implements RowScan {
     long pass = guard.enter();
     try {
       checkAtRow();
-      return rowName();
+      return position;
     } finally {
       guard.leave(pass);
     }
@@ -184,7 +175,9 @@ public final class TableScan implements RowScan {
     long pass = guard.enter();
     try {
       checkAtRow();
-      return rows.value();
+      return heldRow != null ? heldRow.value() : stored.value();
+    } catch (RocksDBException e) {
+      throw error(e);
     } finally {
       guard.leave(pass);
     }
@@ -210,25 +203,12 @@ public final class TableScan implements RowScan {
 
   /** Frees the native memory. The caller makes sure that no thread uses this scan. */
   void free() {
-    rows.close();
-    if (heldWithin != null) {
-      heldWithin.close();
-    }
-    options.close();
-    start.close();
-    end.close();
-    rocks.releaseSnapshot(snapshot);
-    snapshot.close();
-  }
-
-  private byte[] rowName() {
-    byte[] key = rows.key();
-    return Arrays.copyOfRange(key, RowKeys.PREFIX_BYTES, key.length);
+    stored.free();
   }
 
   private void checkAtRow() {
     checkOpen();
-    if (!begun || !rows.isValid()) {
+    if (!isAtRow) {
       throw new IllegalStateException("the scan of " + table + " is not at a row");
     }
   }

@@ -10,6 +10,7 @@ import java.util.Optional;
  * <p>A dropped table stays known while the store is open, so that nothing more is written to it.
  */
 final class TableState {
+  private final TombstoneCache tombstones = new TombstoneCache();
   private volatile TableMark mark;
   private volatile HeldRows held = HeldRows.NONE;
   private volatile long flushedSeqNr;
@@ -66,12 +67,17 @@ final class TableState {
     mark = now;
   }
 
+  TombstoneCache tombstones() {
+    return tombstones;
+  }
+
   void flushed(long seqNr) {
     flushedSeqNr = Math.max(flushedSeqNr, seqNr);
   }
 
   void drop() {
     dropped = true;
+    tombstones.drop();
     mark = null;
     held = HeldRows.NONE;
   }

@@ -85,12 +85,12 @@ public final class DecidedRows implements Rows {
   }
 
   @Override
-  public Row ceiling(byte[] row) {
-    return rows.ceiling(row);
+  public Row first(byte[] from, byte[] to) {
+    return rows.first(from, to);
   }
 
   @Override
-  public Row lower(byte[] row) {
-    return rows.lower(row);
+  public Row last(byte[] from, byte[] to) {
+    return rows.last(from, to);
   }
 }

@@ -16,6 +16,7 @@ public final class StoredRows implements Rows, AutoCloseable {
   private final TableId table;
   private final TableRows store;
   private RowScan scan; // null for none
+  private Row found; // by the last search; null for none
   private Row last; // as it was read; null for none
 
   public StoredRows(TableId table, TableRows store) {
@@ -38,15 +39,22 @@ public final class StoredRows implements Rows, AutoCloseable {
   }
 
   @Override
-  public Row ceiling(byte[] row) {
-    scan().seek(row);
-    return scan.next() ? new Row(scan.row(), scan.value()) : null;
+  public Row first(byte[] from, byte[] to) {
+    return scan().seekFirst(from, to) ? current() : null;
   }
 
   @Override
-  public Row lower(byte[] row) {
-    scan().seek(row);
-    return scan.previous() ? new Row(scan.row(), scan.value()) : null;
+  public Row last(byte[] from, byte[] to) {
+    return scan().seekLast(from, to) ? current() : null;
+  }
+
+  /** Copies a value only once, although an overlay asks for it with each of its own rows. */
+  private Row current() {
+    byte[] name = scan.row();
+    if (found == null || !Arrays.equals(found.name(), name)) {
+      found = new Row(name, scan.value());
+    }
+    return found;
   }
 
   private RowScan scan() {
@@ -59,6 +67,7 @@ public final class StoredRows implements Rows, AutoCloseable {
   @Override
   public void close() {
     last = null;
+    found = null;
     if (scan != null) {
       scan.close();
       scan = null;

@@ -5,13 +5,13 @@ import aitta.core.feed.Place;
 import aitta.core.model.Key;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.SavedObjects;
+import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -24,20 +24,17 @@ public final class TableObjects implements AutoCloseable {
       new Rows() {
         @Override
         public byte[] get(byte[] row) {
-          Row found = ceiling(row);
-          return found != null && Arrays.equals(found.name(), row) ? found.value() : null;
+          return scan.seekFirst(row, Layout.next(row)) ? scan.value() : null;
         }
 
         @Override
-        public Row ceiling(byte[] row) {
-          scan.seek(row);
-          return scan.next() ? new Row(scan.row(), scan.value()) : null;
+        public Row first(byte[] from, byte[] to) {
+          return scan.seekFirst(from, to) ? new Row(scan.row(), scan.value()) : null;
         }
 
         @Override
-        public Row lower(byte[] row) {
-          scan.seek(row);
-          return scan.previous() ? new Row(scan.row(), scan.value()) : null;
+        public Row last(byte[] from, byte[] to) {
+          return scan.seekLast(from, to) ? new Row(scan.row(), scan.value()) : null;
         }
       };
 

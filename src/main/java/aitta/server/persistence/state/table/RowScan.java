@@ -30,6 +30,21 @@ public interface RowScan extends AutoCloseable {
   void seek(byte[] row);
 
   /**
+   * Moves to the first row with {@code from <= row < to}. Deleted rows outside of that range add
+   * nothing to the cost. Call {@link #seek} before stepping if there is no such row.
+   */
+  default boolean seekFirst(byte[] from, byte[] to) {
+    seek(from);
+    return next() && Arrays.compareUnsigned(row(), to) < 0;
+  }
+
+  /** Moves to the last row with {@code from <= row < to}, like {@link #seekFirst}. */
+  default boolean seekLast(byte[] from, byte[] to) {
+    seek(to);
+    return previous() && Arrays.compareUnsigned(row(), from) >= 0;
+  }
+
+  /**
    * Value of any row as it was when the scan began; null if there is none. {@link #seek} before
    * going on.
    */

@@ -1,0 +1,250 @@
+package aitta.server.persistence.state;
+
+import static java.util.Arrays.compareUnsigned;
+
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.StorageException;
+import aitta.server.persistence.state.table.TableId;
+import java.util.Arrays;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
+
+/**
+ * Finds the first or last row of a key range in a RocksDB snapshot, at a cost that does not depend
+ * on the rows that were deleted nearby.
+ *
+ * <p>Most searches use one long-lived iterator, which gives up after {@link #MAX_SKIPPED} deleted
+ * or overwritten entries. The search is then repeated with iterators that are limited to the
+ * requested range and leave out what the {@link TombstoneCache} knows to be empty, and its result
+ * extends the cache. A long run of tombstones is therefore read once, and only by a search within
+ * that run.
+ *
+ * <p>Consecutive searches in one direction step the iterator instead of seeking. A cursor is used
+ * by one thread at a time, which keeps the database open.
+ */
+final class SnapshotCursor {
+  /** An upper bound that is greater than every row. */
+  static final byte[] END = new byte[RowChange.MAX_ROW_BYTES + 1];
+
+  static final int MAX_SKIPPED = 128;
+
+  private static final byte[] START = {};
+
+  static {
+    Arrays.fill(END, (byte) 0xff);
+  }
+
+  private final RocksDB rocks;
+  private final TableId table;
+  private final TombstoneCache.View tombstones;
+  private final Snapshot snapshot;
+  private final BoundedIterator main;
+
+  // The last search found this row, or none if it is null, and no other row in the searched range.
+  private byte[] row;
+  private byte[] searchedFrom = START;
+  private byte[] searchedTo = START;
+  private boolean wasForward;
+  private boolean isMainAtRow;
+
+  /** Takes a snapshot. All searches must stay between {@code from} and {@code to}. */
+  SnapshotCursor(RocksDB rocks, TableId table, byte[] from, byte[] to, TombstoneCache cache) {
+    this.rocks = rocks;
+    this.table = table;
+    snapshot = rocks.getSnapshot();
+    main = new BoundedIterator(from, to, MAX_SKIPPED);
+    tombstones = cache.open();
+  }
+
+  /** Returns the first row with {@code from <= row < to}, or null. */
+  byte[] first(byte[] from, byte[] to) throws RocksDBException {
+    boolean isKnown =
+        wasForward
+            && compareUnsigned(searchedFrom, from) <= 0
+            && compareUnsigned(row == null ? to : from, searchedTo) <= 0;
+    if (!isKnown) {
+      byte[] start = tombstones.ranges().skipForward(from);
+      if (compareUnsigned(start, to) >= 0) {
+        return null;
+      }
+      if (wasForward && isMainAtRow && isSuccessor(row, start)) {
+        main.rows.next();
+      } else {
+        main.rows.seek(key(start));
+      }
+      if (readMain()) {
+        searchedTo = row == null ? END : row;
+      } else {
+        row = firstAcrossTombstones(start, to);
+        searchedTo = row == null ? to : row;
+        tombstones.foundEmpty(from, searchedTo);
+      }
+      searchedFrom = from;
+      wasForward = true;
+    }
+    return row != null && compareUnsigned(row, to) < 0 ? row : null;
+  }
+
+  /** Returns the last row with {@code from <= row < to}, or null. */
+  byte[] last(byte[] from, byte[] to) throws RocksDBException {
+    boolean isKnown =
+        !wasForward
+            && compareUnsigned(to, searchedTo) <= 0
+            && compareUnsigned(searchedFrom, row == null ? from : to) <= 0;
+    if (!isKnown) {
+      byte[] end = tombstones.ranges().skipBackward(to);
+      if (compareUnsigned(from, end) >= 0) {
+        return null;
+      }
+      if (!wasForward && isMainAtRow && Arrays.equals(row, end)) {
+        main.rows.prev();
+      } else {
+        byte[] key = key(end);
+        main.rows.seekForPrev(key);
+        if (main.rows.isValid() && Arrays.equals(main.rows.key(), key)) {
+          main.rows.prev();
+        }
+      }
+      if (readMain()) {
+        searchedFrom = row == null ? START : EmptyRanges.successor(row);
+      } else {
+        row = lastAcrossTombstones(from, end);
+        searchedFrom = row == null ? from : EmptyRanges.successor(row);
+        tombstones.foundEmpty(searchedFrom, to);
+      }
+      searchedTo = to;
+      wasForward = false;
+    }
+    return row != null && compareUnsigned(from, row) <= 0 ? row : null;
+  }
+
+  /** Returns the value of the row that the last search returned. */
+  byte[] value() throws RocksDBException {
+    return isMainAtRow ? main.rows.value() : get(row);
+  }
+
+  /** Returns the value of any row in the snapshot, or null. */
+  byte[] get(byte[] name) throws RocksDBException {
+    return rocks.get(main.options, key(name));
+  }
+
+  /** Frees the native memory. */
+  void free() {
+    tombstones.close();
+    main.close();
+    rocks.releaseSnapshot(snapshot);
+    snapshot.close();
+  }
+
+  /** Takes over the position of the main iterator, or returns false if the iterator gave up. */
+  private boolean readMain() throws RocksDBException {
+    // Nothing is known about any range if this search fails.
+    row = null;
+    searchedFrom = START;
+    searchedTo = START;
+    isMainAtRow = false;
+    try {
+      row = main.row();
+      isMainAtRow = row != null;
+      return true;
+    } catch (RocksDBException e) {
+      if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private byte[] firstAcrossTombstones(byte[] from, byte[] to) throws RocksDBException {
+    EmptyRanges empty = tombstones.ranges();
+    byte[] found = null;
+    for (byte[] start = from; found == null && compareUnsigned(start, to) < 0; ) {
+      byte[] end = empty.nextStart(start, to);
+      found = search(start, end, true);
+      start = empty.skipForward(end);
+    }
+    return found;
+  }
+
+  private byte[] lastAcrossTombstones(byte[] from, byte[] to) throws RocksDBException {
+    EmptyRanges empty = tombstones.ranges();
+    byte[] found = null;
+    for (byte[] end = to; found == null && compareUnsigned(from, end) < 0; ) {
+      byte[] start = empty.previousEnd(end, from);
+      found = search(start, end, false);
+      end = empty.skipBackward(start);
+    }
+    return found;
+  }
+
+  private byte[] search(byte[] from, byte[] to, boolean forward) throws RocksDBException {
+    try (BoundedIterator unlimited = new BoundedIterator(from, to, 0)) {
+      if (tombstones.isTableDropped()) { // A snapshot does not keep the files of a dropped table.
+        throw new StorageException(
+            table + " was dropped during a scan; start the scan again", null);
+      }
+      if (forward) {
+        unlimited.rows.seekToFirst();
+      } else {
+        unlimited.rows.seekToLast();
+      }
+      return unlimited.row();
+    }
+  }
+
+  private static boolean isSuccessor(byte[] row, byte[] other) {
+    return other.length == row.length + 1
+        && other[row.length] == 0
+        && Arrays.equals(row, 0, row.length, other, 0, row.length);
+  }
+
+  private byte[] key(byte[] name) {
+    return name == END ? RowKeys.end(table) : RowKeys.of(table, RowKeys.ROW, name);
+  }
+
+  /** A RocksDB iterator together with the native objects that must outlive it. */
+  private final class BoundedIterator implements AutoCloseable {
+    private final Slice lower;
+    private final Slice upper;
+    private final ReadOptions options;
+    private final RocksIterator rows;
+
+    /** Opens the iterator. A {@code maxSkipped} of 0 lets it skip any number of entries. */
+    BoundedIterator(byte[] from, byte[] to, int maxSkipped) {
+      lower = new Slice(key(from));
+      upper = new Slice(key(to));
+      // Scanned rows are seldom read again and should not displace others in the cache.
+      options =
+          new ReadOptions()
+              .setSnapshot(snapshot)
+              .setIterateLowerBound(lower)
+              .setIterateUpperBound(upper)
+              .setMaxSkippableInternalKeys(maxSkipped)
+              .setFillCache(false);
+      rows = rocks.newIterator(options);
+    }
+
+    /** Returns the name of the current row, or null if the iterator has reached its bound. */
+    byte[] row() throws RocksDBException {
+      if (!rows.isValid()) {
+        rows.status();
+        return null;
+      }
+      byte[] key = rows.key();
+      return Arrays.copyOfRange(key, RowKeys.PREFIX_BYTES, key.length);
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+      options.close();
+      lower.close();
+      upper.close();
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package aitta.server.strong.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.StoredSortedSet;
+import aitta.core.strong.request.Cleaner;
+import aitta.core.strong.row.Transaction;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.TableId;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cost of a command, in entries that RocksDB skips, does not grow with earlier deletes. */
+class MassDeleteTest {
+  private static final TableId TABLE = new TableId(TableId.LOG, 0, 1);
+  private static final Key SORTED = Key.of("b", "a");
+  private static final int SMALL = 3_000;
+
+  @TempDir Path directory;
+  private StateStore store;
+  private long entry;
+
+  @BeforeEach
+  void open() {
+    store = StateStore.open(directory, StateSettings.defaults());
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void newSortedSetIsReadWithoutPassingDeletedKeys() {
+    execute(objects -> keys(0, 20_000).forEach(key -> objects.setValue(key, new byte[1], 0)));
+    execute(objects -> keys(0, 20_000).forEach(objects::delete));
+
+    long skipped =
+        execute(
+            objects -> {
+              StoredSortedSet members = objects.sortedSet(Key.of("b", "z"));
+              IntStream.range(0, 500).forEach(i -> members.put(Key.utf8("m" + i), i));
+              assertThat(members.fromRank(0, false)).hasSize(500);
+            });
+
+    assertThat(skipped).isLessThan(SMALL);
+  }
+
+  @Test
+  void sortedSetThatServesAsAQueueDoesNotSlowDown() {
+    execute(objects -> objects.sortedSet(SORTED).put(Key.utf8("much later"), 1e9));
+    for (int first = 0; first < 10_000; first += 100) {
+      IntStream jobs = IntStream.range(first, first + 100);
+      execute(objects -> jobs.forEach(i -> objects.sortedSet(SORTED).put(Key.utf8("j" + i), i)));
+
+      long skipped =
+          execute(
+              objects -> {
+                StoredSortedSet queue = objects.sortedSet(SORTED);
+                for (int i = 0; i < 100; i++) {
+                  queue.remove(queue.fromRank(0, false).iterator().next().name());
+                }
+              });
+
+      assertThat(skipped).isLessThan(SMALL);
+    }
+  }
+
+  @Test
+  void expiryDoesNotPassTheKeysThatExpiredBefore() {
+    for (int first = 0; first < 10_000; first += 100) {
+      Iterable<Key> keys = keys(first, first + 100);
+      execute(objects -> keys.forEach(key -> objects.setValue(key, new byte[1], entry + 1)));
+
+      long skipped =
+          execute(
+              objects -> {
+                Cleaner cleaner = new Cleaner(objects);
+                cleaner.expire(1_000);
+                cleaner.forget(10, 1_000);
+                cleaner.nextEnd(10);
+                assertThat(objects.bucket("b").objects()).isEmpty();
+              });
+
+      assertThat(skipped).isLessThan(SMALL);
+    }
+  }
+
+  private static Iterable<Key> keys(int from, int to) {
+    return IntStream.range(from, to).mapToObj(i -> Key.of("b", "k" + (100_000 + i))).toList();
+  }
+
+  /** Executes and applies one entry, whose time is its index, and returns the skipped entries. */
+  private long execute(Consumer<ObjectStore> work) {
+    long before = store.statistics().skippedEntries();
+    try (StoredRows rows = new StoredRows(TABLE, store)) {
+      Transaction transaction = new Transaction(rows, ++entry, entry);
+      work.accept(new ObjectStore(transaction));
+      store.apply(
+          TABLE,
+          entry,
+          transaction.effects().rows().stream()
+              .map(row -> new RowChange(row.name(), row.value()))
+              .toList(),
+          new byte[0]);
+    }
+    return store.statistics().skippedEntries() - before;
+  }
+}
