@@ -1,32 +1,84 @@
 package aitta;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cli.Rehearsal;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.transfer.Restorer;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.RequestActor;
+import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.store.Engines;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holds the layers: core below api, api below client and server, the command line on top. */
+/**
+ * Enforces the layout. The packages core, api, client and cli depend on each other in this order,
+ * and the layers of the server depend only on those below them:
+ *
+ * <pre>
+ * node
+ * frontend      http | redis
+ * store
+ * eventual | strong
+ * cluster
+ * persistence
+ * support
+ * </pre>
+ */
 class LayersTest {
+  private static final Path SOURCES = Path.of("src/main/java");
+  private static final String SERVER = "aitta.server.";
+
+  /** The layers of the server from top to bottom. The engines share a level. */
+  private static final List<List<String>> LEVELS =
+      List.of(
+          List.of("node"),
+          List.of("frontend"),
+          List.of("store"),
+          List.of("eventual", "strong"),
+          List.of("cluster"),
+          List.of("persistence"),
+          List.of("support"));
+
   private static JavaClasses tree;
 
   @BeforeAll
-  static void readTheTree() {
+  static void importMainClasses() {
     tree =
         new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages("aitta");
+            .importUrl(Main.class.getProtectionDomain().getCodeSource().getLocation());
   }
 
   @Test
-  void coreKnowsTheJdkAlone() {
+  void coreUsesOnlyTheJdk() {
     classes()
         .that()
         .resideInAPackage("aitta.core..")
@@ -37,7 +89,7 @@ class LayersTest {
   }
 
   @Test
-  void apiKnowsCoreAndJacksonAlone() {
+  void apiUsesOnlyCoreAndJackson() {
     classes()
         .that()
         .resideInAPackage("aitta.api..")
@@ -48,7 +100,7 @@ class LayersTest {
   }
 
   @Test
-  void clientKnowsOnlyWhatItsJarHas() {
+  void clientUsesOnlyWhatItsJarContains() {
     classes()
         .that()
         .resideInAPackage("aitta.client..")
@@ -65,7 +117,7 @@ class LayersTest {
   }
 
   @Test
-  void onlyTheStartOfTheProcessKnowsTheCommandLine() {
+  void onlyMainUsesTheCommandLine() {
     noClasses()
         .that()
         .resideOutsideOfPackage("aitta.cli..")
@@ -78,7 +130,7 @@ class LayersTest {
   }
 
   @Test
-  void onlyVerbsThatNeedTheInsideOfANodeKnowTheServer() {
+  void onlySubcommandsThatNeedTheInsideOfANodeUseTheServer() {
     noClasses()
         .that()
         .resideInAPackage("aitta.cli..")
@@ -93,7 +145,143 @@ class LayersTest {
   }
 
   @Test
-  void noFoldersDependOnEachOtherInACircle() {
+  void everyServerClassIsInALayer() {
+    classes()
+        .that()
+        .resideInAPackage(SERVER + ".")
+        .should()
+        .resideInAnyPackage(packagesOf(LEVELS))
+        .check(tree);
+  }
+
+  /** In particular, nothing in the server depends on the wiring in {@code node}. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  void aLayerDoesNotUseThoseAboveIt(int level) {
+    forbid(
+        resideInAnyPackage(packagesOf(LEVELS.subList(level, level + 1))),
+        resideInAnyPackage(packagesOf(LEVELS.subList(0, level))));
+  }
+
+  @Test
+  void theEventualEngineDoesNotUseTheStrongOne() {
+    forbid(
+        resideInAnyPackage(
+            SERVER + "eventual..",
+            "aitta.core.version..",
+            "aitta.core.quorum..",
+            "aitta.core.merkle.."),
+        resideInAnyPackage(SERVER + "strong..", "aitta.core.raft..", "aitta.core.strong..")
+            .or(
+                belongToAnyOf(
+                    PeerMessage.AskLeader.class,
+                    PeerMessage.LeaderSuspected.class,
+                    PeerMessage.LeaderIs.class,
+                    PeerMessage.OfRaft.class,
+                    PeerMessage.FetchObjects.class,
+                    PeerMessage.Objects.class)));
+  }
+
+  @Test
+  void theStrongEngineDoesNotUseTheEventualOne() {
+    forbid(layers("strong"), layers("eventual"));
+  }
+
+  @Test
+  void frontEndsReachTheEnginesOnlyThroughTheStore() {
+    forbid(layers("frontend"), layers("eventual", "strong").or(belongToAnyOf(Engines.class)));
+  }
+
+  @Test
+  void httpAndRedisDoNotUseEachOther() {
+    forbid(layers("frontend.http"), layers("frontend.redis"));
+    forbid(layers("frontend.redis"), layers("frontend.http"));
+  }
+
+  /**
+   * A message is any type that an {@code ActorRef} accepts, or that implements an interface named
+   * {@code Command}. The only exception is {@link Caller}, a read-only cancellation token that a
+   * replica must check at the moment of a write (guarantee 8).
+   */
+  @Test
+  void actorMessagesCarryNoCallbacks() {
+    Deque<JavaClass> open = new ArrayDeque<>(messageTypes());
+    Set<JavaClass> seen = new HashSet<>(Set.of(tree.get(Caller.class)));
+    List<String> callbacks = new ArrayList<>();
+    while (!open.isEmpty()) {
+      JavaClass type = open.remove();
+      if (!tree.contain(type.getName()) || !seen.add(type)) {
+        continue;
+      }
+      open.addAll(type.getSubclasses());
+      if (type.isInterface()) {
+        tree.stream().filter(one -> one.getRawInterfaces().contains(type)).forEach(open::add);
+      }
+      for (JavaField field : type.isRecord() ? type.getFields() : Set.<JavaField>of()) {
+        if (!field.getModifiers().contains(JavaModifier.STATIC)) {
+          Set<JavaClass> parts = field.getAllInvolvedRawTypes();
+          open.addAll(parts);
+          if (parts.stream().anyMatch(LayersTest::isCallback)) {
+            callbacks.add(field.getFullName());
+          }
+        }
+      }
+    }
+
+    assertThat(seen).contains(tree.get(RequestActor.Submit.class), tree.get(WaitingWrite.class));
+    assertThat(callbacks).as("components to replace with data or an ActorRef").isEmpty();
+  }
+
+  private static List<JavaClass> messageTypes() {
+    Stream<JavaClass> accepted =
+        tree.stream()
+            .flatMap(type -> type.getFields().stream())
+            .filter(field -> field.getRawType().isEquivalentTo(ActorRef.class))
+            .flatMap(field -> field.getAllInvolvedRawTypes().stream());
+    Stream<JavaClass> commands =
+        tree.stream().filter(type -> type.isInterface() && type.getSimpleName().equals("Command"));
+    return Stream.concat(accepted, commands).toList();
+  }
+
+  private static boolean isCallback(JavaClass type) {
+    return type.isAnnotatedWith(FunctionalInterface.class)
+        || type.getPackageName().equals("java.util.function")
+        || type.isAssignableTo(CompletionStage.class)
+        || type.isAssignableTo(Future.class);
+  }
+
+  @Test
+  void everyPackageIsDescribed() throws IOException {
+    try (Stream<Path> files = Files.walk(SOURCES.resolve("aitta"))) {
+      assertThat(
+              files
+                  .filter(file -> file.toString().endsWith(".java"))
+                  .map(Path::getParent)
+                  .distinct()
+                  .filter(folder -> !Files.exists(folder.resolve("package-info.java"))))
+          .as("folders without a package-info.java")
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void packagesAreFreeOfCycles() {
     slices().matching("aitta.(**)").should().beFreeOfCycles().check(tree);
+  }
+
+  private static void forbid(
+      DescribedPredicate<JavaClass> users, DescribedPredicate<JavaClass> used) {
+    noClasses().that(users).should().dependOnClassesThat(used).check(tree);
+  }
+
+  private static DescribedPredicate<JavaClass> layers(String... names) {
+    return resideInAnyPackage(packagesOf(List.of(List.of(names))));
+  }
+
+  private static String[] packagesOf(List<List<String>> levels) {
+    return levels.stream()
+        .flatMap(List::stream)
+        .map(name -> SERVER + name + "..")
+        .toArray(String[]::new);
   }
 }

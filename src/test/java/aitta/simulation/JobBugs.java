@@ -2,7 +2,7 @@ package aitta.simulation;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.strong.execution.RequestExecutor;
+import aitta.core.strong.request.RequestExecutor;
 
 /** Planted bugs with clients that wait for jobs. */
 final class JobBugs {

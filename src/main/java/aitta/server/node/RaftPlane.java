@@ -5,11 +5,7 @@ import static aitta.server.support.concurrent.Supervision.restarting;
 import static aitta.server.support.concurrent.Supervision.restartingAlone;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
-import aitta.core.strong.ObjectStore;
-import aitta.core.strong.request.ObjectRequestExecutor;
-import aitta.core.strong.row.Notice;
+import aitta.core.strong.request.RequestExecutor;
 import aitta.core.version.Dot;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.changes.ChangeSignals;
@@ -19,10 +15,10 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.frontend.redis.execution.CombinedExecutor;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.execution.RequestExecutor;
 import aitta.server.strong.replica.RaftCapacity;
 import aitta.server.strong.replica.RaftReplica;
 import aitta.server.strong.replica.RaftRouter;
@@ -32,12 +28,8 @@ import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.replica.RaftSupervisor;
 import aitta.server.strong.table.LostRaftLogs;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -50,36 +42,6 @@ final class RaftPlane {
   private static final long MAX_LOG_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private RaftPlane() {}
-
-  /** Runs requests of all clients. */
-  private record ForAll(RedisCommandExecutor commands, Channels channels)
-      implements RequestExecutor {
-    @Override
-    public Outcome run(Request request, ObjectStore objects, int n) {
-      return request instanceof Request.RunCommands run
-          ? commands.runBriefly(run, objects)
-          : new ObjectRequestExecutor(objects, n).run(request);
-    }
-
-    @Override
-    public List<Request> split(Request request) {
-      return RedisCommandExecutor.split(request);
-    }
-
-    @Override
-    public Aside runAside(
-        Request request,
-        ObjectStore objects,
-        Function<Supplier<Outcome>, Outcome> around,
-        Consumer<Outcome> done) {
-      return commands.runAside((Request.RunCommands) request, objects, around, done);
-    }
-
-    @Override
-    public void tell(List<Notice> notices, Runnable then) {
-      channels.tell(notices, then);
-    }
-  }
 
   static RaftRouter start(
       ActorContext<?> guardian,
@@ -101,7 +63,7 @@ final class RaftPlane {
             shared.peers(),
             shared.random(),
             range -> RaftSetup.membersOf(shared.owners(), range),
-            new ForAll(commands, channels),
+            new CombinedExecutor(commands, channels),
             lost,
             states,
             new RaftCapacity(

@@ -4,6 +4,8 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RetryReplies;
+import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.request.TakesLongException;
 import aitta.core.strong.row.EntryFullException;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -6,6 +6,8 @@ import aitta.core.quorum.Request;
 import aitta.core.raft.Position;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.request.TakesLongException;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.Transaction;

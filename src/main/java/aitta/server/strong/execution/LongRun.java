@@ -3,6 +3,7 @@ package aitta.server.strong.execution;
 import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.Transaction;
 import aitta.server.strong.replica.LeaderRequest;
 import aitta.server.strong.replica.RaftReplica;

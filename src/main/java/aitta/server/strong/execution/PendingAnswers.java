@@ -3,6 +3,7 @@ package aitta.server.strong.execution;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
+import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.Notice;
 import aitta.server.strong.replica.LeaderRequest;
 import java.util.ArrayDeque;

@@ -33,7 +33,7 @@ public record LeaderRequest(
 
   /**
    * Tells that it takes longer than others may: up to {@link
-   * aitta.server.strong.execution.RequestExecutor#LONGEST} from now on.
+   * aitta.core.strong.request.RequestExecutor#LONGEST} from now on.
    */
   public void announce() {
     reply.accept(new PeerMessage.Underway(id, 0, ClientContext.NOTHING));

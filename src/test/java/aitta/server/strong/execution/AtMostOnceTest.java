@@ -9,6 +9,8 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RetryReplies;
+import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.request.TakesLongException;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;

@@ -2,12 +2,12 @@ package aitta.server.frontend.redis.command;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.request.TakesLongException;
 import aitta.server.frontend.redis.command.ScriptRunner.Host;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespWriter;
-import aitta.server.strong.execution.RequestExecutor;
-import aitta.server.strong.execution.TakesLongException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,4 +1,4 @@
-package aitta.server.strong.execution;
+package aitta.core.strong.request;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;

@@ -1,4 +1,4 @@
-package aitta.server.strong.execution;
+package aitta.core.strong.request;
 
 /**
  * Ends a request that may not hold up the thread of its log any longer, or whose outcome nobody
