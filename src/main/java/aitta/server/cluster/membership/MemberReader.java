@@ -52,17 +52,21 @@ final class MemberReader {
             addresses(state.getUnreachable()),
             System.nanoTime());
     List<ObservedMember> observedMembers = new ArrayList<>();
+    List<Member> oldestFirst = new ArrayList<>();
+    state.getMembers().forEach(oldestFirst::add);
+    oldestFirst.sort(Member.ageOrdering());
     for (Member member : state.getMembers()) {
       Optional<MemberRoles> roles = MemberRoles.of(member.getRoles());
       MemberStage stage = STAGES.get(member.status());
       if (roles.isPresent() && stage != null) {
+        boolean isNotUpYet = stage == MemberStage.JOINING || stage == MemberStage.WEAKLY_UP;
         observedMembers.add(
             new ObservedMember(
                 roles.get(),
                 Addresses.of(member.address()),
                 member.uniqueAddress().longUid(),
                 stage,
-                member.upNumber(),
+                isNotUpYet ? Integer.MAX_VALUE : oldestFirst.indexOf(member),
                 reachable.contains(member.uniqueAddress())));
       }
     }

@@ -56,7 +56,7 @@ public final class MarkSnapshotStore extends SnapshotStore {
               .store()
               .mark(table)
               .map(mark -> snapshot(persistenceId, mark))
-              .filter(found -> criteria.matches(found.metadata())));
+              .filter(found -> matches(criteria, found.metadata())));
     } catch (StorageException | IllegalArgumentException e) {
       return Futures.failed(e);
     }
@@ -84,6 +84,13 @@ public final class MarkSnapshotStore extends SnapshotStore {
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
     return Futures.successful(null);
+  }
+
+  private static boolean matches(SnapshotSelectionCriteria criteria, SnapshotMetadata snapshot) {
+    return snapshot.sequenceNr() >= criteria.minSequenceNr()
+        && snapshot.sequenceNr() <= criteria.maxSequenceNr()
+        && snapshot.timestamp() >= criteria.minTimestamp()
+        && snapshot.timestamp() <= criteria.maxTimestamp();
   }
 
   private static SelectedSnapshot snapshot(String persistenceId, TableMark mark) {
