@@ -12,57 +12,56 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Lets as many requests run at a time as the processor keeps up with; the others wait in the order
- * in which they came. More would only make each other late, some by many seconds.
+ * Admission control for both front ends: an adaptive limit on concurrent requests, with a FIFO
+ * queue for the rest. Running more requests than the CPU can handle would only make all of them
+ * late.
  *
- * <p>Requests measure how long a task waits for a thread. While that is short, whoever comes may
- * run; else the number that may is lowered. So a line forms only where the processor is behind, not
- * where requests wait for other nodes. Nichols and Jacobson, <em>Controlling Queue Delay</em>,
- * 2012, on why delay, and not length, tells a bad queue from a good one.
+ * <p>The limit follows the time that a probe task waits for a dispatcher thread. It grows while
+ * that delay is short and shrinks when it is long. A queue therefore forms only when the CPU is
+ * saturated, not when requests wait for other nodes. Nichols and Jacobson, <em>Controlling Queue
+ * Delay</em>, 2012, explain why delay is a better signal than length.
  *
- * <p>Where the first in the line is late, newcomers are refused at once, but a few at a time: those
- * that come back without a pause would else use the processor for refusals alone. Those in the line
- * are refused when their patience is over, whether it moves or not; they cannot come back faster
- * than that.
+ * <p>A queued request is refused when its maximum wait has passed. If the head of the queue is
+ * already late, new requests are refused immediately, but only a few at a time. Otherwise clients
+ * that retry without a pause would spend all CPU time on refusals.
  *
- * <p>In a crowd, the first has little of its timeout left when its turn comes, fails after all, and
- * so does each one after it. Then the newest runs instead: Maurer, <em>Fail at Scale</em>, 2015,
- * "adaptive LIFO".
+ * <p>In a long queue, every request would start with little of its timeout left and then fail. In
+ * that case the newest request runs first: Maurer, <em>Fail at Scale</em>, 2015, "adaptive LIFO".
  */
 public final class AdmissionQueue {
   /**
-   * Place in the line. Completes when its time has come: with true if the request may run, with
-   * false if it is to be refused. {@link #leave} must follow then, or before.
+   * A request's slot in the queue. It completes with true when the request may run, or with false
+   * if the request must be refused. The holder must call {@link #leave} in either case.
    */
   public final class Permit extends CompletableFuture<Boolean> {
     private final long sinceNanos;
-    private long patienceNanos = Long.MAX_VALUE; // like the next, guarded by the line
+    private long maxWaitNanos = Long.MAX_VALUE; // Both fields are guarded by the queue.
     private Counted counted = Counted.NOWHERE;
 
     private Permit(long sinceNanos) {
       this.sinceNanos = sinceNanos;
     }
 
-    /** Time since it came. */
+    /** Returns the time since the request entered the queue. */
     public long ageNanos() {
       return nanos.getAsLong() - sinceNanos;
     }
 
-    /** Sets how long it waits at most, from when it came. For a turn that has not come. */
-    public void refuseAfter(Duration patience) {
+    /** Sets the maximum wait, counted from the entry. It has no effect on a completed permit. */
+    public void refuseAfter(Duration maxWait) {
       synchronized (AdmissionQueue.this) {
-        patienceNanos = TimeUnit.NANOSECONDS.convert(patience);
+        maxWaitNanos = TimeUnit.NANOSECONDS.convert(maxWait);
       }
     }
 
-    /** Whether less than a third of its patience is left. */
+    /** Whether less than a third of the maximum wait is left. */
     private boolean hasLittleTime() {
-      return ageNanos() > patienceNanos / 3 * 2;
+      return ageNanos() > maxWaitNanos / 3 * 2;
     }
 
     /**
-     * Makes room for the next one: the request is answered or given up, or needs the processor no
-     * more. Idempotent.
+     * Releases the slot, because the request is complete, was abandoned, or no longer needs the
+     * CPU. Idempotent.
      */
     public void leave() {
       if (!isDone()) {
@@ -73,7 +72,7 @@ public final class AdmissionQueue {
         refusing -= counted == Counted.REFUSING ? 1 : 0;
         counted = Counted.NOWHERE;
       }
-      letIn();
+      admitQueued();
     }
   }
 
@@ -83,21 +82,23 @@ public final class AdmissionQueue {
     REFUSING
   }
 
-  /** Requests that may always run. All that may at first, while code is not compiled yet. */
+  /** The minimum of the limit, and its initial value while the JIT compiler is still warming up. */
   static final int LEAST = 8;
 
-  /** Requests that may run unless tasks wait long; enough to share messages and fsyncs. */
+  /**
+   * The limit shrinks below this only on long delays. It is enough to batch messages and fsyncs.
+   */
   static final int USUAL = 64;
 
-  /** Requests that are refused at a time, at most; a quarter of those that may run. */
+  /** The maximum number of concurrent immediate refusals, also capped at a quarter of the limit. */
   static final int REFUSED = 16;
 
-  /** One in so many requests measures, if it need not wait; all others do. */
+  /** Every n-th request that runs immediately sends a probe. All other requests send one too. */
   private static final int MEASURED = 16;
 
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** A write is some twenty tasks in a row: if each waits so long, it takes a second. */
+  /** A write is about twenty consecutive tasks, so at this delay per task it takes a second. */
   private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long SWEEP_MILLIS = 50;
@@ -115,9 +116,9 @@ public final class AdmissionQueue {
   private boolean isSweepDue;
 
   /**
-   * @param executor runs what the requests consist of
-   * @param nanos monotonic clock
-   * @param longestNanos time after which the first in the line is late
+   * @param executor the dispatcher on which requests run
+   * @param nanos a monotonic clock
+   * @param longestNanos the wait after which the head of the queue counts as late
    */
   public AdmissionQueue(Executor executor, LongSupplier nanos, long longestNanos) {
     this(
@@ -128,7 +129,7 @@ public final class AdmissionQueue {
   }
 
   /**
-   * @param later runs a task after a moment, however far the processor is behind
+   * @param later runs a task after a short delay, even if the dispatcher is saturated
    */
   AdmissionQueue(Executor executor, Executor later, LongSupplier nanos, long longestNanos) {
     this.executor = executor;
@@ -137,25 +138,25 @@ public final class AdmissionQueue {
     this.longestNanos = longestNanos;
   }
 
-  /** Takes a request in: where nobody has to wait, its turn has come already. */
+  /** Enqueues a request. The permit is already complete unless the request has to wait. */
   public Permit enter() {
     long now = nanos.getAsLong();
-    Permit turn = new Permit(now);
+    Permit permit = new Permit(now);
     synchronized (this) {
       if (running < limit) {
-        turn.counted = Counted.RUNNING;
+        permit.counted = Counted.RUNNING;
         running++;
         entered++;
-        turn.complete(true);
+        permit.complete(true);
         if (running <= LEAST || entered % MEASURED != 0) {
-          return turn;
+          return permit;
         }
       } else if (refusing < Math.min(REFUSED, limit / 4) && isLate(now)) {
-        turn.counted = Counted.REFUSING;
+        permit.counted = Counted.REFUSING;
         refusing++;
-        turn.complete(false);
+        permit.complete(false);
       } else {
-        waiting.add(turn);
+        waiting.add(permit);
         if (!isSweepDue) {
           isSweepDue = true;
           later.execute(this::sweep);
@@ -163,18 +164,18 @@ public final class AdmissionQueue {
       }
     }
     measure(now);
-    return turn;
+    return permit;
   }
 
   /**
-   * Refuses those whose patience is over, and measures for the others: the processor may have
-   * caught up though nobody comes or leaves. Repeats while somebody waits.
+   * Refuses the requests whose maximum wait has passed, and sends a probe, because the CPU may have
+   * caught up while no request entered or left. Repeats until the queue is empty.
    */
   private void sweep() {
     long now = nanos.getAsLong();
     List<Permit> late;
     synchronized (this) {
-      Predicate<Permit> isLate = turn -> now - turn.sinceNanos > turn.patienceNanos;
+      Predicate<Permit> isLate = permit -> now - permit.sinceNanos > permit.maxWaitNanos;
       late = waiting.stream().filter(isLate).toList();
       waiting.removeIf(isLate.or(Permit::isDone));
       isSweepDue = !waiting.isEmpty();
@@ -183,15 +184,15 @@ public final class AdmissionQueue {
       }
     }
     measure(now);
-    late.forEach(turn -> turn.complete(false));
+    late.forEach(permit -> permit.complete(false));
   }
 
-  /** Whether more wait than usually run. */
+  /** Whether more requests are queued than usually run. */
   synchronized boolean isCrowded() {
     return waiting.size() > USUAL;
   }
 
-  /** One at a time: many at once would all find that there is room for one more. */
+  /** Sends a probe unless one is in flight. Concurrent probes would each raise the limit. */
   private void measure(long nowNanos) {
     if (isMeasuring.compareAndSet(false, true)) {
       executor.execute(() -> onMeasured(nanos.getAsLong() - nowNanos));
@@ -201,7 +202,7 @@ public final class AdmissionQueue {
   private void onMeasured(long delayNanos) {
     isMeasuring.set(false);
     boolean hasGrown = adapt(delayNanos);
-    letIn();
+    admitQueued();
     if (hasGrown) {
       measure(nanos.getAsLong());
     }
@@ -212,7 +213,7 @@ public final class AdmissionQueue {
     return first != null && now - first.sinceNanos > longestNanos;
   }
 
-  /** Returns whether one more of those who wait may run. */
+  /** Adjusts the limit, and returns whether it now admits another queued request. */
   private synchronized boolean adapt(long delayNanos) {
     int inUse = Math.min(limit, running);
     if (delayNanos >= LONG_NANOS) {
@@ -226,10 +227,10 @@ public final class AdmissionQueue {
     return false;
   }
 
-  private void letIn() {
+  private void admitQueued() {
     for (Permit next = next(); next != null; next = next()) {
-      Permit turn = next;
-      executor.execute(() -> turn.complete(true));
+      Permit permit = next;
+      executor.execute(() -> permit.complete(true));
     }
   }
 

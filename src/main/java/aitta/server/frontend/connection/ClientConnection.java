@@ -32,7 +32,7 @@ public final class ClientConnection {
   private final InetSocketAddress address;
   private final InetSocketAddress localAddress;
   private final SelectionKey key;
-  private final ConnectionAdmission turns = new ConnectionAdmission(this);
+  private final ConnectionAdmission admission = new ConnectionAdmission(this);
   private ByteString unread =
       ByteString.emptyByteString(); // like all fields below, guarded by this
   private Runnable wake = NOTHING;
@@ -92,13 +92,13 @@ public final class ClientConnection {
   }
 
   /**
-   * Has requests wait in a line; see {@link ConnectionAdmission}.
+   * Makes requests wait for admission before they are parsed; see {@link ConnectionAdmission}.
    *
-   * @param layer makes the HTTP layer, once there is something for it; must not block
+   * @param layer materializes the HTTP layer when the first request is admitted; must not block
    */
   public synchronized void queueIn(
-      AdmissionQueue waiting, Runnable layer, ConnectionAdmission.Heads judge) {
-    turns.queueIn(waiting, judge);
+      AdmissionQueue queue, Runnable layer, ConnectionAdmission.Heads heads) {
+    admission.queueIn(queue, heads);
     starved = true;
     wake =
         () -> {
@@ -110,15 +110,15 @@ public final class ClientConnection {
   }
 
   /**
-   * Records that a request has begun: its head is complete.
+   * Records that a request has begun, which means that its head is complete.
    *
-   * @return its turn, which has come; null if it has not waited for one
+   * @return its completed permit, or null if it has not been queued
    */
   public synchronized AdmissionQueue.Permit begun() {
     isAnswering = true;
     clientEnded = isLasting ? clientEnded : NOTHING;
     awaitsHead = false;
-    return turns.claim();
+    return admission.claim();
   }
 
   /** Has the connection last while it is idle, and expects no heads of requests. */
@@ -195,7 +195,7 @@ public final class ClientConnection {
       endedAtOnce = ended && usedNanos - heardNanos < AT_ONCE.toNanos();
       heardNanos = usedNanos;
     }
-    if (ended && !endedAtOnce && turns.isWaiting()) {
+    if (ended && !endedAtOnce && admission.isWaiting()) {
       close(); // else it would stay in the line
     } else if (ended) {
       clientEnded.run();
@@ -214,7 +214,7 @@ public final class ClientConnection {
     if (ended || isAnswering || awaitsHead) {
       wake();
     } else {
-      turns.admit(unread, !isUsed);
+      admission.admit(unread, !isUsed);
     }
   }
 
@@ -264,7 +264,7 @@ public final class ClientConnection {
    * The HTTP layer answers that with 400.
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
-    turns.sweep();
+    admission.sweep();
     boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
     if (isStuck && !isLasting && nowNanos - sentNanos >= idleTimeout.toNanos()) {
       close(); // whatever it sends meanwhile: its answer holds memory that others need
@@ -276,7 +276,7 @@ public final class ClientConnection {
             && starved // else the delay is this node's
             && nowNanos - headNanos >= headTimeout.toNanos();
     if (isAnswering
-        || turns.isPending()
+        || admission.isPending()
         || isLasting
         || !isIdle && !isLate
         || !ended && read() > 0) {
@@ -292,7 +292,7 @@ public final class ClientConnection {
 
   /** Time since a byte last went either way; 0 while a request is answered. */
   synchronized long idleNanos(long nowNanos) {
-    return isAnswering || turns.isPending() ? 0 : nowNanos - usedNanos;
+    return isAnswering || admission.isPending() ? 0 : nowNanos - usedNanos;
   }
 
   // For the HTTP layer
@@ -369,7 +369,7 @@ public final class ClientConnection {
 
   /** Ends the connection. */
   synchronized void close() {
-    turns.leave(); // the HTTP layer may have found no request in what came
+    admission.leave(); // the HTTP layer may have found no request in what came
     endings.forEach(Runnable::run);
     endings.clear();
     try {

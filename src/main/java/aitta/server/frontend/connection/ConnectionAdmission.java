@@ -5,67 +5,67 @@ import java.time.Duration;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Has the requests of one connection wait in a line before the HTTP layer gets them: there each
- * would cost time, however many are refused afterwards. What does not come as a whole, or is no
- * request for data, does not wait here. Guarded by the connection.
+ * Queues the requests of one connection for admission before Pekko HTTP parses them, so that a
+ * request that is refused under overload costs almost no CPU time. Only requests under /v1/ whose
+ * head arrives in one piece wait here. All methods must be called with the connection's lock held.
  */
 public final class ConnectionAdmission {
-  /** Judges a request that has to wait by its line and headers, in ISO 8859-1. */
+  /** Inspects the head of a queued request: its request line and headers, in ISO 8859-1. */
   public interface Heads {
-    /** Time that it may wait. */
-    Duration patience(String head);
+    /** Returns how long the request may wait. */
+    Duration maxWait(String head);
 
-    /** Bytes of a last answer to a first request that is late: no HTTP layer is made for it. */
+    /** Returns the final response for a first request that waited too long to be parsed at all. */
     ByteString refusal(String head, Duration waited);
   }
 
   private final ClientConnection connection;
-  private AdmissionQueue line; // null where requests are handed on as they come
+  private AdmissionQueue queue; // null if requests bypass admission
   private Heads heads;
-  private AdmissionQueue.Permit turn; // of the request that comes next; null for none
-  private AdmissionQueue.Permit unclaimed; // that had come at the last sweep
+  private AdmissionQueue.Permit permit; // of the next request, or null
+  private AdmissionQueue.Permit unclaimed; // already granted at the previous sweep
 
   ConnectionAdmission(ClientConnection connection) {
     this.connection = connection;
   }
 
-  void queueIn(AdmissionQueue waiting, Heads judge) {
-    line = waiting;
-    heads = judge;
+  void queueIn(AdmissionQueue queue, Heads heads) {
+    this.queue = queue;
+    this.heads = heads;
   }
 
   /**
-   * Wakes the HTTP layer for bytes between two requests: now, or in their turn.
+   * Wakes the HTTP layer for the first bytes of a request, immediately or once it is admitted.
    *
-   * @param isFirst whether that layer is still to be made
+   * @param isFirst whether the HTTP layer has yet to be materialized
    */
   void admit(ByteString bytes, boolean isFirst) {
-    int length = line == null ? 0 : FirstBytes.headLengthOfData(bytes);
+    int length = queue == null ? 0 : FirstBytes.headLengthOfData(bytes);
     if (length > 0) {
-      turn = line.enter();
+      permit = queue.enter();
     }
-    if (length == 0 || turn.isDone()) {
+    if (length == 0 || permit.isDone()) {
       connection.wake();
       return;
     }
-    AdmissionQueue.Permit mine = turn;
+    AdmissionQueue.Permit current = permit;
     String head = bytes.take(length).decodeString(StandardCharsets.ISO_8859_1);
-    // Connections that come in a crowd have waited to be accepted, nobody knows how long.
-    Duration whole = heads.patience(head);
-    Duration patience = isFirst && line.isCrowded() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
-    mine.refuseAfter(patience);
-    mine.thenRun(() -> onTurn(mine, isFirst ? head : null, patience));
+    // Under overload, a new connection has already spent an unknown time in the accept backlog.
+    Duration whole = heads.maxWait(head);
+    Duration maxWait = isFirst && queue.isCrowded() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
+    current.refuseAfter(maxWait);
+    current.thenRun(() -> onCompleted(current, isFirst ? head : null, maxWait));
   }
 
-  private void onTurn(AdmissionQueue.Permit come, String firstHead, Duration patience) {
+  private void onCompleted(AdmissionQueue.Permit completed, String firstHead, Duration maxWait) {
     synchronized (connection) {
-      if (come != turn) {
+      if (completed != permit) {
         return; // it was claimed or left before
       }
-      Duration waited = Duration.ofNanos(come.ageNanos());
+      Duration waited = Duration.ofNanos(completed.ageNanos());
       if (!connection.hasNotGivenUp()) {
         connection.close();
-      } else if (firstHead != null && waited.compareTo(patience) > 0) {
+      } else if (firstHead != null && waited.compareTo(maxWait) > 0) {
         leave();
         connection.answerLast(heads.refusal(firstHead, waited));
       } else {
@@ -74,36 +74,36 @@ public final class ConnectionAdmission {
     }
   }
 
-  /** Whether a request has a turn, come or not, and has not begun. */
+  /** Whether a request holds a permit, granted or not, and has not begun. */
   boolean isPending() {
-    return turn != null;
+    return permit != null;
   }
 
-  /** Whether a request waits for its turn. */
+  /** Whether a request is waiting for its permit. */
   boolean isWaiting() {
-    return turn != null && !turn.isDone();
+    return permit != null && !permit.isDone();
   }
 
-  /** Hands the turn over to the request; null for none. */
+  /** Hands the permit over to the request. Returns null if there is none. */
   AdmissionQueue.Permit claim() {
-    AdmissionQueue.Permit mine = turn;
-    turn = null;
-    return mine;
+    AdmissionQueue.Permit current = permit;
+    permit = null;
+    return current;
   }
 
   /**
-   * Leaves a turn that has been unclaimed since the last sweep. The HTTP layer may have found no
-   * request in the bytes, and cannot say so behind an answer that never ends.
+   * Releases a permit that nothing has claimed since the previous sweep. The HTTP layer may have
+   * found no request in the bytes, and cannot report that behind an endless response.
    */
   void sweep() {
-    if (turn == unclaimed) {
+    if (permit == unclaimed) {
       leave();
     }
-    unclaimed = isWaiting() ? null : turn;
+    unclaimed = isWaiting() ? null : permit;
   }
 
   void leave() {
-    if (turn != null) {
+    if (permit != null) {
       claim().leave();
     }
   }

@@ -18,7 +18,10 @@ import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts connections, and waits for the sockets of all, in a thread of its own. */
+/**
+ * Accepts client connections and runs the selector for all of them on one thread. The description
+ * of the package explains why this replaces Pekko's own TCP binding.
+ */
 public final class ConnectionServer {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionServer.class);
   private static final long SWEEP_MILLIS = 1000;

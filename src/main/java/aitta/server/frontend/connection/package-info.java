@@ -1,18 +1,18 @@
 /**
- * Connections of clients: accepts them, and carries their bytes to Pekko HTTP and back.
+ * What the HTTP and Redis front ends share: client connections and admission control.
  *
- * <p>Pekko's own TCP layer reads a connection in an actor, so that the end of one is known only
- * when its turn comes. Here any thread can find out from the socket itself whether a client still
- * waits. A write that its client has given up must not replace what was written since, however long
- * this process stood still.
+ * <p>This package replaces Pekko's TCP binding because of the guarantee "no late writes": a write
+ * whose client has given up must not replace data that was written afterwards, however long this
+ * process was paused. Pekko reads a socket in an actor, so a request that was buffered during a
+ * pause runs before the end of its connection is noticed. Here any thread can ask the socket itself
+ * whether the client is still connected. The Dynamo paper has no counterpart.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>One thread waits for all sockets and reads them; none ever waits for one socket.
- *   <li>Bytes reach the HTTP layer in the order in which they came, whoever has read them.
- *   <li>What is read ahead of the HTTP layer is bounded for each connection, and so is the number
- *       of connections.
+ *   <li>One selector thread serves all sockets of a port, and no thread blocks on a single socket.
+ *   <li>Bytes reach the protocol layer in the order of their arrival, whichever thread read them.
+ *   <li>The read-ahead of each connection and the number of connections are bounded.
  * </ul>
  */
 package aitta.server.frontend.connection;

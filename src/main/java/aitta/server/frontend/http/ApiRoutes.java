@@ -108,37 +108,25 @@ final class ApiRoutes extends ApiDirectives {
   private Route bucket(String bucket) {
     return concat(
         pathPrefix(segment("keys").slash(NAME), key -> object(bucket, key)),
-        path(
-            "keys",
-            () ->
-                concat(
-                    getOrHead(
-                        () ->
-                            withRole(
-                                READER, bucket, LIST, call -> listings.keys(call, name(bucket)))),
-                    delete(
-                        () ->
-                            withRole(
-                                WRITER,
-                                bucket,
-                                LIST,
-                                call -> deletions.start(call, name(bucket)))))),
-        path(
-            "changes",
-            () ->
-                getOrHead(
-                    () -> withRole(READER, bucket, FEED, call -> feeds.open(call, name(bucket))))),
-        path(
-            segment("deletions").slash(NAME),
-            id ->
-                getOrHead(
-                    () ->
-                        withRole(
-                            READER,
-                            bucket,
-                            OTHER,
-                            call -> deletions.report(call, name(bucket), id)))),
+        path("keys", () -> keys(bucket)),
+        path("changes", () -> changes(bucket)),
+        path(segment("deletions").slash(NAME), id -> deletion(bucket, id)),
         pathEnd(() -> properties(bucket)));
+  }
+
+  private Route keys(String bucket) {
+    return concat(
+        getOrHead(() -> withRole(READER, bucket, LIST, call -> listings.keys(call, name(bucket)))),
+        delete(() -> withRole(WRITER, bucket, LIST, call -> deletions.start(call, name(bucket)))));
+  }
+
+  private Route changes(String bucket) {
+    return getOrHead(() -> withRole(READER, bucket, FEED, call -> feeds.open(call, name(bucket))));
+  }
+
+  private Route deletion(String bucket, String id) {
+    Handler report = call -> deletions.report(call, name(bucket), id);
+    return getOrHead(() -> withRole(READER, bucket, OTHER, report));
   }
 
   private Route properties(String bucket) {
@@ -153,13 +141,7 @@ final class ApiRoutes extends ApiDirectives {
     EncodedKey key = new EncodedKey.OfObject(bucket, name);
     return concat(
         pathEnd(() -> value(key)),
-        path(
-            "touch",
-            () ->
-                post(
-                    () ->
-                        withRole(
-                            WRITER, bucket, TOUCH, call -> objects.touch(call, key.decode())))),
+        path("touch", () -> touch(key)),
         path("add", () -> increment(key)),
         pathPrefix("map", () -> collection(key, PartKind.MAP)),
         pathPrefix("ranking", () -> collection(key, PartKind.RANKING)),
@@ -189,14 +171,19 @@ final class ApiRoutes extends ApiDirectives {
         delete(() -> withRole(WRITER, bucket, DELETE, call -> objects.delete(call, key.decode()))));
   }
 
+  private Route touch(EncodedKey key) {
+    Handler touch = call -> objects.touch(call, key.decode());
+    return post(() -> withRole(WRITER, key.bucket(), TOUCH, touch));
+  }
+
   private Route increment(EncodedKey key) {
-    return post(
-        () -> withRole(WRITER, key.bucket(), WRITE, call -> objects.add(call, key.decode())));
+    Handler add = call -> objects.add(call, key.decode());
+    return post(() -> withRole(WRITER, key.bucket(), WRITE, add));
   }
 
   private Route page(EncodedKey key, PartKind kind) {
-    return getOrHead(
-        () -> withRole(READER, key.bucket(), READ, call -> fields.page(call, key.decode(), kind)));
+    Handler page = call -> fields.page(call, key.decode(), kind);
+    return getOrHead(() -> withRole(READER, key.bucket(), READ, page));
   }
 
   /** Requests that span buckets. Their handlers check the token against each bucket. */

@@ -101,7 +101,7 @@ public final class HttpServer {
     system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, feeds::look, system.dispatcher());
     Route routes =
         new ApiRoutes(store, settings, guard, bodies, storeCall, feeds, telemetry).route();
-    AdmissionQueue line =
+    AdmissionQueue admission =
         new AdmissionQueue(
             system.dispatcher(), System::nanoTime, settings.defaultTimeout().toNanos() / 2);
     RequestHandler handler =
@@ -111,7 +111,7 @@ public final class HttpServer {
             bodies,
             new LargeResponses(inFlight),
             telemetry,
-            line,
+            admission,
             settings);
     BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers =
         Http.get(system).serverLayer(serverSettings(system, settings)).atop(encryption(protection));
@@ -131,7 +131,7 @@ public final class HttpServer {
                 Runnable layer =
                     () -> system.dispatcher().execute(() -> serve.accept(client, bytes));
                 if (protection.tls() == null) {
-                  client.queueIn(line, layer, handler);
+                  client.queueIn(admission, layer, handler);
                 } else { // requests cannot be told apart here
                   layer.run();
                 }

@@ -33,12 +33,15 @@ import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Entry point of every request: always answers, whatever goes wrong on the way. */
+/**
+ * The entry point of every HTTP request: admits it, passes it to {@link ApiRoutes}, and records the
+ * response in metrics and logs. Every request receives a response, whatever fails.
+ */
 final class RequestHandler implements ConnectionAdmission.Heads {
   private static final HttpHeader CLOSE = Connection.create("close");
   private static final String API = "/v1/";
 
-  /** Time between its last byte and its turn that a request's timeout does not feel. */
+  /** A wait for admission that is shorter than this is not deducted from the request's timeout. */
   private static final Duration SHORT = Duration.ofMillis(100);
 
   /** Bytes that a head may have beside the longest URI and the longest context. */
@@ -48,7 +51,8 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       InFlightRequests.overloaded("this node is asked for more than it can do");
 
   private final HttpResponse tooMany = Problems.answer(OVERLOADED);
-  private final UnparsedRequest.Prepared turnedAway = UnparsedRequest.Prepared.of(OVERLOADED);
+  private final UnparsedRequest.Prepared overloadedResponse =
+      UnparsedRequest.Prepared.of(OVERLOADED);
   private final UnparsedRequest.Prepared retry = UnparsedRequest.Prepared.of(EventStreams.retry());
   private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
   private final AccessGuard guard;
@@ -56,7 +60,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   private final LargeResponses large;
   private final Telemetry telemetry;
   private final SlowRequests slow;
-  private final AdmissionQueue line;
+  private final AdmissionQueue admission;
   private final Duration defaultTimeout;
   private final int maxHeadBytes;
   private final Map<CompletableFuture<HttpResponse>, ApiCall> open = new ConcurrentHashMap<>();
@@ -68,39 +72,39 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       BodyReader bodies,
       LargeResponses large,
       Telemetry telemetry,
-      AdmissionQueue line,
+      AdmissionQueue admission,
       HttpServerSettings settings) {
     this.routes = routes;
     this.guard = guard;
     this.bodies = bodies;
     this.large = large;
     this.telemetry = telemetry;
-    this.line = line;
+    this.admission = admission;
     this.defaultTimeout = settings.defaultTimeout();
     this.maxHeadBytes = settings.maxUriLength() + settings.maxContextLength() + OTHER_HEADERS;
     this.slow = new SlowRequests(telemetry.slowRequest());
   }
 
-  /** Answers a request when its turn has come. Never throws, and the stage never fails. */
+  /** Handles a request. Never throws, and the returned stage never fails. */
   CompletionStage<HttpResponse> answer(HttpRequest request, ClientConnection client) {
-    AdmissionQueue.Permit turn = client.begun();
+    AdmissionQueue.Permit permit = client.begun();
     long begunNanos = System.nanoTime();
     ApiCall call = new ApiCall(request, client);
     CompletionStage<HttpResponse> answer =
-        turn != null || call.target().path().startsWith(API) ? inTurn(call, turn) : route(call);
+        permit != null || call.target().path().startsWith(API) ? admit(call, permit) : route(call);
     if (!request.entity().isStrict()) {
       answer =
           answer.thenCompose(
-              made -> {
+              routed -> {
                 call.rests(); // the rest of its body may never come
-                return bodies.settle(call, made);
+                return bodies.settle(call, routed);
               });
     }
-    CompletableFuture<HttpResponse> made = answer.toCompletableFuture();
-    open.put(made, call);
-    return made.thenApply(
+    CompletableFuture<HttpResponse> routed = answer.toCompletableFuture();
+    open.put(routed, call);
+    return routed.thenApply(
         response -> {
-          open.remove(made);
+          open.remove(routed);
           client.answered();
           call.rests();
           return leave(call, response, begunNanos);
@@ -108,41 +112,42 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   }
 
   /**
-   * Health and metrics have to answer even where everything else waits.
+   * Waits for admission. Only requests under /v1/ do, so that health checks and metrics still
+   * respond under overload.
    *
-   * @param come turn for which it has waited already; null for none
+   * @param held the permit that the connection has already obtained, or null
    */
-  private CompletionStage<HttpResponse> inTurn(ApiCall call, AdmissionQueue.Permit come) {
-    AdmissionQueue.Permit turn = come == null ? line.enter() : come;
-    if (turn.isDone()) {
-      return run(call, turn);
+  private CompletionStage<HttpResponse> admit(ApiCall call, AdmissionQueue.Permit held) {
+    AdmissionQueue.Permit permit = held == null ? admission.enter() : held;
+    if (permit.isDone()) {
+      return run(call, permit);
     }
-    turn.refuseAfter(call.patience(defaultTimeout));
-    return turn.thenCompose(mayRun -> run(call, turn));
+    permit.refuseAfter(call.maxWait(defaultTimeout));
+    return permit.thenCompose(mayRun -> run(call, permit));
   }
 
-  private CompletionStage<HttpResponse> run(ApiCall call, AdmissionQueue.Permit turn) {
-    Duration age = Duration.ofNanos(turn.ageNanos());
+  private CompletionStage<HttpResponse> run(ApiCall call, AdmissionQueue.Permit permit) {
+    Duration age = Duration.ofNanos(permit.ageNanos());
     Duration waited = age.compareTo(SHORT) < 0 ? Duration.ZERO : age;
-    if (!turn.join() || waited.compareTo(call.patience(defaultTimeout)) > 0) {
-      turn.leave();
+    if (!permit.join() || waited.compareTo(call.maxWait(defaultTimeout)) > 0) {
+      permit.leave();
       return CompletableFuture.completedFuture(tooMany);
     }
-    call.runs(waited, turn::leave);
+    call.runs(waited, permit::leave);
     return route(call);
   }
 
   @Override
-  public Duration patience(String head) {
-    Duration patience = new UnparsedRequest(head).patience(defaultTimeout);
-    return patience.compareTo(SHORT) < 0 ? SHORT : patience;
+  public Duration maxWait(String head) {
+    Duration maxWait = new UnparsedRequest(head).maxWait(defaultTimeout);
+    return maxWait.compareTo(SHORT) < 0 ? SHORT : maxWait;
   }
 
   @Override
   public ByteString refusal(String head, Duration waited) {
-    telemetry.answered(RequestKind.OTHER, turnedAway.status(), waited.toNanos());
+    telemetry.answered(RequestKind.OTHER, overloadedResponse.status(), waited.toNanos());
     UnparsedRequest request = new UnparsedRequest(head);
-    return request.answer(request.isEventStream() ? retry : turnedAway);
+    return request.answer(request.isEventStream() ? retry : overloadedResponse);
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {
@@ -171,8 +176,8 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     }
   }
 
-  private HttpResponse leave(ApiCall call, HttpResponse made, long begunNanos) {
-    HttpResponse counted = large.counted(call, made);
+  private HttpResponse leave(ApiCall call, HttpResponse routed, long begunNanos) {
+    HttpResponse counted = large.counted(call, routed);
     int status = counted.status().intValue(); // logs and metrics show the real outcome
     HttpResponse answer =
         EventStreams.retryIfTemporary(call, counted).addHeader(call.id().header());

@@ -31,10 +31,10 @@ record UnparsedRequest(String head) {
     return Pattern.compile("\n" + name + ":([^\r\n]*)", Pattern.CASE_INSENSITIVE);
   }
 
-  /** See {@link ApiCall#patience}. */
-  Duration patience(Duration defaultTimeout) {
+  /** See {@link ApiCall#maxWait}. */
+  Duration maxWait(Duration defaultTimeout) {
     Matcher query = QUERY.matcher(head);
-    return ApiCall.patience(query.lookingAt() ? query.group(1) : null, defaultTimeout);
+    return ApiCall.maxWait(query.lookingAt() ? query.group(1) : null, defaultTimeout);
   }
 
   /** Whether the request asks for a feed as server-sent events. */

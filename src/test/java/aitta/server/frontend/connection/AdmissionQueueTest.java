@@ -19,7 +19,7 @@ class AdmissionQueueTest {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final Queue<Runnable> sweeps = new ArrayDeque<>();
   private long now;
-  private final AdmissionQueue line =
+  private final AdmissionQueue queue =
       new AdmissionQueue(tasks::add, sweeps::add, () -> now, LONGEST);
 
   private void work(long delayMillis) {
@@ -33,95 +33,95 @@ class AdmissionQueueTest {
   private Deque<AdmissionQueue.Permit> fill() {
     Deque<AdmissionQueue.Permit> running = new ArrayDeque<>();
     for (int i = 0; i < AdmissionQueue.LEAST; i++) {
-      running.add(line.enter());
+      running.add(queue.enter());
     }
     assertThat(running).allMatch(AdmissionQueueTest::runs);
     return running;
   }
 
-  private static boolean runs(AdmissionQueue.Permit turn) {
-    return turn.isDone() && !turn.isCompletedExceptionally() && turn.join();
+  private static boolean runs(AdmissionQueue.Permit permit) {
+    return permit.isDone() && !permit.isCompletedExceptionally() && permit.join();
   }
 
   @Test
-  void whoComesFirstRunsFirstWhereTheProcessorIsBehind() {
+  void admitsInFifoOrderWhenCpuIsSaturated() {
     Deque<AdmissionQueue.Permit> running = fill();
-    List<AdmissionQueue.Permit> turns =
-        new ArrayList<>(List.of(line.enter(), line.enter(), line.enter()));
+    List<AdmissionQueue.Permit> permits =
+        new ArrayList<>(List.of(queue.enter(), queue.enter(), queue.enter()));
     work(50);
-    assertThat(turns).noneMatch(AdmissionQueue.Permit::isDone);
+    assertThat(permits).noneMatch(AdmissionQueue.Permit::isDone);
     running.poll().leave();
     work(0);
-    assertThat(runs(turns.get(0))).isTrue();
-    turns.get(1).leave();
+    assertThat(runs(permits.get(0))).isTrue();
+    permits.get(1).leave();
     running.poll().leave();
     work(0);
-    assertThat(runs(turns.get(2))).isTrue();
+    assertThat(runs(permits.get(2))).isTrue();
   }
 
   @Test
-  void nobodyWaitsWhileTheProcessorKeepsUp() {
+  void queuesNothingWhileCpuKeepsUp() {
     assertThat(manyThatNeedNotWait()).allMatch(AdmissionQueueTest::runs);
   }
 
   private Deque<AdmissionQueue.Permit> manyThatNeedNotWait() {
     Deque<AdmissionQueue.Permit> running = fill();
     for (int i = 0; i < 1000; i++) {
-      running.add(line.enter());
+      running.add(queue.enter());
       work(1);
     }
     return running;
   }
 
   @Test
-  void fewerRunOnceTheProcessorFallsBehind() {
+  void lowersLimitWhenCpuFallsBehind() {
     Deque<AdmissionQueue.Permit> running = manyThatNeedNotWait();
     for (int i = 0; i < 1000; i++) {
       running.poll().leave();
-      AdmissionQueue.Permit next = line.enter();
+      AdmissionQueue.Permit next = queue.enter();
       work(50);
       if (next.complete(false)) { // has to wait, and gives up
         break;
       }
       running.add(next);
     }
-    assertThat(line.enter().isDone()).isFalse();
+    assertThat(queue.enter().isDone()).isFalse();
     running.forEach(AdmissionQueue.Permit::leave);
     work(0);
-    assertThat(runs(line.enter())).isTrue();
+    assertThat(runs(queue.enter())).isTrue();
   }
 
   @Test
-  void tasksThatWaitALittleLeaveRoomForTheUsualNumberAndLongWaitsForFew() {
+  void shortDelaysLowerLimitToUsualAndLongDelaysToMinimum() {
     Deque<AdmissionQueue.Permit> running = manyThatNeedNotWait();
     for (int i = 0; i < 2000; i++) {
-      running.add(line.enter());
+      running.add(queue.enter());
     }
     assertThat(runAfterMany(running, 10)).isEqualTo(AdmissionQueue.USUAL);
     assertThat(runAfterMany(running, 100)).isEqualTo(AdmissionQueue.LEAST);
   }
 
   /** Number of requests that run after many have ended, while each measurement takes so long. */
-  private long runAfterMany(Deque<AdmissionQueue.Permit> turns, long delayMillis) {
+  private long runAfterMany(Deque<AdmissionQueue.Permit> permits, long delayMillis) {
     for (int i = 0; i < 1200; i++) {
-      turns.poll().leave();
+      permits.poll().leave();
       sweeps.remove().run();
       work(delayMillis);
     }
-    return turns.stream().filter(AdmissionQueueTest::runs).count();
+    return permits.stream().filter(AdmissionQueueTest::runs).count();
   }
 
   @Test
-  void crowdThatComesAtOnceIsLetInOneAfterTheOther() {
+  void admitsBurstGradually() {
     fill();
-    List<AdmissionQueue.Permit> crowd = Stream.generate(line::enter).limit(100).toList();
-    crowd.forEach(turn -> turn.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
+    List<AdmissionQueue.Permit> crowd = Stream.generate(queue::enter).limit(100).toList();
+    crowd.forEach(permit -> permit.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
     work(0);
     assertThat(crowd).filteredOn(AdmissionQueueTest::runs).hasSize(1);
   }
 
   @Test
-  void newestOfACrowdRunsWhereTheFirstHasLittleTimeLeft() {
+  void longQueueSwitchesToLifoWhenHeadIsAboutToExpire() {
     Deque<AdmissionQueue.Permit> running = fill();
     List<AdmissionQueue.Permit> crowd = waitFor(AdmissionQueue.USUAL + 3, Duration.ofMillis(900));
     running.poll().leave();
@@ -137,7 +137,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void shortLineKeepsItsOrderHoweverLateItIs() {
+  void shortQueueStaysFifoEvenWhenLate() {
     Deque<AdmissionQueue.Permit> running = fill();
     List<AdmissionQueue.Permit> few = waitFor(AdmissionQueue.USUAL, Duration.ofMillis(900));
     work(800);
@@ -146,61 +146,61 @@ class AdmissionQueueTest {
     assertThat(few).filteredOn(AdmissionQueueTest::runs).containsExactly(few.get(0));
   }
 
-  private List<AdmissionQueue.Permit> waitFor(int count, Duration patience) {
-    List<AdmissionQueue.Permit> turns = Stream.generate(line::enter).limit(count).toList();
-    turns.forEach(turn -> turn.refuseAfter(patience));
-    return turns;
+  private List<AdmissionQueue.Permit> waitFor(int count, Duration maxWait) {
+    List<AdmissionQueue.Permit> permits = Stream.generate(queue::enter).limit(count).toList();
+    permits.forEach(permit -> permit.refuseAfter(maxWait));
+    return permits;
   }
 
   @Test
-  void whoWouldBeTooLateIsRefusedAtOnceButFewAtATime() {
+  void refusesAFewRequestsImmediatelyWhenHeadIsLate() {
     Deque<AdmissionQueue.Permit> running = fill();
-    line.enter();
+    queue.enter();
     work(1001);
     List<AdmissionQueue.Permit> refused = new ArrayList<>();
     for (int i = 0; i < AdmissionQueue.LEAST / 4; i++) {
-      refused.add(line.enter());
+      refused.add(queue.enter());
     }
-    assertThat(refused).allMatch(turn -> turn.isDone() && !turn.join());
-    assertThat(line.enter().isDone()).isFalse();
+    assertThat(refused).allMatch(permit -> permit.isDone() && !permit.join());
+    assertThat(queue.enter().isDone()).isFalse();
     refused.get(0).leave();
-    assertThat(line.enter().isDone()).isTrue();
+    assertThat(queue.enter().isDone()).isTrue();
     running.poll().leave();
     running.poll().leave();
     work(50);
-    assertThat(line.enter().isDone()).isFalse(); // the first is not late any more
+    assertThat(queue.enter().isDone()).isFalse(); // the first is not late any more
   }
 
   @Test
-  void placeOfOneThatGivesUpAtItsTurnIsFree() {
+  void requestThatLeavesWhenAdmittedFreesItsSlot() {
     Deque<AdmissionQueue.Permit> running = fill();
-    AdmissionQueue.Permit turn = line.enter();
+    AdmissionQueue.Permit permit = queue.enter();
     work(50);
     running.poll().leave(); // its turn comes with the next task
-    turn.leave();
+    permit.leave();
     work(0);
-    assertThat(runs(line.enter())).isTrue();
+    assertThat(runs(queue.enter())).isTrue();
   }
 
   @Test
-  void lineMovesOnceTheProcessorKeepsUpThoughNobodyComesOrLeaves() {
+  void queueDrainsAfterCpuRecoversWithoutNewTraffic() {
     fill();
-    AdmissionQueue.Permit turn = line.enter();
+    AdmissionQueue.Permit permit = queue.enter();
     work(50);
-    assertThat(turn).isNotDone();
+    assertThat(permit).isNotDone();
     sweeps.remove().run();
     work(0);
-    assertThat(runs(turn)).isTrue();
+    assertThat(runs(permit)).isTrue();
     sweeps.remove().run();
     assertThat(sweeps).as("as nobody waits").isEmpty();
   }
 
   @Test
-  void whoseTurnDoesNotComeIsRefusedWhenItsPatienceIsOver() {
+  void refusesQueuedRequestAfterItsMaximumWait() {
     fill();
-    AdmissionQueue.Permit patient = line.enter();
+    AdmissionQueue.Permit patient = queue.enter();
     patient.refuseAfter(Duration.ofSeconds(45));
-    AdmissionQueue.Permit hasty = line.enter();
+    AdmissionQueue.Permit hasty = queue.enter();
     hasty.refuseAfter(Duration.ofMillis(100));
     work(100);
     sweeps.remove().run();
@@ -214,11 +214,11 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void thoseWhoAreRefusedFindOutThatTheProcessorKeepsUpAgain() {
+  void refusedRequestsDetectThatCpuHasRecovered() {
     fill();
-    AdmissionQueue.Permit first = line.enter();
+    AdmissionQueue.Permit first = queue.enter();
     work(1001);
-    assertThat(line.enter().join()).isFalse();
+    assertThat(queue.enter().join()).isFalse();
     work(0);
     assertThat(runs(first)).isTrue();
   }

@@ -27,10 +27,10 @@ class ClientConnectionTest {
   private static final Echo HASTY = new Echo(Duration.ZERO);
 
   /** Refuses a request with its own head. */
-  private record Echo(Duration patience) implements ConnectionAdmission.Heads {
+  private record Echo(Duration maxWait) implements ConnectionAdmission.Heads {
     @Override
-    public Duration patience(String head) {
-      return patience;
+    public Duration maxWait(String head) {
+      return maxWait;
     }
 
     @Override

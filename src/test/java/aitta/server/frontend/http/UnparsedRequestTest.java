@@ -13,9 +13,9 @@ class UnparsedRequestTest {
 
   @Test
   void waitsAsLongAsItsOwnTimeoutAllows() {
-    assertThat(new UnparsedRequest("GET /v1/a?r=1&timeout=8s HTTP/1.1\r\n\r\n").patience(USUAL))
+    assertThat(new UnparsedRequest("GET /v1/a?r=1&timeout=8s HTTP/1.1\r\n\r\n").maxWait(USUAL))
         .hasSeconds(6);
-    assertThat(new UnparsedRequest("GET /v1/a HTTP/1.1\r\nA: ?timeout=8s\r\n\r\n").patience(USUAL))
+    assertThat(new UnparsedRequest("GET /v1/a HTTP/1.1\r\nA: ?timeout=8s\r\n\r\n").maxWait(USUAL))
         .hasMillis(1500);
   }
 

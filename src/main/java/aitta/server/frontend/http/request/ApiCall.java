@@ -248,11 +248,11 @@ public final class ApiCall {
   }
 
   /** Time that the request may wait, so that some of its timeout is left. */
-  public Duration patience(Duration defaultTimeout) {
-    return patience(target.query(), defaultTimeout);
+  public Duration maxWait(Duration defaultTimeout) {
+    return maxWait(target.query(), defaultTimeout);
   }
 
-  public static Duration patience(String query, Duration defaultTimeout) {
+  public static Duration maxWait(String query, Duration defaultTimeout) {
     long nanos = TimeUnit.NANOSECONDS.convert(Query.timeoutIn(query, defaultTimeout));
     return Duration.ofNanos(nanos / 4 * 3); // Duration itself would count in BigDecimal
   }
