@@ -80,7 +80,7 @@ class FailoverIT {
   }
 
   /**
-   * Checks that no job is lost.
+   * Checks that no job in a list or a consumer group is lost or delivered twice.
    *
    * @return longest time in ms for which workers had none
    */
@@ -89,12 +89,19 @@ class FailoverIT {
     List<TestNode> others =
         faults.cluster().nodes().stream().filter(node -> node != leader).limit(2).toList();
     JobWorkload work = new JobWorkload(others, leader);
-    try (Work.Running<Integer> running = work.start()) {
+    ConsumerGroupWorkload group = new ConsumerGroupWorkload(others, leader);
+    try (Work.Running<Integer> running = work.start();
+        Work.Running<Integer> consuming = group.start()) {
       await("jobs").until(() -> running.isDone() || work.acknowledged() > 200);
+      await("entries").until(() -> consuming.isDone() || group.acknowledged() > 100);
       leader.kill();
       int before = work.acknowledged();
+      int entriesBefore = group.acknowledged();
       await("more jobs").until(() -> running.isDone() || work.acknowledged() > before + 200);
+      await("more entries")
+          .until(() -> consuming.isDone() || group.acknowledged() > entriesBefore + 100);
       work.finish(running);
+      group.finish(consuming);
     }
     System.out.println("workers had no job for " + work.longestMillis() + " ms");
     return work.longestMillis();

@@ -11,6 +11,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.Version;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +36,8 @@ public final class ObjectStore {
   private final Transaction rows;
   private final List<Key> ended = new ArrayList<>();
   private List<Notice> notices = new ArrayList<>();
-  private final Set<Key> changed = new LinkedHashSet<>(); // of those that are there
+  private final Set<Key> changed = new LinkedHashSet<>(); // that blocked clients may wait for
+  private final Set<Key> deletedStreams = new HashSet<>();
   private byte[] lastRow;
   private StoredObject last; // decoded from lastRow
 
@@ -65,6 +67,19 @@ public final class ObjectStore {
     List<Key> taken = List.copyOf(changed);
     changed.clear();
     return taken;
+  }
+
+  /** Makes {@link #takeChanged} report a key, so that the clients blocked on it run again. */
+  public void wake(Key key) {
+    changed.add(key);
+  }
+
+  /**
+   * Whether the clients blocked on a key may get a reply now: its object exists, or it was a stream
+   * whose deletion must be reported to its consumers.
+   */
+  public boolean mayUnblock(Key key) {
+    return find(key) != null || deletedStreams.contains(key);
   }
 
   /** Number of the last change of an object, which may be its delete; 0 if none is known. */
@@ -359,12 +374,21 @@ public final class ObjectStore {
     StoredObject next = isGone ? null : after;
     if (before != null && (next == null || next.generation() != before.generation())) {
       boolean isSame = after != null && after.generation() == before.generation();
-      if ((isSame ? after : before).count() > 0) {
+      if ((isSame ? after : before).rows() > 0) {
         rows.put(Layout.numbered(Layout.ENDED, before.generation()), NOTHING);
       }
     }
     if (before != null || next != null) {
       put(before, next);
+    }
+  }
+
+  /** Like {@link #replace}, for a change that no blocked client is waiting for. */
+  void replaceWithoutWaking(StoredObject before, StoredObject after) {
+    boolean wasChanged = changed.contains(after.key());
+    replace(before, after);
+    if (!wasChanged) {
+      changed.remove(after.key());
     }
   }
 
@@ -392,6 +416,9 @@ public final class ObjectStore {
     }
     if (after != null) {
       changed.add(after.key());
+    } else if (before.kind() == ObjectType.STREAM) {
+      changed.add(key);
+      deletedStreams.add(key);
     }
     ChangeIndex.note(rows, key, before, after);
     lastRow = after == null ? null : after.encode();

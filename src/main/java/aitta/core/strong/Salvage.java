@@ -102,7 +102,7 @@ public final class Salvage {
     byte[] ended = Layout.numbered(Layout.ENDED, object.generation());
     try {
       // By the count, since a scan finds its end in the row behind it, which may be damaged.
-      if (copied < object.count() && fields.hasNext()) {
+      if (copied < object.rows() && fields.hasNext()) {
         step.put(ended, new byte[0]);
         copyField(step, fields.next());
       } else {
@@ -123,6 +123,11 @@ public final class Salvage {
       Fields.Field member = Fields.Field.of(row);
       new StoredSortedSet(new ObjectStore(step), object.key())
           .index(object.generation(), member.name(), null, member.value(), copied);
+    }
+    if (object.kind() == ObjectType.STREAM
+        && GroupRecord.isNamedBy(Layout.restOf(row.name()))
+        && ConsumerGroups.decode(row) instanceof GroupRecord.Pending entry) {
+      step.put(entry.indexRow(object.generation()), new byte[0]);
     }
     step.put(row.name(), row.value());
   }

@@ -29,6 +29,11 @@ public record StoredObject(
     return value.change();
   }
 
+  /** Number of its rows in {@link aitta.core.strong.row.Layout#FIELDS}. */
+  public long rows() {
+    return kind == ObjectType.STREAM ? count + ConsumerGroups.Totals.of(this).rows() : count;
+  }
+
   boolean hasEndedBy(long millis) {
     return expiresAtMillis != 0 && expiresAtMillis <= millis;
   }

@@ -3,6 +3,7 @@ package aitta.core.strong;
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
+import aitta.core.strong.ConsumerGroups.Totals;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
@@ -85,6 +86,16 @@ public final class StreamEntries {
     return StreamHead.decode(object.value().bytes());
   }
 
+  public ConsumerGroups groups() {
+    return new ConsumerGroups(store, this);
+  }
+
+  /** Finds an entry, or returns null. */
+  public Entry entry(StreamId id) {
+    StoredValue found = find(id.bytes());
+    return found == null ? null : new Entry(id, Entry.decode(found.bytes()));
+  }
+
   /** Adds an entry, whose id is higher than {@link StreamHead#last}. */
   public void add(StreamId id, List<byte[]> fields) {
     StreamHead head = head();
@@ -116,10 +127,14 @@ public final class StreamEntries {
   /**
    * Sets a part of a saved stream. They may come in any order, and again.
    *
-   * @param name id of an entry; empty for the {@link StreamHead}
+   * @param name id of an entry; empty for the {@link StreamHead}; or that of a {@link GroupRecord}
    * @param value as the row of that part has it
    */
   public void restore(byte[] name, byte[] value) {
+    if (GroupRecord.isNamedBy(name)) {
+      groups().restore(GroupRecord.decode(name, value));
+      return;
+    }
     StreamHead head = head();
     if (name.length == 0) {
       StreamHead saved = StreamHead.decode(value);
@@ -142,15 +157,15 @@ public final class StreamEntries {
   /** Finds a part by its name; null for none. */
   public StoredValue find(byte[] name) {
     StoredObject object = object();
-    if (object == null || name.length != StreamId.BYTES) {
-      return object == null || name.length > 0 ? null : object.value();
+    if (object == null || name.length == 0) {
+      return object == null ? null : object.value();
     }
-    byte[] row = store.rows().get(row(object, StreamId.of(name)));
+    byte[] row = store.rows().get(Layout.numbered(Layout.FIELDS, object.generation(), name));
     return row == null ? null : StoredValue.decode(row);
   }
 
   /**
-   * All parts in their order, the {@link StreamHead} first.
+   * All parts in their order, the {@link StreamHead} first and the consumer groups last.
    *
    * @param from name of the first, or any text behind that of the one before
    */
@@ -256,16 +271,26 @@ public final class StreamEntries {
 
   private void change(
       StoredObject before, StoredObject owner, StreamHead head, long entries, long bytes) {
-    store.replace(
-        before,
-        new StoredObject(
-            key,
-            ObjectType.STREAM,
-            store.changed(head.encode(), Version.DEFAULT_TYPE, ""),
-            owner.expiresAtMillis(),
-            owner.generation(),
-            owner.count() + entries,
-            owner.bytes() + bytes));
+    Totals groups = before == null ? Totals.NONE : Totals.of(before);
+    store.replace(before, changed(owner, head, groups, entries, bytes));
+  }
+
+  /** Records a change of the consumer groups, whose rows have grown by {@code bytes}. */
+  void changeGroups(Totals groups, long bytes) {
+    StoredObject object = object();
+    store.replaceWithoutWaking(object, changed(object, headOf(object), groups, 0, bytes));
+  }
+
+  private StoredObject changed(
+      StoredObject owner, StreamHead head, Totals groups, long entries, long bytes) {
+    return new StoredObject(
+        key,
+        ObjectType.STREAM,
+        store.changed(Layout.joined(head.encode(), groups.encode()), Version.DEFAULT_TYPE, ""),
+        owner.expiresAtMillis(),
+        owner.generation(),
+        owner.count() + entries,
+        owner.bytes() + bytes);
   }
 
   private static byte[] row(StoredObject stream, StreamId id) {

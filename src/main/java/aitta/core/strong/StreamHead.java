@@ -12,6 +12,8 @@ import java.nio.ByteBuffer;
  * @param added entries that there ever were
  */
 public record StreamHead(StreamId first, StreamId last, StreamId deleted, long added) {
+  static final int BYTES = 3 * StreamId.BYTES + Long.BYTES;
+
   static final StreamHead EMPTY = new StreamHead(StreamId.ZERO, StreamId.ZERO, StreamId.ZERO, 0);
 
   /** Decodes the value of the part that has no name. */
@@ -22,7 +24,7 @@ public record StreamHead(StreamId first, StreamId last, StreamId deleted, long a
   }
 
   public byte[] encode() {
-    return ByteBuffer.allocate(3 * StreamId.BYTES + Long.BYTES)
+    return ByteBuffer.allocate(BYTES)
         .put(first.bytes())
         .put(last.bytes())
         .put(deleted.bytes())

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.client.AittaClient;
 import aitta.core.model.Key;
+import aitta.core.strong.ConsumerGroup;
 import aitta.core.strong.DecidedRows;
+import aitta.core.strong.GroupRecord;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
@@ -54,6 +56,15 @@ class RedisObjectsTest {
       events.add(new StreamId(1_700_000_000_000L, i), List.of(bytes("a=b"), bytes("\u00e4&" + i)));
     }
     events.remove(new StreamId(1_700_000_000_000L, 1_199));
+    for (String name : List.of("", "a:1/%&=\u00e4", "\u00e4".repeat(250))) {
+      ConsumerGroup group =
+          events.groups().create(bytes(name), new StreamId(5, 1), name.length() - 1);
+      group.markSeen(bytes(name), 7);
+      group.markSeen(bytes("idle"), 8);
+      for (int i = 1; i < 400; i++) {
+        group.assign(new StreamId(1_700_000_000_000L, i), bytes(name), 1_000 + i, i);
+      }
+    }
     objects.sortedSet(RANKS).put(bytes("last"), Double.POSITIVE_INFINITY);
     objects.sortedSet(RANKS).put(bytes("tiny"), 1e-50);
     objects.expireAt(RANKS, objects.millis() + 1000L * Integer.MAX_VALUE);
@@ -134,6 +145,12 @@ class RedisObjectsTest {
     List<String> entries = new ArrayList<>();
     for (Entry entry : stream.range(StreamId.ZERO, StreamId.MAX, false)) {
       entries.add(entry.id() + " " + entry.fields().stream().map(Key::encoded).toList());
+    }
+    for (ConsumerGroup group : stream.groups().all()) {
+      List<GroupRecord> rows = new ArrayList<>(List.of(group.state()));
+      group.consumers().forEach(rows::add);
+      group.pending(StreamId.ZERO, StreamId.MAX).forEach(rows::add);
+      rows.forEach(row -> entries.add(Key.encoded(row.partName()) + Key.encoded(row.encode())));
     }
     return entries;
   }

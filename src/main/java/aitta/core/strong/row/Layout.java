@@ -19,11 +19,11 @@ import java.util.List;
  *       {@link aitta.core.strong.ChangeIndex}
  *   <li>e, number of a change (8): the object that was deleted by it, and when
  *   <li>f, generation (8), name: a field; of a list the position (8) of an element, of a stream the
- *       id (16) of an entry
+ *       id (16) of an entry or the name of a {@link aitta.core.strong.GroupRecord}
  *   <li>g, generation (8): its fields belong to no object any more
  *   <li>k, bucket, a zero byte, number of a change (8): the object whose last change that is
  *   <li>n, generation (8), position: a member of a ranking, in the order of {@link
- *       aitta.core.quorum.PartOrder#LOWEST}
+ *       aitta.core.quorum.PartOrder#LOWEST}; for a stream, a pending entry by group and consumer
  *   <li>o, bucket, a zero byte, name: an object
  *   <li>p, id of a node (8), places: its last changes there, see {@link
  *       aitta.core.strong.RetryReplies}

@@ -281,13 +281,9 @@ record CommandRunner(
 
     static {
       add("send it as a script, with EVAL", "FCALL FCALL_RO FUNCTION");
-      add(
-          "streams have no consumer groups; XREAD goes on behind the id that a client has read"
-              + " last",
-          "XGROUP XREADGROUP XACK XCLAIM XAUTOCLAIM XPENDING");
       add("CONFIG SET notify-keyspace-events has changes of keys told to channels", "MONITOR");
       add("read the values, and compare them in the program", "LCS");
-      add("a set counts exactly: SADD and SCARD", "PFADD PFCOUNT PFMERGE PFDEBUG PFSELFTEST");
+      add("it tests the internals of Redis; GET returns a HyperLogLog", "PFDEBUG PFSELFTEST");
       add(
           "a sorted set can have geohashes as scores, which the program makes",
           "GEOADD GEODIST GEOHASH GEOPOS GEORADIUS GEORADIUS_RO GEORADIUSBYMEMBER"
@@ -304,7 +300,7 @@ record CommandRunner(
       add(
           "it is about a Redis server; 'aitta' on the command line shows and changes nodes and"
               + " tokens",
-          "ACL DEBUG LATENCY LOLWUT MEMORY MODULE SHUTDOWN SLOWLOG");
+          "ACL DEBUG LATENCY LOLWUT MODULE SHUTDOWN SLOWLOG");
     }
 
     private RefusedCommands() {}

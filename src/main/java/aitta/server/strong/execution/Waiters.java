@@ -244,7 +244,7 @@ final class Waiters {
   private boolean serve(Key key, ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
     TreeSet<Waiting> line = byKey.get(key);
     Waiting one = line == null ? null : line.first();
-    while (one != null && objects.find(key) != null) {
+    while (one != null && objects.mayUnblock(key)) {
       NodeId node = one.request().from();
       if (gone.contains(node) || isOver(one)) {
         giveUp(one);

@@ -80,6 +80,27 @@ class AccessTest {
   }
 
   @Test
+  void readersMayInspectGroupsAndSketchesButNotChangeThem() {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("AUTH", READER);
+      for (String write :
+          List.of(
+              "XGROUP CREATE s g 0",
+              "XREADGROUP GROUP g c STREAMS s >",
+              "XACK s g 1",
+              "XCLAIM s g c 0 1",
+              "XAUTOCLAIM s g c 0 0",
+              "PFADD h",
+              "PFMERGE h")) {
+        assertThat(client.ask(write.split(" "))).as(write).startsWith("-NOPERM");
+      }
+      assertThat(client.ask("XPENDING", "s", "g")).startsWith("-NOGROUP");
+      assertThat(client.ask("PFCOUNT", "h")).isEqualTo("0");
+      assertThat(client.ask("MEMORY", "USAGE", "h")).isEqualTo("nil");
+    }
+  }
+
+  @Test
   void scriptsHaveTheRightsOfTheirClients() {
     String[] write = {"EVAL", "return redis.call('SET', 'a', '1')", "0"};
     try (RespClient client = REDIS.connect()) {

@@ -51,6 +51,11 @@ public final class CommandStore {
     ranges.clear();
   }
 
+  /** Moves the log's clock of the plain port forward. It then waits for the wall clock. */
+  synchronized void advanceLogTo(long millis) {
+    ranges.computeIfAbsent(-1, one -> new DecidedRows()).passTo(millis);
+  }
+
   synchronized Outcome done(Request request) {
     return done(request, judge);
   }

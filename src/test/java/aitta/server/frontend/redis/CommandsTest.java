@@ -200,6 +200,19 @@ class CommandsTest {
   }
 
   @Test
+  void memoryUsageGrowsWithMembersAndConsumerGroups() {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("HSET", "h", "a", "x".repeat(1000), "b", "x".repeat(1000));
+      assertThat(Long.parseLong(client.ask("MEMORY", "USAGE", "h", "SAMPLES", "0")))
+          .isBetween(2000L, 2500L);
+      client.ask("XADD", "s", "1", "n", "1");
+      long before = Long.parseLong(client.ask("MEMORY", "USAGE", "s"));
+      client.ask("XGROUP", "CREATE", "s", "g", "0");
+      assertThat(Long.parseLong(client.ask("MEMORY", "USAGE", "s"))).isGreaterThan(before);
+    }
+  }
+
+  @Test
   void databaseIsABucket() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SELECT", "3");

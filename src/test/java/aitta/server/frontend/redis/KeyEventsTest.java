@@ -45,7 +45,7 @@ class KeyEventsTest {
     List<String> events = new ArrayList<>();
     String message = listener.read();
     while (!message.startsWith("[\"message\"")) {
-      events.add(message.replaceFirst(".*__:([a-z_]+)\", \"(.*)\"]", "$1 $2"));
+      events.add(message.replaceFirst(".*__:([a-z_-]+)\", \"(.*)\"]", "$1 $2"));
       message = listener.read();
     }
     return events.isEmpty() ? "nothing" : String.join(", ", events);

@@ -35,7 +35,7 @@ class TransactionsTest {
   @Test
   void nothingRunsAfterACommandThatWasRefused() {
     try (RespClient client = REDIS.connect()) {
-      for (String refused : new String[] {"GET", "FOO a", "FLUSHALL", "XACK a b c"}) {
+      for (String refused : new String[] {"GET", "FOO a", "FLUSHALL", "GEOPOS a b"}) {
         client.ask("MULTI");
         assertThat(client.ask("SET", "a", "1")).isEqualTo("+QUEUED");
         assertThat(client.ask(refused.split(" "))).startsWith("-ERR ");

@@ -24,6 +24,8 @@ public final class Transcript {
           "copies",
           "lists",
           "streams",
+          "consumer-groups",
+          "hyperloglog",
           "hashes",
           "sets",
           "combining",

@@ -158,6 +158,21 @@ class WaitingTest {
   }
 
   @Test
+  void blockedConsumersOfAGroupGetDifferentEntries() {
+    try (RespClient first = REDIS.connect();
+        RespClient second = REDIS.connect();
+        RespClient other = REDIS.connect()) {
+      other.ask("XGROUP", "CREATE", "log", "g", "$", "MKSTREAM");
+      wait(first, "XREADGROUP GROUP g anna BLOCK 0 STREAMS log >".split(" "));
+      wait(second, "XREADGROUP GROUP g ben BLOCK 0 STREAMS log >".split(" "));
+      other.ask("XADD", "log", "1", "a", "1");
+      other.ask("XADD", "log", "2", "a", "2");
+      assertThat(first.read()).isEqualTo("[[\"log\", [[\"1-0\", [\"a\", \"1\"]]]]]");
+      assertThat(second.read()).isEqualTo("[[\"log\", [[\"2-0\", [\"a\", \"2\"]]]]]");
+    }
+  }
+
+  @Test
   void timesAreChecked() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("BLPOP", "jobs", "-1")).isEqualTo("-ERR timeout is negative");

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients that wait at a leader, as the nodes see them that ask for them. */
 class WaitersTest {
@@ -132,6 +134,23 @@ class WaitersTest {
     ask(2, SELF, AtMostOnceTest.pipeline(List.of("RPUSH jobs a", "LPOP jobs")));
     assertThat(next()).isEqualTo("11 *2 $4 jobs $1 a ");
     assertThat(next()).isIn("2 :1 $-1 ", "2 :1 "); // a slow leader ends the pipeline early
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DEL jobs, -UNBLOCKED the stream key no longer exists",
+    "SET jobs x, -UNBLOCKED the stream key no longer exists",
+    "XGROUP DESTROY jobs g, -NOGROUP the consumer group this client was blocked on no longer exists",
+    "XGROUP SETID jobs g 0, *1 *2 $4 jobs *1 *2 $3 1-0 *2 $1 n $1 1"
+  })
+  void blockedConsumerIsWokenByAChangeOfItsGroup(String change, String reply)
+      throws InterruptedException {
+    log.run(command(null, "XADD", "jobs", "1", "n", "1"));
+    log.run(command(null, "XGROUP", "CREATE", "jobs", "g", "$"));
+    ask(1, SELF, command(waiter(5, 11), "XREADGROUP GROUP g c BLOCK 0 STREAMS jobs >".split(" ")));
+    assertThat(next()).isEqualTo("1 nothing yet");
+    log.run(command(null, change.split(" ")));
+    assertThat(next()).isEqualTo("11 " + reply + " ");
   }
 
   /** Its node cannot know whether a leader that died has done it. */

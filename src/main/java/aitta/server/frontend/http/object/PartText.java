@@ -2,6 +2,7 @@ package aitta.server.frontend.http.object;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import aitta.core.strong.GroupRecord;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
@@ -17,7 +18,8 @@ import java.util.stream.Collectors;
  * How clients of the API see parts of lists and streams. An element of a list is named by its
  * place, from 0 on, an entry of a stream by its id. The value of an entry has its fields as a form
  * does: {@code sacks=12&kind=rye}. What a stream knows beside its entries has an empty name, and
- * the fields {@code last}, {@code deleted} and {@code added}.
+ * the fields {@code last}, {@code deleted} and {@code added}. {@link GroupText} describes the parts
+ * of consumer groups.
  */
 final class PartText {
   private static final String FORM = "application/x-www-form-urlencoded";
@@ -28,10 +30,17 @@ final class PartText {
     return part.kind() == PartKind.STREAM;
   }
 
+  private static boolean isOfGroup(Key part) {
+    return isOfStream(part) && GroupRecord.isNamedBy(part.part());
+  }
+
   /** Shows the name of a part, percent-encoded. */
   static String name(Key part) {
     if (part.kind() == PartKind.LIST) {
       return Long.toString(ByteBuffer.wrap(part.part()).getLong());
+    }
+    if (isOfGroup(part)) {
+      return Key.encoded(GroupText.name(part.part()));
     }
     return isOfStream(part) && part.part().length > 0
         ? StreamId.of(part.part()).toString()
@@ -49,6 +58,9 @@ final class PartText {
     if (kind == PartKind.LIST && text.matches("[0-9]{1,18}")) {
       return ByteBuffer.allocate(Long.BYTES).putLong(Long.parseLong(text)).array();
     }
+    if (kind == PartKind.STREAM && text.indexOf(':') >= 0) {
+      return GroupText.partName(text);
+    }
     StreamId id = kind == PartKind.STREAM ? id(text) : null;
     if (id == null) {
       throw Refusal.invalid(
@@ -60,7 +72,7 @@ final class PartText {
   }
 
   /** Reads an id; null if it is none. */
-  private static StreamId id(String text) {
+  static StreamId id(String text) {
     int dash = text.indexOf('-');
     try {
       return dash < 0 || text.indexOf('+') >= 0
@@ -83,7 +95,9 @@ final class PartText {
       return value;
     }
     String form;
-    if (part.part().length == 0) {
+    if (isOfGroup(part)) {
+      form = GroupText.form(GroupRecord.decode(part.part(), value));
+    } else if (part.part().length == 0) {
       StreamHead head = StreamHead.decode(value);
       form = "last=" + head.last() + "&deleted=" + head.deleted() + "&added=" + head.added();
     } else {
@@ -101,6 +115,9 @@ final class PartText {
   static byte[] stored(Key part, byte[] shown) throws Refusal {
     if (!isOfStream(part)) {
       return shown;
+    }
+    if (isOfGroup(part)) {
+      return GroupText.parse(part.part(), new String(shown, StandardCharsets.ISO_8859_1)).encode();
     }
     List<byte[]> fields = new ArrayList<>();
     for (String pair : new String(shown, StandardCharsets.ISO_8859_1).split("&")) {

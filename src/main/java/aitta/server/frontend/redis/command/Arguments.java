@@ -118,6 +118,14 @@ public class Arguments {
         String.format("ERR unknown subcommand '%s'. Try %s HELP.", text(1), word(0)));
   }
 
+  /** Error for a known subcommand with options that it does not have. */
+  public RedisError invalidSubcommand() {
+    return new RedisError(
+        String.format(
+            "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP.",
+            text(1), word(0)));
+  }
+
   /** Reads the cursor of a scan. */
   public long cursor(int at) {
     try {

@@ -95,6 +95,11 @@ public final class Call extends Arguments {
     return cursors;
   }
 
+  /** Whether the client is blocked, and its command is running again. */
+  public boolean hasWaited() {
+    return hasWaited;
+  }
+
   public boolean isOfTransaction() {
     return request.isTransaction();
   }

@@ -59,6 +59,8 @@ public record Keys(int first, int last, int step, int counted, String option, bo
         if (isHalf) {
           break;
         }
+      } else if (isHalf && Arguments.word(arguments.get(i - 1)).equals("GROUP")) {
+        i += 2; // the group or consumer of XREADGROUP may have the same name as the option
       }
     }
     if (counted < 0 && -counted < arguments.size()) {

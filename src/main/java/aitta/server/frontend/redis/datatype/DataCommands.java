@@ -39,6 +39,7 @@ public final class DataCommands {
     NumberCommands.addTo(this);
     BitCommands.addTo(this);
     BitFieldCommands.addTo(this);
+    HyperLogLogCommands.addTo(this);
     family = CommandFamily.LIST;
     ListCommands.addTo(this);
     ListEndCommands.addTo(this);
@@ -49,6 +50,9 @@ public final class DataCommands {
     family = CommandFamily.STREAM;
     StreamCommands.addTo(this);
     StreamReads.addTo(this);
+    StreamInfo.addTo(this);
+    GroupCommands.addTo(this);
+    PendingCommands.addTo(this);
     family = CommandFamily.SORTED_SET;
     SortedSetCommands.addTo(this);
     ScoreCommands.addTo(this);

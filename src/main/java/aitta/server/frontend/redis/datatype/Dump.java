@@ -1,8 +1,6 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.ObjectType;
-import aitta.core.strong.StreamEntries.Entry;
-import aitta.core.strong.StreamHead;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.io.ByteArrayOutputStream;
@@ -21,10 +19,9 @@ import java.util.function.LongConsumer;
  *
  * @param fields by their names; a value is the only one, and has an empty name; elements of a list
  *     are named by their places, 4 bytes; a stream has none
- * @param entries of a stream
- * @param head of a stream; null for others
+ * @param stream null for other types
  */
-record Dump(ObjectType kind, Map<byte[], byte[]> fields, List<Entry> entries, StreamHead head) {
+record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
   static final byte[] VALUE = {};
   static final int STRING = 0;
   static final int LIST = 1;
@@ -50,16 +47,16 @@ record Dump(ObjectType kind, Map<byte[], byte[]> fields, List<Entry> entries, St
   }
 
   Dump(ObjectType kind, Map<byte[], byte[]> fields) {
-    this(kind, fields, List.of(), null);
+    this(kind, fields, null);
   }
 
-  static Dump ofStream(List<Entry> entries, StreamHead head) {
-    return new Dump(ObjectType.STREAM, Map.of(), entries, head);
+  static Dump ofStream(StreamDump stream) {
+    return new Dump(ObjectType.STREAM, Map.of(), stream);
   }
 
   /** Whether no server has an object like this. */
   boolean isEmpty() {
-    return fields.isEmpty() && head == null;
+    return fields.isEmpty() && stream == null;
   }
 
   static Dump of(byte[] value) {
@@ -96,7 +93,7 @@ record Dump(ObjectType kind, Map<byte[], byte[]> fields, List<Entry> entries, St
       write(out, fields.get(VALUE));
     } else if (kind == ObjectType.STREAM) {
       out.write(STREAM);
-      StreamDump.write(entries, head, out);
+      stream.writeTo(out);
     } else {
       out.write(
           switch (kind) {

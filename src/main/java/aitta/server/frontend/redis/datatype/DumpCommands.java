@@ -1,8 +1,10 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
+import aitta.core.strong.ConsumerGroup;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
+import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
@@ -14,11 +16,13 @@ import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.datatype.StreamDump.SavedGroup;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * Commands by which objects are taken from one server to another. Clients of a cluster also rename
@@ -45,18 +49,43 @@ final class DumpCommands {
       return Reply.of(Dump.ofList(ListCommands.read(call, call.list(), 0, found.count())).bytes());
     }
     if (found.kind() == ObjectType.STREAM) {
-      List<Entry> entries = new ArrayList<>();
-      for (Entry entry : call.stream().range(StreamId.ZERO, StreamId.MAX, false)) {
-        call.take(entry.bytes());
-        entries.add(entry);
-      }
-      return Reply.of(Dump.ofStream(entries, call.stream().head()).bytes());
+      return Reply.of(Dump.ofStream(dumpStream(call)).bytes());
     }
     Map<byte[], byte[]> values = Dump.byName();
     for (Field field : call.read(call.fields(found.kind()).all())) {
       values.put(field.name(), field.value().bytes());
     }
     return Reply.of(new Dump(found.kind(), values).bytes());
+  }
+
+  private static StreamDump dumpStream(Call call) {
+    StreamEntries stream = call.stream();
+    List<SavedGroup> groups = new ArrayList<>();
+    for (ConsumerGroup group : stream.groups().all()) {
+      Group state = group.state();
+      int name = state.group().length;
+      call.take(name);
+      groups.add(
+          new SavedGroup(
+              state,
+              read(call, group.consumers(), consumer -> name + consumer.name().length),
+              read(
+                  call,
+                  group.pending(StreamId.ZERO, StreamId.MAX),
+                  entry -> name + entry.consumer().length)));
+    }
+    List<Entry> entries =
+        read(call, stream.range(StreamId.ZERO, StreamId.MAX, false), Entry::bytes);
+    return new StreamDump(entries, stream.head(), groups);
+  }
+
+  private static <T> List<T> read(Call call, Iterable<T> items, ToLongFunction<T> bytes) {
+    List<T> read = new ArrayList<>();
+    for (T item : items) {
+      call.take(bytes.applyAsLong(item));
+      read.add(item);
+    }
+    return read;
   }
 
   private static Reply restore(Call call) {
@@ -80,7 +109,7 @@ final class DumpCommands {
     }
     objects.delete(key);
     if (dump.kind() == ObjectType.STREAM) {
-      restore(call, dump);
+      restore(call, dump.stream());
     } else if (dump.kind() == ObjectType.LIST) {
       dump.fields().values().forEach(one -> objects.list(key).addLast(call.checked(one)));
     } else {
@@ -91,7 +120,7 @@ final class DumpCommands {
     return Reply.OK;
   }
 
-  private static void restore(Call call, Dump dump) {
+  private static void restore(Call call, StreamDump dump) {
     StreamEntries stream = call.stream();
     for (Entry entry : dump.entries()) {
       if (entry.id().compareTo(stream.head().last()) <= 0) {
@@ -102,6 +131,13 @@ final class DumpCommands {
     }
     StreamHead head = dump.head();
     stream.set(head.last(), head.deleted(), head.added());
+    for (SavedGroup group : dump.groups()) {
+      GroupCommands.checkName(group.state().group());
+      group.consumers().forEach(consumer -> GroupCommands.checkName(consumer.name()));
+      stream.groups().restore(group.state());
+      group.consumers().forEach(stream.groups()::restore);
+      group.pending().forEach(stream.groups()::restore);
+    }
   }
 
   private static void put(Call call, Fields fields, byte[] name, byte[] value) {

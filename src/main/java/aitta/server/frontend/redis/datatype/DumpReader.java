@@ -1,10 +1,14 @@
 package aitta.server.frontend.redis.datatype;
 
+import aitta.core.strong.GroupRecord.Consumer;
+import aitta.core.strong.GroupRecord.Group;
+import aitta.core.strong.GroupRecord.Pending;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Arguments;
+import aitta.server.frontend.redis.datatype.StreamDump.SavedGroup;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -12,6 +16,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /** Reads the object of a {@link Dump}, with the short forms that Redis 7 has for small ones. */
@@ -72,7 +78,7 @@ final class DumpReader {
       case SHORT_HASH -> dump(ObjectType.MAP, list(buffer()));
       case SHORT_SORTED_SET -> dump(ObjectType.SORTED_SET, list(buffer()));
       case SHORT_SET -> dump(ObjectType.SET, list(buffer()));
-      case OLD_STREAM, Dump.STREAM, NEW_STREAM -> stream(type != OLD_STREAM);
+      case OLD_STREAM, Dump.STREAM, NEW_STREAM -> stream(type);
       default -> throw bad();
     };
   }
@@ -103,10 +109,10 @@ final class DumpReader {
     return elements;
   }
 
-  private Dump stream(boolean knowsDeleted) {
+  private Dump stream(int type) {
     List<Entry> entries = new ArrayList<>();
     for (int left = announced(); left > 0; left--) {
-      StreamId base = StreamId.of(text());
+      StreamId base = id(ByteBuffer.wrap(text()));
       entries.addAll(StreamDump.entries(base, list(buffer())));
       checked(entries.size());
     }
@@ -115,16 +121,60 @@ final class DumpReader {
     StreamId first = entries.isEmpty() ? StreamId.ZERO : entries.get(0).id();
     StreamId deleted = StreamId.ZERO;
     long added = entries.size();
-    if (knowsDeleted) {
+    if (type != OLD_STREAM) {
       number();
       number();
       deleted = new StreamId(number(), number());
       added = number();
     }
-    if (number() > 0) {
-      throw new RedisError("ERR the stream has consumer groups, which are not supported");
+    Map<byte[], SavedGroup> groups = Dump.byName();
+    for (int left = announced(); left > 0; left--) {
+      SavedGroup group = group(type);
+      if (groups.put(group.state().group(), group) != null) {
+        throw bad();
+      }
     }
-    return Dump.ofStream(entries, new StreamHead(first, last, deleted, added));
+    StreamHead head = new StreamHead(first, last, deleted, added);
+    return Dump.ofStream(new StreamDump(entries, head, List.copyOf(groups.values())));
+  }
+
+  /** Reads a consumer group. Each of its pending entries must belong to exactly one consumer. */
+  private SavedGroup group(int type) {
+    record Delivery(long millis, long count) {}
+    byte[] name = text();
+    StreamId lastDelivered = new StreamId(number(), number());
+    long entriesRead = type == OLD_STREAM ? Group.UNKNOWN : Math.max(Group.UNKNOWN, number());
+    Map<StreamId, Delivery> unowned = new TreeMap<>();
+    for (int left = announced(); left > 0; left--) {
+      if (unowned.put(id(in), new Delivery(in.getLong(), number())) != null) {
+        throw bad();
+      }
+    }
+    List<Consumer> consumers = new ArrayList<>();
+    List<Pending> pending = new ArrayList<>();
+    for (int left = announced(); left > 0; left--) {
+      byte[] consumer = text();
+      consumers.add(new Consumer(name, consumer, in.getLong()));
+      if (type == NEW_STREAM) {
+        in.getLong(); // the time of its last successful read, which Redis 7.2 added
+      }
+      for (int owned = announced(); owned > 0; owned--) {
+        StreamId id = id(in);
+        Delivery delivery = unowned.remove(id);
+        if (delivery == null) {
+          throw bad();
+        }
+        pending.add(new Pending(name, id, consumer, delivery.millis(), delivery.count()));
+      }
+    }
+    if (!unowned.isEmpty()) {
+      throw bad();
+    }
+    return new SavedGroup(new Group(name, lastDelivered, entriesRead), consumers, pending);
+  }
+
+  private static StreamId id(ByteBuffer from) {
+    return StreamId.of(bytes(from, 2 * Long.BYTES));
   }
 
   private long number() {
@@ -160,7 +210,9 @@ final class DumpReader {
       case 0 -> first;
       case 1 -> (first & 0x3f) << 8 | in.get() & 0xff;
       default ->
-          first == 0x80 ? Integer.reverseBytes(in.getInt()) : Long.reverseBytes(in.getLong());
+          first == 0x80
+              ? Integer.toUnsignedLong(Integer.reverseBytes(in.getInt()))
+              : Long.reverseBytes(in.getLong());
     };
   }
 

@@ -4,6 +4,7 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.HashSet;
@@ -13,6 +14,17 @@ import java.util.function.LongPredicate;
 
 /** Commands on objects of any type. */
 final class KeyCommands {
+  /** Approximate bytes that a stored row needs in addition to its name and value. */
+  private static final int ROW_OVERHEAD_BYTES = 40;
+
+  private static final List<String> MEMORY_HELP =
+      List.of(
+          "MEMORY <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
+          "USAGE <key> [SAMPLES <count>]",
+          "    Estimate the stored size of a key in bytes. SAMPLES has no effect.",
+          "HELP",
+          "    Print this help.");
+
   private KeyCommands() {}
 
   static void addTo(DataCommands table) {
@@ -28,6 +40,7 @@ final class KeyCommands {
     }
     table.read("TYPE", 2, call -> Reply.simple(type(call, call.objects().find(call.key()))));
     table.read("OBJECT", -2, Keys.NONE.andCounted(-2), KeyCommands::describe);
+    table.read("MEMORY", -2, Keys.NONE.andCounted(-2), KeyCommands::memory);
     table.read("TTL", 2, call -> expiry(call, 1000, true));
     table.read("PTTL", 2, call -> expiry(call, 1, true));
     table.read("EXPIRETIME", 2, call -> expiry(call, 1000, false));
@@ -67,6 +80,21 @@ final class KeyCommands {
       case "REFCOUNT" -> Reply.of(1);
       default -> Reply.error("ERR reads are not noted, so there is no " + what);
     };
+  }
+
+  /** Estimates the size of an object from the totals in its own row, without reading members. */
+  private static Reply memory(Call call) {
+    if (call.subcommand("USAGE:-3 HELP:2").equals("HELP")) {
+      return Reply.all(MEMORY_HELP.stream().map(Reply::simple).toList());
+    }
+    Options options = Options.of(call, 3, "SAMPLES:1");
+    if (options.has("SAMPLES") && call.integer(options.at("SAMPLES")) < 0) {
+      throw new RedisError(RedisError.SYNTAX);
+    }
+    StoredObject found = call.objects().find(call.key(2));
+    return found == null
+        ? Reply.NIL
+        : Reply.of(call.bytes(2).length + found.bytes() + ROW_OVERHEAD_BYTES * (1 + found.rows()));
   }
 
   /** Replies when an object ends, in units of so many ms. */

@@ -65,7 +65,8 @@ final class SeldomEvents {
   private static boolean reads(DataCommand command, Call call, int place) {
     String name = command.name();
     return switch (name) {
-      case "OBJECT" -> false;
+      case "OBJECT", "MEMORY" -> false;
+      case "PFMERGE", "XACK" -> true;
       case "SET" -> hasWord(call, 3, "GET");
       case "BITFIELD" -> !hasWord(call, 2, "SET") && !hasWord(call, 2, "INCRBY");
       case "BITOP" -> place > 0;

@@ -1,5 +1,8 @@
 package aitta.server.frontend.redis.datatype;
 
+import aitta.core.strong.GroupRecord.Consumer;
+import aitta.core.strong.GroupRecord.Group;
+import aitta.core.strong.GroupRecord.Pending;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
@@ -9,13 +12,14 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Writes streams in the form in which servers of Redis hand them to each other, and reads their
  * pieces. A piece has an id, and a listpack: numbers of its entries and of deleted ones, names that
  * most entries share with a zero behind them, then the entries, with their ids relative to its own.
  */
-final class StreamDump {
+record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.SavedGroup> groups) {
   /** Entries in a piece. */
   private static final int PIECE = 100;
 
@@ -24,34 +28,62 @@ final class StreamDump {
 
   private static final int SAME_NAMES = 2;
 
-  private StreamDump() {}
+  /** A consumer group with all its rows. */
+  record SavedGroup(Group state, List<Consumer> consumers, List<Pending> pending) {}
 
-  /** Writes the entries and the numbers behind them. */
-  static void write(List<Entry> entries, StreamHead head, ByteArrayOutputStream out) {
+  /** Writes the entries, then the head, then the consumer groups. */
+  void writeTo(ByteArrayOutputStream out) {
     Dump.writeLength(out, (entries.size() + PIECE - 1) / PIECE);
     for (int i = 0; i < entries.size(); i += PIECE) {
       List<Entry> piece = entries.subList(i, Math.min(entries.size(), i + PIECE));
       Dump.write(out, piece.get(0).id().bytes());
       Dump.write(out, listpack(piece));
     }
-    StreamId first = head.first();
-    StreamId last = head.last();
-    StreamId deleted = head.deleted();
-    for (long number :
-        new long[] {
-          entries.size(),
-          last.millis(),
-          last.sequence(),
-          first.millis(),
-          first.sequence(),
-          deleted.millis(),
-          deleted.sequence(),
-          head.added()
-        }) {
-      out.write(0x81);
-      out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+    writeNumber(out, entries.size());
+    writeId(out, head.last());
+    writeId(out, head.first());
+    writeId(out, head.deleted());
+    writeNumber(out, head.added());
+    Dump.writeLength(out, groups.size());
+    groups.forEach(group -> writeGroup(out, group));
+  }
+
+  /** Writes a group, its pending entries, and then each consumer with the ids that it owns. */
+  private static void writeGroup(ByteArrayOutputStream out, SavedGroup group) {
+    Dump.write(out, group.state().group());
+    writeId(out, group.state().lastDelivered());
+    writeNumber(out, group.state().entriesRead());
+    Map<byte[], List<StreamId>> owned = Dump.byName();
+    Dump.writeLength(out, group.pending().size());
+    for (Pending entry : group.pending()) {
+      out.writeBytes(entry.id().bytes());
+      writeTime(out, entry.deliveredMillis());
+      writeNumber(out, entry.deliveries());
+      owned.computeIfAbsent(entry.consumer(), name -> new ArrayList<>()).add(entry.id());
     }
-    out.write(0); // groups
+    Dump.writeLength(out, group.consumers().size());
+    for (Consumer consumer : group.consumers()) {
+      Dump.write(out, consumer.name());
+      writeTime(out, consumer.seenMillis());
+      List<StreamId> ids = owned.getOrDefault(consumer.name(), List.of());
+      Dump.writeLength(out, ids.size());
+      ids.forEach(id -> out.writeBytes(id.bytes()));
+    }
+  }
+
+  private static void writeId(ByteArrayOutputStream out, StreamId id) {
+    writeNumber(out, id.millis());
+    writeNumber(out, id.sequence());
+  }
+
+  private static void writeNumber(ByteArrayOutputStream out, long number) {
+    out.write(0x81); // a length of 64 bits
+    out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+  }
+
+  private static void writeTime(ByteArrayOutputStream out, long millis) {
+    out.writeBytes(
+        ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(millis).array());
   }
 
   private static byte[] listpack(List<Entry> piece) {

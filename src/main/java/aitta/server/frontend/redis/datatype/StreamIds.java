@@ -25,6 +25,15 @@ final class StreamIds {
         : new StreamId(number(id.substring(0, dash)), number(id.substring(dash + 1)));
   }
 
+  static boolean isId(byte[] text) {
+    try {
+      parse(text, 0);
+      return true;
+    } catch (RedisError e) {
+      return false;
+    }
+  }
+
   /** Reads a number without a sign, up to 64 bits. */
   static long number(String text) {
     if (!text.matches("[0-9]{1,20}")) {
@@ -61,7 +70,8 @@ final class StreamIds {
     return bound(text, -1);
   }
 
-  private static StreamId bound(byte[] text, long sequence) {
+  /** Reads an id, or {@code -} or {@code +} for the lowest or highest one. */
+  static StreamId bound(byte[] text, long sequence) {
     if (text.length == 1 && (text[0] == '-' || text[0] == '+')) {
       return text[0] == '-' ? StreamId.ZERO : StreamId.MAX;
     }

@@ -2,34 +2,105 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.core.quorum.Request.Waiter;
+import aitta.core.strong.ConsumerGroup;
+import aitta.core.strong.GroupRecord.Consumer;
+import aitta.core.strong.GroupRecord.Pending;
+import aitta.core.strong.ObjectType;
+import aitta.core.strong.StoredObject;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
-import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.Patience;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 
 /** Commands that read streams. */
 final class StreamReads {
-  /** Entries that a Redis keeps in one node of its tree, if it has its usual settings. */
-  private static final int NODE = 100;
+  /**
+   * The arguments of {@code XREAD} or {@code XREADGROUP}.
+   *
+   * @param groupAt index of the group's name, which the consumer's follows; 0 for {@code XREAD}
+   * @param count most entries per stream
+   * @param blockMillis see {@link Patience#millis}
+   * @param keysAt index of the first key
+   */
+  private record Read(
+      int groupAt, boolean needsAck, long count, long blockMillis, int keysAt, int streams) {
+    static Read of(Arguments call) {
+      int groupAt = 0;
+      boolean needsAck = true;
+      long count = 0;
+      long blockMillis = 0;
+      int at = 1;
+      for (; !call.word(at).equals("STREAMS"); at++) {
+        switch (call.word(at)) {
+          case "COUNT" -> count = call.integer(++at);
+          case "BLOCK" -> blockMillis = timeout(call, ++at);
+          case "NOACK" -> {
+            requireGroupRead(call, at);
+            needsAck = false;
+          }
+          case "GROUP" -> {
+            requireGroupRead(call, at);
+            groupAt = at + 1;
+            at += 2;
+          }
+          default -> throw new RedisError(RedisError.SYNTAX);
+        }
+      }
+      boolean isGroupRead = call.word(0).equals("XREADGROUP");
+      int rest = call.size() - at - 1;
+      if (rest == 0) {
+        throw new RedisError(RedisError.SYNTAX);
+      }
+      if (rest % 2 == 1) {
+        throw new RedisError(
+            String.format(
+                "ERR Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be"
+                    + " specified.",
+                isGroupRead ? "xreadgroup" : "xread", isGroupRead ? ">" : "$"));
+      }
+      if (isGroupRead && groupAt == 0) {
+        throw new RedisError("ERR Missing GROUP option for XREADGROUP");
+      }
+      return new Read(
+          groupAt, needsAck, count > 0 ? count : Long.MAX_VALUE, blockMillis, at + 1, rest / 2);
+    }
 
-  private static final List<String> HELP =
-      List.of(
-          "XINFO <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-          "STREAM <key> [FULL [COUNT <count>]",
-          "    Show information about the stream.",
-          "HELP",
-          "    Print this help.");
+    private static void requireGroupRead(Arguments call, int at) {
+      if (!call.word(0).equals("XREADGROUP")) {
+        throw new RedisError(
+            "ERR The "
+                + call.word(at)
+                + " option is only supported by XREADGROUP. You called XREAD instead.");
+      }
+    }
+
+    private static long timeout(Arguments call, int at) {
+      long millis =
+          call.atLeast(Long.MIN_VALUE, at, "ERR timeout is not an integer or out of range");
+      if (millis < 0) {
+        throw new RedisError("ERR timeout is negative");
+      }
+      return millis == 0 ? Waiter.FOR_EVER : millis;
+    }
+
+    List<Key> keys(Call call) {
+      return call.arguments().subList(keysAt, keysAt + streams).stream().map(call::key).toList();
+    }
+
+    int idAt(int stream) {
+      return keysAt + streams + stream;
+    }
+  }
 
   private StreamReads() {}
 
@@ -37,14 +108,10 @@ final class StreamReads {
     table.read("XLEN", 2, call -> Reply.of(call.stream().count()));
     table.read("XRANGE", -4, call -> range(call, 2, 3, false));
     table.read("XREVRANGE", -4, call -> range(call, 3, 2, true));
-    table.add(
-        "XREAD",
-        -4,
-        true,
-        Keys.NONE.andHalfBehind("STREAMS"),
-        StreamReads::patience,
-        StreamReads::readNew);
-    table.read("XINFO", -2, Keys.NONE.andCounted(-2), StreamReads::describe);
+    Keys keys = Keys.NONE.andHalfBehind("STREAMS");
+    Patience block = call -> Read.of(call).blockMillis();
+    table.add("XREAD", -4, true, keys, block, StreamReads::readNew);
+    table.add("XREADGROUP", -7, false, keys, block, StreamReads::readAsConsumer);
   }
 
   private static Reply range(Call call, int startAt, int endAt, boolean reversed) {
@@ -56,82 +123,141 @@ final class StreamReads {
     if (stream.object() == null) {
       return Reply.array();
     }
-    return most <= 0 ? Reply.NO_ARRAY : read(call, stream.range(start, end, reversed), most);
+    return most <= 0
+        ? Reply.NO_ARRAY
+        : Reply.all(read(call, stream.range(start, end, reversed), most));
   }
 
-  private static Reply read(Call call, Iterable<Entry> entries, long most) {
+  private static List<Reply> read(Call call, Iterable<Entry> entries, long most) {
     List<Reply> read = new ArrayList<>();
-    for (Entry entry : entries) {
-      if (read.size() == most) {
-        break;
-      }
-      call.take(entry.bytes());
-      read.add(shown(entry));
+    for (Iterator<Entry> all = entries.iterator(); read.size() < most && all.hasNext(); ) {
+      read.add(reply(call, all.next()));
     }
-    return Reply.all(read);
+    return read;
   }
 
-  private static Reply shown(Entry entry) {
-    return Reply.array(Reply.of(entry.id().toString()), Reply.values(entry.fields()));
+  static Reply reply(Call call, Entry entry) {
+    call.take(entry.bytes());
+    return Reply.array(reply(entry.id()), Reply.values(entry.fields()));
+  }
+
+  static Reply reply(StreamId id) {
+    return Reply.of(id.toString());
   }
 
   private static Reply readNew(Call call) {
-    int at = 1;
-    long count = 0;
-    for (; !call.word(at).equals("STREAMS"); at += 2) {
-      switch (call.word(at)) {
-        case "COUNT" -> count = call.integer(at + 1);
-        case "BLOCK" -> timeout(call, at + 1);
-        default -> throw new RedisError(RedisError.SYNTAX);
-      }
-    }
-    int streams = (call.size() - at - 1) / 2;
-    if (streams == 0 || call.size() != at + 1 + 2 * streams) {
-      throw new RedisError(
-          "ERR Unbalanced 'xread' list of streams: for each stream key an ID or '$' must be"
-              + " specified.");
-    }
-    List<Key> keys = call.keysFrom(at + 1).subList(0, streams);
-    List<Reply> found = new ArrayList<>(); // names and entries in turns
+    Read read = Read.of(call);
+    List<Key> keys = read.keys(call);
+    List<Reply> found = new ArrayList<>(); // alternating keys and their entries
     List<byte[]> again = new ArrayList<>(call.arguments());
-    for (int i = 0; i < streams; i++) {
+    for (int i = 0; i < keys.size(); i++) {
       StreamEntries stream = call.objects().stream(keys.get(i));
-      StreamId seen = seen(call, at + 1 + streams + i, stream);
-      again.set(at + 1 + streams + i, seen.toString().getBytes(StandardCharsets.US_ASCII));
-      boolean hasMore = !seen.equals(StreamId.MAX);
-      List<Reply> read = new ArrayList<>();
-      for (Entry entry :
-          hasMore ? stream.range(seen.next(), StreamId.MAX, false) : List.<Entry>of()) {
-        call.take(entry.bytes());
-        read.add(shown(entry));
-        if (read.size() == count) {
-          break;
-        }
-      }
-      if (!read.isEmpty()) {
+      StreamId seen = seen(call, read.idAt(i), stream);
+      again.set(read.idAt(i), seen.toString().getBytes(StandardCharsets.US_ASCII));
+      List<Reply> entries =
+          seen.equals(StreamId.MAX)
+              ? List.of()
+              : read(call, stream.range(seen.next(), StreamId.MAX, false), read.count());
+      if (!entries.isEmpty()) {
         found.add(Reply.of(keys.get(i).name()));
-        found.add(Reply.all(read));
+        found.add(Reply.all(entries));
       }
     }
     return found.isEmpty() ? call.await(keys, Reply.NO_ARRAY, again) : byStream(found);
   }
 
-  private static long patience(Arguments call) {
-    for (int at = 1; at + 1 < call.size() && !call.word(at).equals("STREAMS"); at += 2) {
-      if (call.word(at).equals("BLOCK")) {
-        long millis = timeout(call, at + 1);
-        return millis == 0 ? Waiter.FOR_EVER : millis;
+  private static Reply readAsConsumer(Call call) {
+    Read read = Read.of(call);
+    List<Key> keys = read.keys(call);
+    byte[] consumer = GroupCommands.checkName(call.bytes(read.groupAt() + 1));
+    DeliveryBudget budget = new DeliveryBudget(call);
+    List<Reply> found = new ArrayList<>(); // alternating keys and their entries
+    for (int i = 0; i < keys.size(); i++) {
+      Key key = keys.get(i);
+      ConsumerGroup group = group(call, key, read.groupAt());
+      StreamId after = historyPosition(call, read.idAt(i));
+      boolean wantsNew = after.equals(StreamId.MAX);
+      if (wantsNew && (budget.isSpent() || !group.undelivered().iterator().hasNext())) {
+        continue;
       }
+      GroupCommands.markSeen(call, key, group, consumer);
+      found.add(Reply.of(key.name()));
+      found.add(
+          wantsNew
+              ? deliverNew(call, read, group, budget)
+              : deliverAgain(call, read, group, after, budget));
     }
-    return 0;
+    return found.isEmpty() ? call.await(keys, Reply.NO_ARRAY) : byStream(found);
   }
 
-  private static long timeout(Arguments call, int at) {
-    long millis = call.atLeast(Long.MIN_VALUE, at, "ERR timeout is not an integer or out of range");
-    if (millis < 0) {
-      throw new RedisError("ERR timeout is negative");
+  private static ConsumerGroup group(Call call, Key key, int groupAt) {
+    if (call.hasWaited()) {
+      StoredObject object = call.objects().find(key);
+      if (object == null || object.kind() != ObjectType.STREAM) {
+        throw new RedisError("UNBLOCKED the stream key no longer exists");
+      }
     }
-    return millis;
+    ConsumerGroup group = call.objects().stream(key).groups().find(call.bytes(groupAt));
+    if (group == null) {
+      throw new RedisError(
+          call.hasWaited()
+              ? "NOGROUP the consumer group this client was blocked on no longer exists"
+              : String.format(
+                  "NOGROUP No such key '%s' or consumer group '%s' in XREADGROUP with GROUP option",
+                  new String(key.name(), StandardCharsets.UTF_8), call.text(groupAt)));
+    }
+    return group;
+  }
+
+  /** Id after which a consumer rereads its pending entries; the highest id asks for new ones. */
+  private static StreamId historyPosition(Call call, int at) {
+    return switch (call.word(at)) {
+      case ">" -> StreamId.MAX;
+      case "$" ->
+          throw new RedisError(
+              "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the"
+                  + " history of this consumer by specifying a proper ID, or use the > ID to get"
+                  + " new messages. The $ ID would just return an empty result set.");
+      default -> StreamIds.parse(call.bytes(at), 0);
+    };
+  }
+
+  private static Reply deliverNew(
+      Call call, Read read, ConsumerGroup group, DeliveryBudget budget) {
+    List<Reply> entries = new ArrayList<>();
+    for (Entry entry : group.undelivered()) {
+      group.advanceTo(entry.id());
+      if (read.needsAck()) {
+        group.assign(entry.id(), call.bytes(read.groupAt() + 1), call.now(), 1);
+      }
+      entries.add(reply(call, entry));
+      budget.spend(entry);
+      if (entries.size() == read.count() || budget.isSpent()) {
+        break;
+      }
+    }
+    return Reply.all(entries);
+  }
+
+  private static Reply deliverAgain(
+      Call call, Read read, ConsumerGroup group, StreamId after, DeliveryBudget budget) {
+    List<Reply> entries = new ArrayList<>();
+    Consumer consumer = group.consumer(call.bytes(read.groupAt() + 1));
+    for (Pending pending : group.pendingOf(consumer, after.next(), StreamId.MAX)) {
+      Entry entry = group.stream().entry(pending.id());
+      if (entry == null) {
+        call.take(0);
+        entries.add(Reply.array(reply(pending.id()), Reply.NO_ARRAY));
+      } else {
+        group.assign(entry.id(), consumer.name(), call.now(), pending.deliveries() + 1);
+        entries.add(reply(call, entry));
+        budget.spend(entry);
+      }
+      if (entries.size() == read.count() || budget.isSpent()) {
+        break;
+      }
+    }
+    return Reply.all(entries);
   }
 
   /** Id of the last entry that the client knows. */
@@ -161,64 +287,5 @@ final class StreamReads {
         found.get(i).writeTo(out);
       }
     };
-  }
-
-  private static Reply describe(Call call) {
-    String what = call.subcommand("STREAM:-3 GROUPS:3 CONSUMERS:4 HELP:2");
-    if (what.equals("HELP")) {
-      return Reply.all(HELP.stream().map(Reply::simple).toList());
-    }
-    StreamEntries stream = call.objects().stream(call.key(2));
-    if (stream.object() == null) {
-      throw new RedisError("ERR no such key");
-    }
-    return switch (what) {
-      case "GROUPS" -> Reply.array();
-      case "CONSUMERS" ->
-          throw new RedisError(
-              String.format(
-                  "NOGROUP No such consumer group '%s' for key name '%s'",
-                  call.text(3), call.text(2)));
-      default -> described(call, stream);
-    };
-  }
-
-  private static Reply described(Call call, StreamEntries stream) {
-    boolean isFull = call.size() > 3;
-    boolean hasCount = call.size() == 6 && call.word(4).equals("COUNT");
-    if (isFull && (!call.word(3).equals("FULL") || call.size() > 4 && !hasCount)) {
-      throw new RedisError(
-          "ERR unknown subcommand or wrong number of arguments for '"
-              + call.text(1)
-              + "'. Try XINFO HELP.");
-    }
-    long count = hasCount ? call.integer(5) : 10;
-    StreamHead head = stream.head();
-    long nodes = (stream.count() + NODE - 1) / NODE;
-    Map<String, Reply> all = new LinkedHashMap<>();
-    all.put("length", Reply.of(stream.count()));
-    all.put("radix-tree-keys", Reply.of(nodes));
-    all.put("radix-tree-nodes", Reply.of(nodes + 1));
-    all.put("last-generated-id", Reply.of(head.last().toString()));
-    all.put("max-deleted-entry-id", Reply.of(head.deleted().toString()));
-    all.put("entries-added", Reply.of(head.added()));
-    all.put("recorded-first-entry-id", Reply.of(head.first().toString()));
-    if (isFull) {
-      long most = count == 0 ? Long.MAX_VALUE : count < 0 ? 10 : count;
-      all.put("entries", read(call, stream.range(StreamId.ZERO, StreamId.MAX, false), most));
-      all.put("groups", Reply.array());
-    } else {
-      all.put("groups", Reply.of(0));
-      all.put("first-entry", edge(stream, false));
-      all.put("last-entry", edge(stream, true));
-    }
-    return Reply.map(all);
-  }
-
-  private static Reply edge(StreamEntries stream, boolean isLast) {
-    for (Entry entry : stream.range(StreamId.ZERO, StreamId.MAX, isLast)) {
-      return shown(entry);
-    }
-    return Reply.NIL;
   }
 }

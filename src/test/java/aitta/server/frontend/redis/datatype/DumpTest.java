@@ -111,7 +111,7 @@ class DumpTest {
       try {
         new DumpReader(ByteBuffer.wrap(garbled), more -> {}).read();
       } catch (RedisError e) {
-        assertThat(e).hasMessageMatching("ERR Bad data format|.* has consumer groups.*");
+        assertThat(e).hasMessage("ERR Bad data format");
       }
     }
   }

@@ -1,0 +1,262 @@
+package aitta.core.strong;
+
+import aitta.core.strong.GroupRecord.Backlog;
+import aitta.core.strong.GroupRecord.Consumer;
+import aitta.core.strong.GroupRecord.Group;
+import aitta.core.strong.GroupRecord.Pending;
+import aitta.core.strong.StreamEntries.Entry;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * A consumer group: it delivers each entry of a stream to one consumer, and keeps the entry pending
+ * until it is acknowledged.
+ *
+ * <p>Each pending entry has one row, ordered by id, and one row in an index by consumer. A call
+ * therefore costs a few rows for each entry that it returns or changes, however many are pending.
+ */
+public final class ConsumerGroup {
+  private static final byte[] NOTHING = new byte[0];
+
+  private final ObjectStore store;
+  private final StreamEntries stream;
+  private final ConsumerGroups rows;
+  private final byte[] name;
+
+  ConsumerGroup(ObjectStore store, StreamEntries stream, ConsumerGroups rows, byte[] name) {
+    this.store = store;
+    this.stream = stream;
+    this.rows = rows;
+    this.name = name;
+  }
+
+  public StreamEntries stream() {
+    return stream;
+  }
+
+  public Group state() {
+    return (Group) rows.get(Layout.joined(Group.prefix(), name));
+  }
+
+  /**
+   * Sets the position after which entries count as new.
+   *
+   * @param entriesRead see {@link Group}
+   */
+  public void moveTo(StreamId lastDelivered, long entriesRead) {
+    rows.put(state().at(lastDelivered, entriesRead));
+  }
+
+  /** Entries that the group has not delivered yet. */
+  public Iterable<Entry> undelivered() {
+    StreamId delivered = state().lastDelivered();
+    return delivered.compareTo(stream.head().last()) >= 0
+        ? List.of()
+        : stream.range(delivered.next(), StreamId.MAX, false);
+  }
+
+  /** Moves the position to the first {@link #undelivered} entry, which has the given id. */
+  public void advanceTo(StreamId id) {
+    long read = state().entriesRead();
+    boolean isExact = read != Group.UNKNOWN && !mayHaveGapsFrom(id);
+    moveTo(id, isExact ? read + 1 : entriesUpTo(id));
+  }
+
+  /** Number of undelivered entries as Redis 7.0 derives it. Deleted entries can hide it. */
+  public OptionalLong lag() {
+    Group group = state();
+    long added = stream.head().added();
+    if (added == 0) {
+      return OptionalLong.of(0);
+    }
+    boolean isExact =
+        group.entriesRead() != Group.UNKNOWN && !mayHaveGapsFrom(group.lastDelivered());
+    long read = isExact ? group.entriesRead() : entriesUpTo(group.lastDelivered());
+    return read == Group.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(added - read);
+  }
+
+  /** Whether an entry with this or a higher id was deleted from the middle of the stream. */
+  private boolean mayHaveGapsFrom(StreamId id) {
+    return hasGaps() && id.compareTo(stream.head().deleted()) <= 0;
+  }
+
+  private boolean hasGaps() {
+    StreamHead head = stream.head();
+    return stream.count() > 0 && head.first().compareTo(head.deleted()) <= 0;
+  }
+
+  /** Number of entries ever added up to an id. It is known only at the ends of the stream. */
+  private long entriesUpTo(StreamId id) {
+    StreamHead head = stream.head();
+    int toLast = id.compareTo(head.last());
+    if (head.added() == 0 || toLast == 0 || toLast < 0 && stream.count() == 0) {
+      return head.added();
+    }
+    int toFirst = id.compareTo(head.first());
+    if (toLast > 0 || toFirst > 0 || hasGaps()) {
+      return Group.UNKNOWN;
+    }
+    return head.added() - stream.count() + (toFirst == 0 ? 1 : 0);
+  }
+
+  /** Finds a consumer, or returns null. */
+  public Consumer consumer(byte[] consumer) {
+    return (Consumer) rows.get(Layout.joined(Consumer.prefix(name), consumer));
+  }
+
+  /** All consumers, in the order of their names. */
+  public Iterable<Consumer> consumers() {
+    return rows.scan(
+        Consumer.prefix(name), state().consumers(), row -> (Consumer) ConsumerGroups.decode(row));
+  }
+
+  /**
+   * Records when a consumer was last active, and creates it if it does not exist.
+   *
+   * @param consumer at most {@link GroupRecord#MAX_NAME_BYTES} long
+   * @return whether the consumer was created
+   */
+  public boolean markSeen(byte[] consumer, long millis) {
+    Consumer before = consumer(consumer);
+    if (before == null) {
+      rows.put(state().plusConsumers(1));
+      rows.put(new Consumer(name, consumer, millis));
+    } else if (before.seenMillis() != millis) {
+      rows.put(new Consumer(name, consumer, millis, before.pending()));
+    }
+    return before == null;
+  }
+
+  /** Deletes a consumer. Its pending entries are dropped as if they were acknowledged. */
+  public void delete(Consumer consumer) {
+    for (Pending entry : pendingOf(consumer, StreamId.ZERO, StreamId.MAX)) {
+      acknowledge(entry.id());
+    }
+    rows.delete(consumer);
+    rows.put(state().plusConsumers(-1));
+  }
+
+  /** Deletes the group with all its rows, and wakes the clients that are blocked on it. */
+  public void destroy() {
+    for (Pending entry : pending(StreamId.ZERO, StreamId.MAX)) {
+      unindex(entry);
+      rows.delete(entry);
+    }
+    consumers().forEach(rows::delete);
+    rows.delete(state());
+    store.wake(stream.object().key());
+  }
+
+  /** Finds a pending entry, or returns null. */
+  public Pending pending(StreamId id) {
+    return (Pending) rows.get(Pending.partName(name, id));
+  }
+
+  /** Pending entries in an inclusive range of ids. They may be changed during the iteration. */
+  public Iterable<Pending> pending(StreamId from, StreamId to) {
+    return scan(byId(), state().pending(), from, to, row -> (Pending) ConsumerGroups.decode(row));
+  }
+
+  /** Like {@link #pending(StreamId, StreamId)}, for the entries of one consumer. */
+  public Iterable<Pending> pendingOf(Consumer consumer, StreamId from, StreamId to) {
+    return scan(byConsumer(consumer), consumer.pending(), from, to, row -> pending(idOf(row)));
+  }
+
+  /** Highest pending id. There must be a pending entry. */
+  public StreamId lastPending() {
+    Backlog backlog = state().pending();
+    byte[] prefix = byId();
+    return backlog.count() == 1
+        ? backlog.first()
+        : new Scan<>(store.rows(), prefix, Layout.behind(prefix), true, ConsumerGroup::idOf)
+            .iterator()
+            .next();
+  }
+
+  /**
+   * Makes an entry pending for an existing consumer, and takes it from any other consumer.
+   *
+   * @param deliveredMillis in ms since 1970
+   */
+  public void assign(StreamId id, byte[] consumer, long deliveredMillis, long deliveries) {
+    Pending before = pending(id);
+    Pending after = new Pending(name, id, consumer, deliveredMillis, deliveries);
+    rows.put(after);
+    if (before == null) {
+      Group group = state();
+      rows.put(group.with(group.pending().plus(id)));
+    } else if (Arrays.equals(before.consumer(), consumer)) {
+      return;
+    } else {
+      takeFromConsumer(before);
+    }
+    store.rows().put(after.indexRow(stream.object().generation()), NOTHING);
+    Consumer owner = consumer(consumer);
+    rows.put(owner.with(owner.pending().plus(id)));
+  }
+
+  /** Ends the pending state of an entry. Returns false if the entry was not pending. */
+  public boolean acknowledge(StreamId id) {
+    Pending entry = pending(id);
+    if (entry == null) {
+      return false;
+    }
+    takeFromConsumer(entry);
+    rows.delete(entry);
+    Group group = state();
+    rows.put(group.with(minus(group.pending(), id, byId())));
+    return true;
+  }
+
+  private void takeFromConsumer(Pending entry) {
+    unindex(entry);
+    Consumer owner = consumer(entry.consumer());
+    rows.put(owner.with(minus(owner.pending(), entry.id(), byConsumer(owner))));
+  }
+
+  private void unindex(Pending entry) {
+    store.rows().put(entry.indexRow(stream.object().generation()), null);
+  }
+
+  /** Returns a backlog without an entry whose row under {@code prefix} has been deleted. */
+  private Backlog minus(Backlog backlog, StreamId id, byte[] prefix) {
+    if (backlog.count() == 1) {
+      return Backlog.EMPTY;
+    }
+    StreamId first =
+        id.equals(backlog.first())
+            ? scan(prefix, backlog, id.next(), StreamId.MAX, ConsumerGroup::idOf).iterator().next()
+            : backlog.first();
+    return new Backlog(backlog.count() - 1, first);
+  }
+
+  private byte[] byId() {
+    return rows.rowName(Layout.FIELDS, Pending.prefix(name));
+  }
+
+  private byte[] byConsumer(Consumer consumer) {
+    return rows.rowName(Layout.NUMBERS, Pending.indexPrefix(name, consumer.name()));
+  }
+
+  private <T> Iterable<T> scan(
+      byte[] prefix, Backlog backlog, StreamId from, StreamId to, Function<Row, T> decoder) {
+    StreamId start = from.compareTo(backlog.first()) < 0 ? backlog.first() : from;
+    if (start.compareTo(to) > 0) {
+      return List.of();
+    }
+    byte[] low = Layout.joined(prefix, start.bytes());
+    byte[] high = Layout.next(Layout.joined(prefix, to.bytes()));
+    return ConsumerGroups.limit(
+        backlog.count(), new Scan<>(store.rows(), low, high, false, decoder));
+  }
+
+  private static StreamId idOf(Row row) {
+    byte[] name = row.name();
+    return StreamId.of(Arrays.copyOfRange(name, name.length - StreamId.BYTES, name.length));
+  }
+}

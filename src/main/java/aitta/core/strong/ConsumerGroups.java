@@ -1,0 +1,168 @@
+package aitta.core.strong;
+
+import aitta.core.strong.GroupRecord.Consumer;
+import aitta.core.strong.GroupRecord.Group;
+import aitta.core.strong.GroupRecord.Pending;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
+import aitta.core.version.Version;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.function.Function;
+
+/** The consumer groups of one stream, and the storage of their {@link GroupRecord rows}. */
+public final class ConsumerGroups {
+  private static final byte[] NOTHING = new byte[0];
+
+  private final ObjectStore store;
+  private final StreamEntries stream;
+
+  /**
+   * Counters that are stored in the stream's own row, after its {@link StreamHead}.
+   *
+   * @param rows number of {@link GroupRecord} rows
+   */
+  record Totals(long groups, long rows) {
+    static final Totals NONE = new Totals(0, 0);
+
+    static Totals of(StoredObject stream) {
+      ByteBuffer in = ByteBuffer.wrap(stream.value().bytes());
+      return in.limit() <= StreamHead.BYTES
+          ? NONE
+          : new Totals(in.position(StreamHead.BYTES).getLong(), in.getLong());
+    }
+
+    byte[] encode() {
+      return rows == 0
+          ? NOTHING
+          : ByteBuffer.allocate(2 * Long.BYTES).putLong(groups).putLong(rows).array();
+    }
+  }
+
+  ConsumerGroups(ObjectStore store, StreamEntries stream) {
+    this.store = store;
+    this.stream = stream;
+  }
+
+  public long count() {
+    StoredObject object = stream.object();
+    return object == null ? 0 : Totals.of(object).groups();
+  }
+
+  /** Finds a group. Returns null if the group or the stream does not exist. */
+  public ConsumerGroup find(byte[] name) {
+    return stream.find(Layout.joined(Group.prefix(), name)) == null ? null : open(name);
+  }
+
+  private ConsumerGroup open(byte[] name) {
+    return new ConsumerGroup(store, stream, this, name);
+  }
+
+  /** All groups, in the order of their names. */
+  public Iterable<ConsumerGroup> all() {
+    return scan(Group.prefix(), count(), row -> open(decode(row).group()));
+  }
+
+  /**
+   * Creates a group, and an empty stream if there is none.
+   *
+   * @param name not in use, and at most {@link GroupRecord#MAX_NAME_BYTES} long
+   * @param entriesRead see {@link Group}
+   */
+  public ConsumerGroup create(byte[] name, StreamId lastDelivered, long entriesRead) {
+    if (stream.object() == null) {
+      stream.set(StreamId.ZERO, StreamId.ZERO, 0);
+    }
+    put(new Group(name, lastDelivered, entriesRead));
+    return open(name);
+  }
+
+  /**
+   * Applies a row from a backup, export or dump. Rows may arrive in any order and more than once: a
+   * missing group or consumer is created, and updated when its own row arrives.
+   */
+  public void restore(GroupRecord saved) {
+    ConsumerGroup group = find(saved.group());
+    if (group == null) {
+      group = create(saved.group(), StreamId.ZERO, Group.UNKNOWN);
+    }
+    if (saved instanceof Group position) {
+      group.moveTo(position.lastDelivered(), position.entriesRead());
+    } else if (saved instanceof Consumer consumer) {
+      group.markSeen(consumer.name(), consumer.seenMillis());
+    } else if (saved instanceof Pending entry) {
+      if (group.consumer(entry.consumer()) == null) {
+        group.markSeen(entry.consumer(), entry.deliveredMillis());
+      }
+      group.assign(entry.id(), entry.consumer(), entry.deliveredMillis(), entry.deliveries());
+    }
+  }
+
+  GroupRecord get(byte[] partName) {
+    StoredValue found = stream.find(partName);
+    return found == null ? null : GroupRecord.decode(partName, found.bytes());
+  }
+
+  void put(GroupRecord row) {
+    write(row, store.changed(row.encode(), Version.DEFAULT_TYPE, ""));
+  }
+
+  void delete(GroupRecord row) {
+    write(row, null);
+  }
+
+  /** Stores a row, or deletes it if {@code after} is null. */
+  private void write(GroupRecord row, StoredValue after) {
+    byte[] name = row.partName();
+    StoredValue before = stream.find(name);
+    store.rows().put(rowName(Layout.FIELDS, name), after == null ? null : after.encode());
+    int added = (after == null ? 0 : 1) - (before == null ? 0 : 1);
+    Totals totals = Totals.of(stream.object());
+    stream.changeGroups(
+        new Totals(totals.groups() + (row instanceof Group ? added : 0), totals.rows() + added),
+        size(name, after) - size(name, before));
+  }
+
+  private static long size(byte[] name, StoredValue value) {
+    return value == null ? 0 : name.length + value.bytes().length;
+  }
+
+  byte[] rowName(byte[] table, byte[] name) {
+    return Layout.numbered(table, stream.object().generation(), name);
+  }
+
+  static GroupRecord decode(Row row) {
+    return GroupRecord.decode(Layout.restOf(row.name()), StoredValue.decode(row.value()).bytes());
+  }
+
+  /** Scans the {@code count} parts whose names have a prefix. */
+  <T> Iterable<T> scan(byte[] prefix, long count, Function<Row, T> decoder) {
+    byte[] from = count == 0 ? prefix : rowName(Layout.FIELDS, prefix);
+    return limit(count, new Scan<>(store.rows(), from, Layout.behind(from), false, decoder));
+  }
+
+  /** Ends a scan after {@code count} rows, which saves the search through deleted rows after it. */
+  static <T> Iterable<T> limit(long count, Iterable<T> scan) {
+    return () ->
+        new Iterator<>() {
+          private final Iterator<T> rows = scan.iterator();
+          private long left = count;
+
+          @Override
+          public boolean hasNext() {
+            return left > 0 && rows.hasNext();
+          }
+
+          @Override
+          public T next() {
+            if (!hasNext()) {
+              throw new NoSuchElementException();
+            }
+            left--;
+            return rows.next();
+          }
+        };
+  }
+}

@@ -1,0 +1,228 @@
+package aitta.core.strong;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.strong.row.Layout;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * One row of a {@link ConsumerGroup}: the group itself, a consumer, or a pending entry.
+ *
+ * <p>These rows are parts of their stream, like its entries, so everything that copies, saves or
+ * deletes a stream includes them. Their names start with the highest entry id and therefore sort
+ * after all entries. Groups sort before pending entries, so an export that runs concurrently with
+ * consumers may repeat a delivery but never skips one.
+ */
+public sealed interface GroupRecord {
+  /** Longest name of a group or consumer. Both together must fit into the name of a part. */
+  int MAX_NAME_BYTES = 500;
+
+  /** Name of the group that this row belongs to. */
+  byte[] group();
+
+  /** Name of this row among the parts of the stream. */
+  byte[] partName();
+
+  byte[] encode();
+
+  /**
+   * Summary of the pending entries of a group or consumer. A restore recomputes it.
+   *
+   * @param first lowest pending id, or zero if there is none. Scans start here, so they do not pass
+   *     the deleted rows of the entries that were acknowledged earlier
+   */
+  record Backlog(long count, StreamId first) {
+    public static final Backlog EMPTY = new Backlog(0, StreamId.ZERO);
+
+    private static final int BYTES = Long.BYTES + StreamId.BYTES;
+
+    Backlog plus(StreamId id) {
+      return new Backlog(count + 1, count == 0 || id.compareTo(first) < 0 ? id : first);
+    }
+
+    private ByteBuffer writeTo(ByteBuffer out) {
+      return out.putLong(count).put(first.bytes());
+    }
+
+    private static Backlog readFrom(ByteBuffer in) {
+      return new Backlog(in.getLong(), StreamId.readFrom(in));
+    }
+  }
+
+  /**
+   * The position of a group in its stream.
+   *
+   * @param entriesRead number of entries ever added up to {@code lastDelivered}, or {@link
+   *     #UNKNOWN}
+   * @param consumers number of consumers
+   */
+  record Group(
+      byte[] group, StreamId lastDelivered, long entriesRead, long consumers, Backlog pending)
+      implements GroupRecord {
+    /** Stands for a number of entries that cannot be derived, because some were deleted. */
+    public static final long UNKNOWN = -1;
+
+    private static final byte TAG = 'g';
+    private static final int BYTES = StreamId.BYTES + 2 * Long.BYTES + Backlog.BYTES;
+
+    /** Creates a group without consumers. */
+    public Group(byte[] group, StreamId lastDelivered, long entriesRead) {
+      this(group, lastDelivered, entriesRead, 0, Backlog.EMPTY);
+    }
+
+    Group at(StreamId id, long read) {
+      return new Group(group, id, read, consumers, pending);
+    }
+
+    Group plusConsumers(int added) {
+      return new Group(group, lastDelivered, entriesRead, consumers + added, pending);
+    }
+
+    Group with(Backlog backlog) {
+      return new Group(group, lastDelivered, entriesRead, consumers, backlog);
+    }
+
+    static byte[] prefix() {
+      return Layout.joined(StreamId.MAX.bytes(), new byte[] {TAG});
+    }
+
+    @Override
+    public byte[] partName() {
+      return Layout.joined(prefix(), group);
+    }
+
+    @Override
+    public byte[] encode() {
+      ByteBuffer out = ByteBuffer.allocate(BYTES);
+      out.put(lastDelivered.bytes()).putLong(entriesRead).putLong(consumers);
+      return pending.writeTo(out).array();
+    }
+  }
+
+  /**
+   * A consumer of a group.
+   *
+   * @param seenMillis log time at which it last read or claimed entries, in ms since 1970
+   */
+  record Consumer(byte[] group, byte[] name, long seenMillis, Backlog pending)
+      implements GroupRecord {
+    private static final byte TAG = 'm';
+
+    /** Creates a consumer without pending entries. */
+    public Consumer(byte[] group, byte[] name, long seenMillis) {
+      this(group, name, seenMillis, Backlog.EMPTY);
+    }
+
+    Consumer with(Backlog backlog) {
+      return new Consumer(group, name, seenMillis, backlog);
+    }
+
+    static byte[] prefix(byte[] group) {
+      return prefixOf(TAG, group);
+    }
+
+    @Override
+    public byte[] partName() {
+      return Layout.joined(prefix(group), name);
+    }
+
+    @Override
+    public byte[] encode() {
+      ByteBuffer out = ByteBuffer.allocate(Long.BYTES + Backlog.BYTES).putLong(seenMillis);
+      return pending.writeTo(out).array();
+    }
+  }
+
+  /**
+   * An entry that was delivered and has not been acknowledged. The entry itself may be deleted.
+   *
+   * @param deliveredMillis log time of the last delivery, in ms since 1970
+   */
+  record Pending(byte[] group, StreamId id, byte[] consumer, long deliveredMillis, long deliveries)
+      implements GroupRecord {
+    private static final byte TAG = 'p';
+
+    /** Time since the last delivery. A delivery restored from a faster clock counts as just now. */
+    public long idleMillis(long nowMillis) {
+      return Math.max(0, nowMillis - deliveredMillis);
+    }
+
+    static byte[] prefix(byte[] group) {
+      return prefixOf(TAG, group);
+    }
+
+    /** Returns the name of the part for an entry that is pending in a group. */
+    public static byte[] partName(byte[] group, StreamId id) {
+      return Layout.joined(prefix(group), id.bytes());
+    }
+
+    @Override
+    public byte[] partName() {
+      return partName(group, id);
+    }
+
+    /** Start of the names of a consumer's rows in the index of pending entries by consumer. */
+    static byte[] indexPrefix(byte[] group, byte[] consumer) {
+      return Layout.joined(withLength(group), withLength(consumer));
+    }
+
+    /** Returns this entry's row in the index by consumer, for a stream of the given generation. */
+    byte[] indexRow(long generation) {
+      byte[] name = Layout.joined(indexPrefix(group, consumer), id.bytes());
+      return Layout.numbered(Layout.NUMBERS, generation, name);
+    }
+
+    @Override
+    public byte[] encode() {
+      byte[] owner = withLength(consumer);
+      ByteBuffer out = ByteBuffer.allocate(owner.length + 2 * Long.BYTES);
+      return out.put(owner).putLong(deliveredMillis).putLong(deliveries).array();
+    }
+  }
+
+  /** Whether a part of a stream is one of these rows, rather than an entry or the head. */
+  static boolean isNamedBy(byte[] partName) {
+    return partName.length > StreamId.BYTES;
+  }
+
+  /** Decodes a part whose name satisfies {@link #isNamedBy}. */
+  static GroupRecord decode(byte[] partName, byte[] value) {
+    ByteBuffer name = ByteBuffer.wrap(partName).position(StreamId.BYTES);
+    ByteBuffer in = ByteBuffer.wrap(value);
+    byte tag = name.get();
+    return switch (tag) {
+      case Group.TAG ->
+          new Group(
+              rest(name), StreamId.readFrom(in), in.getLong(), in.getLong(), Backlog.readFrom(in));
+      case Consumer.TAG ->
+          new Consumer(sized(name), rest(name), in.getLong(), Backlog.readFrom(in));
+      case Pending.TAG ->
+          new Pending(sized(name), StreamId.readFrom(name), sized(in), in.getLong(), in.getLong());
+      default -> throw new MalformedException("a consumer group row of unknown type " + tag);
+    };
+  }
+
+  /** Decodes only the name of a part. The components that come from its value are zero. */
+  static GroupRecord named(byte[] partName) {
+    return decode(partName, new byte[Group.BYTES]); // no other row has more fixed bytes
+  }
+
+  private static byte[] prefixOf(byte tag, byte[] group) {
+    return Layout.joined(Layout.joined(StreamId.MAX.bytes(), new byte[] {tag}), withLength(group));
+  }
+
+  private static byte[] withLength(byte[] name) {
+    ByteBuffer out = ByteBuffer.allocate(Short.BYTES + name.length);
+    return out.putShort((short) name.length).put(name).array();
+  }
+
+  private static byte[] sized(ByteBuffer in) {
+    byte[] name = new byte[in.getShort()];
+    in.get(name);
+    return name;
+  }
+
+  private static byte[] rest(ByteBuffer in) {
+    return Arrays.copyOfRange(in.array(), in.position(), in.limit());
+  }
+}

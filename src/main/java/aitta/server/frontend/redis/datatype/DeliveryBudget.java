@@ -1,0 +1,32 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.strong.StreamEntries.Entry;
+import aitta.core.strong.row.Transaction;
+import aitta.server.frontend.redis.command.Call;
+
+/**
+ * Limits how much one command delivers to a consumer. Without it, a consumer that reads a long
+ * backlog without {@code COUNT} would exceed the size of a Raft entry on every attempt and never
+ * make progress.
+ */
+final class DeliveryBudget {
+  /** Limit for the entries read plus the rows changed. The reply may be stored in the entry too. */
+  private static final long MAX_BYTES = Transaction.MAX_BYTES / 4;
+
+  private final Transaction rows;
+  private final long changedBefore;
+  private long read;
+
+  DeliveryBudget(Call call) {
+    this.rows = call.objects().rows();
+    this.changedBefore = rows.bytes();
+  }
+
+  void spend(Entry entry) {
+    read += entry.bytes();
+  }
+
+  boolean isSpent() {
+    return read + rows.bytes() - changedBefore > MAX_BYTES;
+  }
+}

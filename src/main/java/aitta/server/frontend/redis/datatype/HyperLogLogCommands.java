@@ -1,0 +1,52 @@
+package aitta.server.frontend.redis.datatype;
+
+import aitta.core.model.Key;
+import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.Reply;
+
+/** Commands on strings that hold a {@link HyperLogLog}. */
+final class HyperLogLogCommands {
+  private HyperLogLogCommands() {}
+
+  static void addTo(DataCommands table) {
+    table.write("PFADD", -2, HyperLogLogCommands::add);
+    table.read("PFCOUNT", -2, Keys.ALL, call -> Reply.of(union(call).estimate()));
+    table.write("PFMERGE", -2, Keys.ALL, HyperLogLogCommands::merge);
+  }
+
+  private static Reply add(Call call) {
+    byte[] stored = call.objects().value(call.key());
+    HyperLogLog sketch = stored == null ? new HyperLogLog() : HyperLogLog.decode(stored);
+    boolean isChanged = stored == null;
+    for (byte[] element : call.from(2)) {
+      isChanged |= sketch.add(element);
+    }
+    if (isChanged) {
+      store(call, sketch);
+    }
+    return Reply.of(isChanged);
+  }
+
+  private static Reply merge(Call call) {
+    store(call, union(call));
+    return Reply.OK;
+  }
+
+  private static void store(Call call, HyperLogLog sketch) {
+    call.change(call.key(), sketch.encode());
+    call.tell(call.key(), '$', "pfadd"); // Redis also reports PFMERGE under this name
+  }
+
+  /** Merges the sketches under all keys of the command. A missing key counts as empty. */
+  private static HyperLogLog union(Call call) {
+    HyperLogLog union = new HyperLogLog();
+    for (Key key : call.keysFrom(1).stream().distinct().toList()) {
+      byte[] stored = call.value(key);
+      if (stored != null) {
+        union.merge(HyperLogLog.decode(stored));
+      }
+    }
+    return union;
+  }
+}
