@@ -1,19 +1,28 @@
 // Jobs of BullMQ: with a number, this adds so many, some for later; without, it runs them. Each job prints a line.
+// Payloads have 2 to 50 kB, and every seventh job fails on its first attempt.
 import { setTimeout as pause } from 'node:timers/promises';
 import { Queue, Worker } from 'bullmq';
 
 const url = new URL(process.env.REDIS_URL);
 const connection = { host: url.hostname, port: Number(url.port), maxRetriesPerRequest: null };
 const count = Number(process.argv[2] ?? 0);
+const payloadOf = number => 'x'.repeat(number % 50 === 0 ? 50_000 : 2_000) + number;
+
+async function run({ data: { number, payload }, attemptsMade }) {
+  if (payload !== payloadOf(number)) throw new Error('damaged payload');
+  if (number % 7 === 0 && attemptsMade === 0) throw new Error('first attempt');
+  console.log(`done ${number}`);
+}
 
 if (count === 0) {
-  const worker = new Worker('jobs', async job => console.log(`done ${job.data}`), { connection, concurrency: 10 });
+  const worker = new Worker('jobs', run, { connection, concurrency: 10 });
   worker.on('error', () => {}); // while its node is away
 } else {
   const queue = new Queue('jobs', { connection });
   queue.on('error', () => {});
   for (let number = 0; number < count; number++) {
-    await queue.add('note', number, { delay: number % 10 === 0 ? 1000 + 100 * (number % 50) : 0 });
+    const delay = number % 10 === 0 ? 1000 + 100 * (number % 50) : 0;
+    await queue.add('note', { number, payload: payloadOf(number) }, { delay, attempts: 3, backoff: 1000 });
     console.log(`sent ${number}`);
     await pause(10);
   }

@@ -1,5 +1,5 @@
 # Jobs of Celery: with a number, this sends so many, some for later, and a chord; Celery's worker loads it to run them. Each job
-# prints a line.
+# prints a line. Payloads have 2 to 50 kB, and every seventh job fails on its first attempt.
 import os
 import sys
 import time
@@ -11,8 +11,16 @@ app.conf.worker_redirect_stdouts = False
 app.conf.broker_transport_options = {"visibility_timeout": 5}  # then others get what a worker had that is gone
 
 
-@app.task
-def note(number):
+def payload_of(number):
+    return "x" * (50_000 if number % 50 == 0 else 2_000) + str(number)
+
+
+@app.task(bind=True)
+def note(self, number, payload=None):
+    if payload is not None:
+        assert payload == payload_of(number)
+        if number % 7 == 0 and self.request.retries == 0:
+            raise self.retry(countdown=1)
     os.write(1, f"done {number}\n".encode())
     return 1
 
@@ -33,7 +41,7 @@ def send(job):
 if __name__ == "__main__":
     count = int(sys.argv[1])
     for number in range(count):
-        send(lambda: note.apply_async((number,), countdown=1 + number // 10 % 5 if number % 10 == 0 else None))
+        send(lambda: note.apply_async((number, payload_of(number)), countdown=1 + number // 10 % 5 if number % 10 == 0 else None))
         print("sent", number, flush=True)
         time.sleep(0.01)
     send(lambda: chord(note.s("part") for _ in range(10))(note_all.s()))

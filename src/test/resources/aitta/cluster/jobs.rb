@@ -1,22 +1,35 @@
 # Jobs of Sidekiq: with a number, this pushes so many, some for later; Sidekiq loads it to run them. Each job prints a line.
+# Payloads have 2 to 50 kB, and every seventh job fails on its first attempt.
 require 'sidekiq'
 
 Redis.silence_deprecations = true
 
 redis = { url: ENV.fetch('REDIS_URL') }
 Sidekiq.configure_client { |config| config.redis = redis }
-Sidekiq.configure_server { |config| config.redis = redis }
+Sidekiq.configure_server do |config|
+  config.redis = redis
+  config.options[:poll_interval_average] = 1
+end
+
+def payload_of(number)
+  'x' * (number % 50 == 0 ? 50_000 : 2_000) + number.to_s
+end
 
 class Noting
   include Sidekiq::Worker
+  sidekiq_retry_in { 1 }
 
-  def perform(number)
+  def perform(number, payload)
+    raise 'damaged payload' unless payload == payload_of(number)
+    raise 'first attempt' if number % 7 == 0 && Sidekiq.redis { |redis| redis.incr("attempts:#{jid}") } == 1
+
     $stdout.syswrite("done #{number}\n")
   end
 end
 
 ARGV.first.to_i.times do |number|
-  number % 10 == 0 ? Noting.perform_in(1 + number / 10 % 5, number) : Noting.perform_async(number)
+  job = [number, payload_of(number)]
+  number % 10 == 0 ? Noting.perform_in(1 + number / 10 % 5, *job) : Noting.perform_async(*job)
   puts "sent #{number}"
   $stdout.flush
   sleep 0.01

@@ -5,9 +5,12 @@ import aitta.client.Field;
 import aitta.client.ReadResult;
 import aitta.client.StoredVersion;
 import aitta.client.Value;
+import aitta.core.codec.Hashes;
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.Checksum;
 
@@ -23,8 +26,9 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
     if (key.length < 1 || key.length > Key.MAX_NAME_BYTES) {
       throw new IllegalArgumentException("a key has 1 to 1024 bytes, not " + key.length);
     }
-    if (field.length > Key.MAX_NAME_BYTES) {
-      throw new IllegalArgumentException("a field has a name of up to 1024 bytes");
+    if (field.length > Key.MAX_PART_BYTES) {
+      throw new IllegalArgumentException(
+          "the name of a field has at most 16 MiB, not " + field.length + " bytes");
     }
     versions = List.copyOf(versions);
     if (versions.isEmpty()) {
@@ -122,7 +126,16 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
    * means another folder.
    */
   String name() {
-    return kind == null ? name(key) : name(key) + "/" + kind.label() + "/" + name(field);
+    return kind == null ? name(key) : name(key) + "/" + kind.label() + "/" + fieldName();
+  }
+
+  /**
+   * Abbreviates a long field to its hash, because it would be useless as a file name or message.
+   */
+  private String fieldName() {
+    return FieldNames.isLong(field)
+        ? "sha256=" + HexFormat.of().formatHex(Hashes.sha256(field))
+        : name(field);
   }
 
   private static String name(byte[] bytes) {

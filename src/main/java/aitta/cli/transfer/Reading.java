@@ -8,6 +8,7 @@ import aitta.client.BatchResult;
 import aitta.client.ReadResult;
 import aitta.client.error.AittaException;
 import aitta.client.error.RefusedException;
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,9 +49,9 @@ final class Reading {
         .thenCompose(next -> next);
   }
 
-  /** Whether a key is a part of a list or stream: only batches can name these. */
+  /** Whether only a batch can name a key: a part of a list or stream, or a long field. */
   static boolean needsBatch(Key key) {
-    return key.isPart() && !key.kind().isField();
+    return key.isPart() && (!key.kind().isField() || FieldNames.isLong(key.part()));
   }
 
   private static CompletionStage<ReadResult> one(AsyncAittaClient client, Key key) {

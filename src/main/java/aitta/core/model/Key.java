@@ -19,6 +19,10 @@ import java.util.Arrays;
  */
 public final class Key implements Comparable<Key> {
   public static final int MAX_NAME_BYTES = 1024;
+
+  /** The highest possible limit for values, which also applies to the names of parts. */
+  public static final int MAX_PART_BYTES = 16 << 20;
+
   private static final int MAX_BUCKET_LENGTH = 128;
   private static final byte[] NO_PART = new byte[0];
 
@@ -35,13 +39,17 @@ public final class Key implements Comparable<Key> {
    *     bounds
    */
   public Key(String bucket, byte[] name) {
+    this(bucket, name, true);
+  }
+
+  private Key(String bucket, byte[] name, boolean checksLength) {
     if (!isLegalBucket(bucket)) {
       throw new IllegalArgumentException(
           "bucket '"
               + bucket
               + "' must be 1 to 128 characters of A-Z a-z 0-9 . _ - and not start with a dot");
     }
-    if (name.length < 1 || name.length > MAX_NAME_BYTES) {
+    if (checksLength && !isStorable(name)) {
       throw new IllegalArgumentException("a key has 1 to 1024 bytes, not " + name.length);
     }
     this.bucket = bucket;
@@ -56,6 +64,24 @@ public final class Key implements Comparable<Key> {
     this.token = object.token;
     this.kind = kind;
     this.part = part;
+  }
+
+  /**
+   * Creates a key for a lookup. Its name may have any length, because Redis clients expect that a
+   * key which cannot exist reads as absent. Only a {@link #isStorable storable} key may be written
+   * or sent to another node.
+   */
+  public static Key ofAnyLength(String bucket, byte[] name) {
+    return new Key(bucket, name, false);
+  }
+
+  /** Whether an object can have this key. */
+  public boolean isStorable() {
+    return isStorable(name);
+  }
+
+  private static boolean isStorable(byte[] name) {
+    return name.length >= 1 && name.length <= MAX_NAME_BYTES;
   }
 
   /** Creates a key from the UTF-8 bytes of {@code name}. */
@@ -110,13 +136,13 @@ public final class Key implements Comparable<Key> {
   /**
    * Names a part of this object.
    *
-   * @param part 0 to 1024 bytes
+   * @param part up to {@link #MAX_PART_BYTES}
    * @throws IllegalArgumentException if {@code part} is longer
    */
   public Key part(PartKind ofKind, byte[] part) {
-    if (part.length > MAX_NAME_BYTES) {
+    if (part.length > MAX_PART_BYTES) {
       throw new IllegalArgumentException(
-          "the name of a part has up to 1024 bytes, not " + part.length);
+          "the name of a field has at most " + MAX_PART_BYTES + " bytes, not " + part.length);
     }
     return new Key(this, ofKind, part);
   }
@@ -232,10 +258,15 @@ public final class Key implements Comparable<Key> {
     return kind == null ? object : 31 * object + kind.code() + Arrays.hashCode(part);
   }
 
-  /** Formats as {@code bucket/name}, for a part {@code bucket/name/kind/part}, for logs. */
+  /**
+   * Formats as {@code bucket/name}, for a part {@code bucket/name/kind/part}, for logs. A long part
+   * is shown by its sort key.
+   */
   @Override
   public String toString() {
     String object = bucket + "/" + encodedName();
-    return kind == null ? object : object + "/" + kind.label() + "/" + encodedPart();
+    return kind == null
+        ? object
+        : object + "/" + kind.label() + "/" + encoded(FieldNames.sortKey(part));
   }
 }

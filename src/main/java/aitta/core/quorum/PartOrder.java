@@ -1,5 +1,6 @@
 package aitta.core.quorum;
 
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -8,7 +9,7 @@ import java.util.Arrays;
  * Order of an object's fields. Each field has a position, and these are compared as unsigned bytes.
  */
 public enum PartOrder {
-  /** By kind, then by the bytes of the name. */
+  /** By kind, then by the {@link FieldNames sort key} of the name. */
   NAME,
   /** Members of a ranking, lowest number first; of equal ones the lower name. */
   LOWEST,
@@ -17,10 +18,8 @@ public enum PartOrder {
 
   /** Position of a name; no field with a lower one is before it. */
   public static byte[] ofName(Key part) {
-    return ByteBuffer.allocate(1 + part.part().length)
-        .put(part.kind().code())
-        .put(part.part())
-        .array();
+    byte[] sortKey = FieldNames.sortKey(part.part());
+    return ByteBuffer.allocate(1 + sortKey.length).put(part.kind().code()).put(sortKey).array();
   }
 
   /** Lowest position of all members with a number, or with a worse one. */

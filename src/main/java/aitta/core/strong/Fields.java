@@ -1,22 +1,21 @@
 package aitta.core.strong;
 
+import aitta.core.codec.Input;
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
 import aitta.core.version.Version;
 import java.util.List;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Fields of a map, members of a set, or of a {@link StoredSortedSet}: each has a name, and all are
- * in the order of these. The object begins with its first field and ends with its last. Unless said
- * otherwise, a call costs a few rows, however many fields there are.
+ * The fields of a map, or the members of a set or {@link StoredSortedSet}, in the order of their
+ * {@linkplain FieldNames sort keys}. The object is created by its first field and deleted with its
+ * last. Unless stated otherwise, a call touches a few rows, regardless of the number of fields.
  */
 public class Fields {
-  /** Most bytes of a name. */
-  public static final int MAX_NAME_BYTES = Key.MAX_NAME_BYTES;
 
   private static final byte[] NOTHING = new byte[0];
 
@@ -27,7 +26,14 @@ public class Fields {
   /** A field with its value, which is empty in a set. */
   public record Field(byte[] name, StoredValue value) {
     static Field of(Row row) {
-      return new Field(Layout.restOf(row.name()), StoredValue.decode(row.value()));
+      Input in = new Input(row.value());
+      StoredValue value = StoredValue.readFrom(in);
+      return new Field(
+          FieldNames.name(Layout.restOf(row.name()), in.getRaw(in.remaining())), value);
+    }
+
+    public byte[] sortKey() {
+      return FieldNames.sortKey(name);
     }
   }
 
@@ -54,8 +60,28 @@ public class Fields {
   }
 
   private StoredValue find(StoredObject object, byte[] name) {
-    byte[] row = store.rows().get(Layout.numbered(Layout.FIELDS, object.generation(), name));
+    byte[] row = store.rows().get(rowName(object, name));
     return row == null ? null : StoredValue.decode(row);
+  }
+
+  /** Returns the field with a sort key, or null. */
+  public Field withSortKey(byte[] sortKey) {
+    StoredObject object = object();
+    if (object == null) {
+      return null;
+    }
+    byte[] name = Layout.numbered(Layout.FIELDS, object.generation(), sortKey);
+    byte[] row = store.rows().get(name);
+    return row == null ? null : Field.of(new Row(name, row));
+  }
+
+  static byte[] rowName(StoredObject object, byte[] name) {
+    return Layout.numbered(Layout.FIELDS, object.generation(), FieldNames.sortKey(name));
+  }
+
+  static byte[] rowValue(byte[] name, StoredValue value) {
+    byte[] encoded = value.encode();
+    return FieldNames.isLong(name) ? Layout.joined(encoded, FieldNames.suffix(name)) : encoded;
   }
 
   /** Returns the bytes of a field's value; null for none. */
@@ -73,22 +99,13 @@ public class Fields {
     return !has(name) && put(name, NOTHING);
   }
 
-  /**
-   * Sets a field.
-   *
-   * @return whether it is new
-   * @throws IllegalArgumentException if the name is longer than {@link #MAX_NAME_BYTES}
-   */
+  /** Sets a field and returns whether it is new. */
   public boolean put(byte[] name, byte[] value) {
     return put(name, value, Version.DEFAULT_TYPE, "");
   }
 
   /** Sets a field with its media type and encoding, both as in {@link StoredValue}. */
   public boolean put(byte[] name, byte[] bytes, String contentType, String contentEncoding) {
-    if (name.length > MAX_NAME_BYTES) {
-      throw new IllegalArgumentException(
-          "the name of a field has up to " + MAX_NAME_BYTES + " bytes, not " + name.length);
-    }
     StoredValue after = store.changed(bytes, contentType, contentEncoding);
     StoredObject object = object();
     StoredObject owner =
@@ -111,8 +128,7 @@ public class Fields {
   private void change(
       StoredObject object, StoredObject owner, byte[] name, StoredValue before, StoredValue after) {
     long generation = owner.generation();
-    byte[] row = Layout.numbered(Layout.FIELDS, generation, name);
-    store.rows().put(row, after == null ? null : after.encode());
+    store.rows().put(rowName(owner, name), after == null ? null : rowValue(name, after));
     long count = owner.count() + (after == null ? 0 : 1) - (before == null ? 0 : 1);
     index(generation, name, before, after, count);
     long bytes = owner.bytes() + size(name, after) - size(name, before);
@@ -140,25 +156,20 @@ public class Fields {
   }
 
   /**
-   * Fields with names in a range.
+   * Returns the fields whose sort keys are in a range.
    *
    * @param from included
    * @param to excluded; null for the end
    * @param reversed whether to begin with the last
    */
   public Iterable<Field> range(byte[] from, byte[] to, boolean reversed) {
-    return scan(Layout.FIELDS, from, to, reversed, Field::of);
-  }
-
-  <T> Iterable<T> scan(
-      byte[] prefix, byte[] from, byte[] to, boolean reversed, Function<Row, T> shown) {
     StoredObject object = object();
     if (object == null) {
       return List.of();
     }
-    byte[] all = Layout.numbered(prefix, object.generation());
+    byte[] all = Layout.numbered(Layout.FIELDS, object.generation());
     byte[] end = to == null ? Layout.behind(all) : Layout.joined(all, to);
-    return new Scan<>(store.rows(), Layout.joined(all, from), end, reversed, shown);
+    return new Scan<>(store.rows(), Layout.joined(all, from), end, reversed, Field::of);
   }
 
   /** Rows that a {@link #draw} reads, about. */

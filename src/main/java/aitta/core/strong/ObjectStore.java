@@ -84,6 +84,9 @@ public final class ObjectStore {
 
   /** Number of the last change of an object, which may be its delete; 0 if none is known. */
   public long lastChange(Key key) {
+    if (!key.isStorable()) {
+      return 0;
+    }
     StoredObject found = find(key);
     return found == null ? ChangeIndex.deletion(rows, key) : found.change();
   }
@@ -152,7 +155,7 @@ public final class ObjectStore {
 
   /** Finds an object of any kind; null for none. One or two rows are read. */
   public StoredObject find(Key key) {
-    byte[] row = rows.get(Layout.object(key));
+    byte[] row = key.isStorable() ? rows.get(Layout.object(key)) : null;
     return row == null ? null : live(key, row);
   }
 
@@ -341,10 +344,10 @@ public final class ObjectStore {
     byte[] row =
         object.kind() == ObjectType.LIST
             ? StoredList.row(object, ByteBuffer.wrap(key.part()).getLong())
-            : Layout.numbered(Layout.FIELDS, object.generation(), key.part());
+            : Fields.rowName(object, key.part());
     byte[] part = rows.get(row);
     if (part != null) { // the head of a stream has no row of its own
-      rows.put(row, StoredValue.decode(part).restoredAs(dot, millis).encode());
+      rows.put(row, Fields.rowValue(key.part(), StoredValue.decode(part).restoredAs(dot, millis)));
     }
   }
 
@@ -395,6 +398,9 @@ public final class ObjectStore {
   /** Changes an object's row, and what the indexes say of it. */
   private void put(StoredObject before, StoredObject after) {
     Key key = before == null ? after.key() : before.key();
+    if (!key.isStorable()) {
+      throw new UnstorableKeyException(key);
+    }
     byte[] row = Layout.object(key);
     long endedBefore = before == null ? NEVER : before.expiresAtMillis();
     long ends = after == null ? NEVER : after.expiresAtMillis();
@@ -408,10 +414,12 @@ public final class ObjectStore {
     }
     long keys = (after == null ? 0 : 1) - (before == null ? 0 : 1);
     long bytes = (after == null ? 0 : after.bytes()) - (before == null ? 0 : before.bytes());
-    if (keys != 0 || bytes != 0) {
+    long expiring = (ends == NEVER ? 0 : 1) - (endedBefore == NEVER ? 0 : 1);
+    if (keys != 0 || bytes != 0 || expiring != 0) {
       byte[] name = Layout.size(key.bucket());
       BucketSize size = BucketSize.decode(rows.get(name));
-      BucketSize next = new BucketSize(size.keys() + keys, size.bytes() + bytes);
+      BucketSize next =
+          new BucketSize(size.keys() + keys, size.bytes() + bytes, size.expiring() + expiring);
       rows.put(name, next.keys() == 0 ? null : next.encode());
     }
     if (after != null) {

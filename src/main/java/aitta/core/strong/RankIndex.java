@@ -2,126 +2,120 @@ package aitta.core.strong;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
+import aitta.core.strong.LongKeyMap.Entry;
 import aitta.core.strong.row.Layout;
-import aitta.core.strong.row.Rows.Row;
-import aitta.core.strong.row.Scan;
 import aitta.core.strong.row.Transaction;
+import java.util.Iterator;
 
 /**
- * Counts the members of a large ranking by parts of their order, so that a rank is found without
- * reading all members before it: of a million, some 2000 rows are read. A part begins at a position
- * and reaches to the next one.
+ * Divides a large sorted set into consecutive segments and stores the number of members in each, so
+ * that a rank is found without reading all members before it. Among a million members, that takes
+ * about 2,000 rows. A segment starts at a position and extends to the start of the next one; the
+ * first segment starts at the empty position.
  */
 final class RankIndex {
-  /** Most members of a part; a ranking of so few has no parts. */
+  /** Maximum number of members in a segment. A sorted set that was never larger has no segments. */
   static final int MOST = 1024;
 
-  /** Number of members at which a ranking that shrinks loses its parts. */
+  /** Number of members at which a shrinking sorted set loses its segments. */
   static final int LEAST = MOST / 4;
 
-  private final Transaction rows;
-  private final byte[] members;
-  private final byte[] parts;
+  private static final byte[] START = {};
+
+  private final LongKeyMap members;
+  private final LongKeyMap segments;
 
   RankIndex(Transaction rows, long generation) {
-    this.rows = rows;
-    this.members = Layout.numbered(Layout.NUMBERS, generation);
-    this.parts = Layout.numbered(Layout.COUNTS, generation);
+    this.members = new LongKeyMap(rows, Layout.NUMBERS, generation);
+    this.segments = new LongKeyMap(rows, Layout.COUNTS, generation);
   }
 
   /**
-   * Counts a member that is there now.
+   * Counts a member that was just added.
    *
-   * @param count of all members afterwards
+   * @param count the number of all members afterwards
    */
   void added(byte[] position, long count) {
-    Row part = count <= LEAST ? null : partOf(position);
-    if (part != null) {
-      put(part.name(), count(part) + 1);
-    } else if (count > MOST) {
-      put(parts, count);
+    Entry segment = count <= LEAST ? null : segmentOf(position);
+    if (segment == null) {
+      if (count > MOST) {
+        split(START, count);
+      }
+    } else if (size(segment) < MOST) {
+      segment.setValue(encode(size(segment) + 1));
+    } else {
+      split(segment.key(), size(segment) + 1);
     }
   }
 
   /**
-   * Counts a member no more.
+   * Stops counting a member that was just removed.
    *
-   * @param count of all members afterwards
+   * @param count the number of all members afterwards
    */
   void removed(byte[] position, long count) {
     if (count == LEAST) {
-      Scan.of(rows, parts).forEach(part -> rows.put(part.name(), null));
+      segments.all().forEach(segment -> segments.remove(segment.key()));
     }
-    Row part = count <= LEAST ? null : partOf(position);
-    if (part != null && count(part) == 1 && part.name().length > parts.length) {
-      rows.put(part.name(), null);
-    } else if (part != null) {
-      put(part.name(), count(part) - 1);
-    }
-  }
-
-  private Row partOf(byte[] position) {
-    return rows.last(parts, Layout.next(Layout.joined(parts, position)));
-  }
-
-  private static long count(Row part) {
-    return new Input(part.value()).getVarint();
-  }
-
-  /** Sets the count of a part; one that has too many members becomes two. */
-  private void put(byte[] part, long count) {
-    long first = count > MOST ? count / 2 : count;
-    rows.put(part, new Output(4).putVarint(first).toBytes());
-    if (first < count) {
-      put(Layout.joined(parts, position(Layout.restOf(part), first)), count - first);
+    Entry segment = count <= LEAST ? null : segmentOf(position);
+    if (segment != null && size(segment) == 1 && segment.key().length > 0) {
+      segments.remove(segment.key());
+    } else if (segment != null) {
+      segment.setValue(encode(size(segment) - 1));
     }
   }
 
   /** Counts the members before a position. */
   long before(byte[] position) {
-    byte[] end = Layout.joined(parts, position);
     long rank = 0;
-    long last = 0;
-    byte[] from = new byte[0];
-    for (Row part : new Scan<>(rows, parts, Layout.next(end), false, row -> row)) {
-      rank += last;
-      last = count(part);
-      from = Layout.restOf(part.name());
+    Entry last = null;
+    for (Entry segment : segments.range(START, Layout.next(position), false)) {
+      rank += last == null ? 0 : size(last);
+      last = segment;
     }
-    byte[] first = Layout.joined(members, from);
-    for (Row ignored :
-        new Scan<>(rows, first, Layout.joined(members, position), false, row -> row)) {
+    for (Entry ignored : members.range(last == null ? START : last.key(), position, false)) {
       rank++;
     }
     return rank;
   }
 
-  /**
-   * Finds the position of a member.
-   *
-   * @param rank below the number of members
-   */
+  /** Returns the position of the member with a rank, which is less than the number of members. */
   byte[] at(long rank) {
     long left = rank;
-    byte[] from = new byte[0];
-    for (Row part : Scan.of(rows, parts)) {
-      from = Layout.restOf(part.name());
-      if (left < count(part)) {
-        break;
+    for (Entry segment : segments.all()) {
+      if (left < size(segment)) {
+        return position(segment.key(), left);
       }
-      left -= count(part);
+      left -= size(segment);
     }
-    return position(from, left);
+    return position(START, rank);
+  }
+
+  private Entry segmentOf(byte[] position) {
+    Iterator<Entry> before = segments.range(START, Layout.next(position), true).iterator();
+    return before.hasNext() ? before.next() : null;
+  }
+
+  private void split(byte[] start, long size) {
+    segments.put(start, encode(size / 2));
+    segments.put(position(start, size / 2), encode(size - size / 2));
   }
 
   private byte[] position(byte[] from, long steps) {
     long left = steps;
-    byte[] end = Layout.behind(members);
-    for (Row row : new Scan<>(rows, Layout.joined(members, from), end, false, one -> one)) {
+    for (Entry member : members.range(from, null, false)) {
       if (left-- == 0) {
-        return Layout.restOf(row.name());
+        return member.key();
       }
     }
-    throw new IllegalStateException("a ranking has fewer members than were counted");
+    throw new IllegalStateException("a sorted set has fewer members than its rank index counts");
+  }
+
+  private static long size(Entry segment) {
+    return new Input(segment.value()).getVarint();
+  }
+
+  private static byte[] encode(long size) {
+    return new Output(4).putVarint(size).toBytes();
   }
 }

@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.StreamSupport;
 
 /**
  * Members with scores, in the order of these, too; of equal ones the lower name comes first. Scores
@@ -37,11 +38,12 @@ public final class StoredSortedSet extends Fields {
   void index(long generation, byte[] name, StoredValue before, StoredValue after, long count) {
     byte[] old = before == null ? null : position(scoreOf(before), name);
     byte[] next = after == null ? null : position(scoreOf(after), name);
+    LongKeyMap byScore = new LongKeyMap(store.rows(), Layout.NUMBERS, generation);
     if (old != null) {
-      store.rows().put(Layout.numbered(Layout.NUMBERS, generation, old), null);
+      byScore.remove(old);
     }
     if (next != null) {
-      store.rows().put(Layout.numbered(Layout.NUMBERS, generation, next), after.encode());
+      byScore.put(next, after.encode());
     }
     if (!Arrays.equals(old, next)) {
       RankIndex counts = new RankIndex(store.rows(), generation);
@@ -62,15 +64,18 @@ public final class StoredSortedSet extends Fields {
    * @param reversed whether to begin with the highest
    */
   public Iterable<Field> byScore(byte[] from, byte[] to, boolean reversed) {
-    return scan(
-        Layout.NUMBERS,
-        from,
-        to,
-        reversed,
-        row -> {
-          byte[] position = Layout.restOf(row.name());
-          return new Field(PartOrder.nameAt(position), StoredValue.decode(row.value()));
-        });
+    StoredObject object = object();
+    if (object == null) {
+      return List.of();
+    }
+    Iterable<LongKeyMap.Entry> entries =
+        new LongKeyMap(store.rows(), Layout.NUMBERS, object.generation()).range(from, to, reversed);
+    return () ->
+        StreamSupport.stream(entries.spliterator(), false)
+            .map(
+                entry ->
+                    new Field(PartOrder.nameAt(entry.key()), StoredValue.decode(entry.value())))
+            .iterator();
   }
 
   /** All members, lowest score first. */
@@ -109,6 +114,9 @@ public final class StoredSortedSet extends Fields {
     long count = count();
     if (rank >= count) {
       return List.of();
+    }
+    if (rank == 0) {
+      return byScore(reversed);
     }
     byte[] first = counts().at(reversed ? count - 1 - rank : rank);
     return reversed ? byScore(NOTHING, Layout.next(first), true) : byScore(first, null, false);

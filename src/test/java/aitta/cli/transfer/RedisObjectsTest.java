@@ -8,6 +8,7 @@ import aitta.core.strong.ConsumerGroup;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.GroupRecord;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamId;
@@ -18,6 +19,7 @@ import aitta.server.frontend.http.RunningEdge;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +30,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lists and streams, which programs made for Redis write, travel as other objects do. */
 class RedisObjectsTest {
@@ -111,6 +115,49 @@ class RedisObjectsTest {
 
     long left = decide(all -> all.find(Key.of("new", "jobs")).expiresAtMillis() - all.millis());
     assertThat(Duration.ofMillis(left)).isPositive().isLessThan(Duration.ofDays(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void longMembersAndFieldsSurviveExportImportAndComparison(boolean isTar) throws IOException {
+    List<String> names =
+        List.of(
+            "{".repeat(2_000) + "a",
+            "{".repeat(2_000) + "b",
+            "}".repeat(RunningEdge.MAX_VALUE),
+            "~");
+    rows.run(objects -> objects.bucket("old").delete(new byte[0], Integer.MAX_VALUE));
+    for (String name : names) {
+      rows.run(objects -> objects.sortedSet(RANKS).put(bytes(name), 1));
+      rows.run(objects -> objects.fields(JOBS, ObjectType.MAP).put(bytes(name), bytes(name)));
+    }
+    String url = "http://127.0.0.1:" + edge.edge.address().getPort();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (AittaClient client = AittaClient.builder().node(url).followRing(false).build()) {
+      ItemWriter writer = isTar ? new TarWriter(out) : new NdjsonWriter(out);
+      new Exporter(client, "old", (items, last) -> {}).run(null, null, writer);
+      writer.finish();
+      InputStream in = new ByteArrayInputStream(out.toByteArray());
+      Comparison comparison = new Comparison(client, "new");
+      new Importer(
+              client,
+              "new",
+              isTar ? Format.TAR : Format.NDJSON,
+              comparison,
+              new LeftOut(null),
+              done -> {})
+          .run(isTar ? new TarReader(in, new LeftOut(null)) : new NdjsonReader(in));
+      assertThat(comparison.different()).isZero();
+    }
+    decide(
+        objects -> {
+          assertThat(objects.sortedSet(Key.of("new", "ranks")).byScore(false))
+              .extracting(
+                  member -> names.indexOf(new String(member.name(), StandardCharsets.UTF_8)))
+              .containsExactly(0, 1, 2, 3);
+          return assertThat(objects.find(Key.of("new", "jobs")).bytes())
+              .isEqualTo(objects.find(JOBS).bytes());
+        });
   }
 
   @Test

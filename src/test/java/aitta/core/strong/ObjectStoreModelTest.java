@@ -184,7 +184,8 @@ class ObjectStoreModelTest {
       }
     }
     assertThat(names).containsExactlyElementsOf(model.keySet());
-    assertThat(store.bucket("b").size()).isEqualTo(new BucketSize(names.size(), bytes));
+    long expiring = model.values().stream().filter(object -> object.expires() != 0).count();
+    assertThat(store.bucket("b").size()).isEqualTo(new BucketSize(names.size(), bytes, expiring));
   }
 
   private void compareFields(Fields fields, Model expected) {

@@ -111,7 +111,8 @@ class StoredListTest {
     assertThat(list.get(-1)).isNull();
     assertThat(list.get(model.size())).isNull();
     long bytes = model.stream().mapToLong(String::length).sum();
-    assertThat(store.bucket("b").size()).isEqualTo(new BucketSize(model.isEmpty() ? 0 : 1, bytes));
+    assertThat(store.bucket("b").size())
+        .isEqualTo(new BucketSize(model.isEmpty() ? 0 : 1, bytes, 0));
   }
 
   @Test

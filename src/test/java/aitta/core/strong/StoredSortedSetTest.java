@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredSortedSetTest {
   private static final Key KEY = Key.of("b", "best");
@@ -26,10 +27,13 @@ class StoredSortedSetTest {
   private final DecidedRows decided = new DecidedRows();
   private final TreeMap<String, Double> scores = new TreeMap<>();
   private final Random random = new Random(3);
+  private String prefix;
 
   /** Parts of the order are split, emptied and given up on the way. */
-  @Test
-  void ranksAreRightWhileARankingGrowsAndShrinks() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1_500})
+  void ranksAreRightWhileASortedSetGrowsAndShrinks(int prefixBytes) {
+    prefix = "m".repeat(prefixBytes);
     for (int size : new int[] {900, 5 * RankIndex.MOST, 900, 2000, RankIndex.LEAST - 1, 1100}) {
       while (scores.size() != size) {
         decided.run(objects -> step(objects.sortedSet(KEY), size));
@@ -43,7 +47,7 @@ class StoredSortedSetTest {
 
   private void step(StoredSortedSet ranking, int size) {
     for (int i = 0; i < 50 && scores.size() != size; i++) {
-      String name = "m" + random.nextInt(8000);
+      String name = prefix + random.nextInt(8000);
       if (scores.size() < size || random.nextInt(4) == 0 && scores.containsKey(name)) {
         double score = random.nextInt(200);
         ranking.put(bytes(name), score);

@@ -1,5 +1,6 @@
 package aitta.core.strong.request;
 
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartPage;
@@ -16,8 +17,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads pages of an object's fields, in each {@link PartOrder}. Where the highest number comes
- * first, the position of a member is that of its number, then its name as it is.
+ * Reads pages of the fields of an object, in each {@link PartOrder}. A position contains the sort
+ * key of a field instead of its name, so that it fits into a URL. In both orders by score, the sort
+ * key follows the encoded score unchanged.
  */
 final class FieldPages {
   private static final byte[] NOTHING = new byte[0];
@@ -51,9 +53,9 @@ final class FieldPages {
   private static byte[] position(PartOrder order, Key part, Field field) {
     return switch (order) {
       case NAME -> PartOrder.ofName(part);
-      case LOWEST -> PartOrder.ofMember(StoredSortedSet.scoreOf(field.value()), field.name());
+      case LOWEST -> PartOrder.ofMember(StoredSortedSet.scoreOf(field.value()), field.sortKey());
       case HIGHEST ->
-          Layout.joined(order.from(StoredSortedSet.scoreOf(field.value())), field.name());
+          Layout.joined(order.from(StoredSortedSet.scoreOf(field.value())), field.sortKey());
     };
   }
 
@@ -79,20 +81,42 @@ final class FieldPages {
       return List.of();
     }
     return range.order() == PartOrder.LOWEST
-        ? ranking.byScore(from, null, false)
-        : ranking.byScore(NOTHING, endOfLowest(from), true);
+        ? ranking.byScore(withFullName(ranking, from, true), null, false)
+        : ranking.byScore(
+            NOTHING,
+            from.length == 0 ? null : withFullName(ranking, endOfLowest(from), false),
+            true);
+  }
+
+  /**
+   * Replaces the sort key of a long member in a bound by the member itself. If that member has been
+   * removed, the bound widens to all members with the same score and prefix: the next page may
+   * repeat some of them, but misses none.
+   *
+   * @param isLower whether the bound is the successor of a position; otherwise it is the position
+   */
+  private static byte[] withFullName(StoredSortedSet members, byte[] bound, boolean isLower) {
+    int end = Long.BYTES + FieldNames.LONG_SORT_KEY_BYTES;
+    if (bound.length < end) {
+      return bound;
+    }
+    Field member = members.withSortKey(Arrays.copyOfRange(bound, Long.BYTES, end));
+    if (member == null) {
+      byte[] prefix = Arrays.copyOf(bound, Long.BYTES + FieldNames.MAX_SHORT_BYTES);
+      return isLower ? Layout.next(prefix) : Layout.behind(prefix);
+    }
+    byte[] position = Layout.joined(Arrays.copyOf(bound, Long.BYTES), member.name());
+    return isLower ? Layout.next(position) : position;
   }
 
   /**
    * Returns where members end, lowest number first, that do not come before a position with the
    * highest number first.
    *
-   * @param from a number alone, or the lowest position behind that of a member; empty for all
+   * @param from a number alone, or the lowest position behind that of a member
    */
   private static byte[] endOfLowest(byte[] from) {
-    if (from.length == 0) {
-      return null;
-    }
+
     byte[] end = Arrays.copyOf(from, Math.max(Long.BYTES, from.length - 1));
     for (int i = 0; i < Long.BYTES; i++) {
       end[i] = (byte) ~end[i];

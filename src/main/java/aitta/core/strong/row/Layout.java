@@ -1,6 +1,7 @@
 package aitta.core.strong.row;
 
 import aitta.core.codec.Output;
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,10 +19,13 @@ import java.util.List;
  *   <li>d, bucket, a zero byte, name: a deleted object, with the number of its last change; see
  *       {@link aitta.core.strong.ChangeIndex}
  *   <li>e, number of a change (8): the object that was deleted by it, and when
- *   <li>f, generation (8), name: a field; of a list the position (8) of an element, of a stream the
- *       id (16) of an entry or the name of a {@link aitta.core.strong.GroupRecord}
+ *   <li>f, generation (8), {@linkplain FieldNames sort key}: the value of a field, then the suffix
+ *       of its name; of a list the position (8) of an element, of a stream the id (16) of an entry
+ *       or the name of a {@link aitta.core.strong.GroupRecord}
  *   <li>g, generation (8): its fields belong to no object any more
  *   <li>k, bucket, a zero byte, number of a change (8): the object whose last change that is
+ *   <li>l, generation (8), hash (32), chunk: the continuation of a long position in rows c or n,
+ *       see {@code LongKeyMap}
  *   <li>n, generation (8), position: a member of a ranking, in the order of {@link
  *       aitta.core.quorum.PartOrder#LOWEST}; for a stream, a pending entry by group and consumer
  *   <li>o, bucket, a zero byte, name: an object
@@ -44,6 +48,7 @@ public final class Layout {
   public static final byte[] FIELDS = {0, 'S', 'f'};
   public static final byte[] COUNTS = {0, 'S', 'c'};
   public static final byte[] NUMBERS = {0, 'S', 'n'};
+  public static final byte[] TRIE_NODES = {0, 'S', 'l'};
   public static final byte[] ENDED = {0, 'S', 'g'};
   public static final byte[] RECENT = {0, 'S', 'p'};
   static final byte[] REQUESTS = {0, 'S', 'q'};
@@ -57,7 +62,7 @@ public final class Layout {
   public static final byte[] WAITERS = {0, 'S', 'w'};
 
   /** Prefixes of the rows that belong to a generation. */
-  public static final List<byte[]> OF_GENERATIONS = List.of(FIELDS, NUMBERS, COUNTS);
+  public static final List<byte[]> OF_GENERATIONS = List.of(FIELDS, NUMBERS, COUNTS, TRIE_NODES);
 
   /** Bytes that all names begin with. */
   private static final int SPACE = 2;
@@ -121,8 +126,9 @@ public final class Layout {
 
   /** Row with the answer to a write that may be repeated. */
   public static byte[] request(String id, Key key) {
-    Output out = new Output(64 + key.name().length + key.part().length);
-    key.writeTo(out.putRaw(REQUESTS).putString(id));
+    Key bounded = key.isPart() ? key.part(key.kind(), FieldNames.sortKey(key.part())) : key;
+    Output out = new Output(64 + key.name().length + bounded.part().length);
+    bounded.writeTo(out.putRaw(REQUESTS).putString(id));
     return out.toBytes();
   }
 

@@ -278,7 +278,7 @@ final class ApiRoutes extends ApiDirectives {
 
       @Override
       public Key decode() throws Refusal {
-        return ObjectHandlers.field(object.decode(), kind, PercentText.decodePath(name));
+        return ObjectHandlers.fieldInUrl(object.decode(), kind, PercentText.decodePath(name));
       }
     }
   }

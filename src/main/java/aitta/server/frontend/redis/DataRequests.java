@@ -46,21 +46,12 @@ final class DataRequests {
     if (!data.name().startsWith("RESTORE")) {
       call.arguments().forEach(call::checkSize);
     }
-    boolean looks = data.isRead() && data.keys().first() > 0;
 
     long patience = data.patience().millis(call);
     if (patience > 0) {
       return call.await(place, data.isRead(), call.request(List.of(call.arguments())), patience);
     }
-    return call.forward(place, data.isRead(), call.arguments())
-        .thenApply(
-            reply -> {
-              if (looks && reply[0] != '-') {
-                boolean isNil = reply[0] == '_' || reply[0] == '$' && reply[1] == '-';
-                call.session().traffic().looked(!isNil);
-              }
-              return Reply.encoded(reply);
-            });
+    return call.forward(place, data.isRead(), call.arguments()).thenApply(Reply::encoded);
   }
 
   /** Copies an object, into another database as servers of Redis hand objects to each other. */

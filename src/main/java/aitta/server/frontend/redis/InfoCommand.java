@@ -121,7 +121,6 @@ final class InfoCommand {
     if (process != null) {
       lines.add("used_memory_rss:" + process.residentBytes());
       lines.add("used_memory_rss_human:" + human(process.residentBytes()));
-      lines.add("mem_fragmentation_ratio:" + decimal((double) process.residentBytes() / used));
     }
     lines.add("maxmemory:0");
     lines.add("maxmemory_human:0B");
@@ -141,7 +140,6 @@ final class InfoCommand {
   private static List<String> persistence(Invocation call) {
     return List.of(
         "loading:" + (call.backend().notReadyBecause() == null ? 0 : 1),
-        "rdb_changes_since_last_save:0",
         "rdb_bgsave_in_progress:0",
         "aof_enabled:1",
         "aof_rewrite_in_progress:0");
@@ -158,8 +156,6 @@ final class InfoCommand {
         "total_net_output_bytes:" + traffic.sentBytes(),
         "rejected_connections:0", // newcomers take the place of idle ones
         "evicted_keys:0",
-        "keyspace_hits:" + traffic.found(),
-        "keyspace_misses:" + traffic.missed(),
         "pubsub_channels:" + (channels == null ? 0 : channels.count(Kind.CHANNEL)),
         "pubsub_patterns:" + (channels == null ? 0 : channels.count(Kind.PATTERN)),
         "pubsubshard_channels:" + (channels == null ? 0 : channels.count(Kind.SHARDED)),
@@ -186,15 +182,18 @@ final class InfoCommand {
                         .filter(bucket -> session.principal().may(Role.READER, bucket))
                         .toList(),
                     bucket ->
-                        KeyspaceRequests.size(call, bucket)
-                            .thenApply(keys -> described(session, bucket, keys))))
+                        KeyspaceRequests.counts(call, bucket)
+                            .thenApply(counts -> described(session, bucket, counts))))
         .thenApply(all -> all.stream().filter(line -> !line.isEmpty()).toList())
         .exceptionally(failure -> List.of());
   }
 
-  private static String described(Session session, String bucket, long keys) {
+  private static String described(
+      Session session, String bucket, KeyspaceRequests.KeyCounts counts) {
     int number = KeyspaceRequests.databases(session).indexOf(bucket);
-    return keys == 0 ? "" : "db" + number + ":keys=" + keys + ",expires=0,avg_ttl=0";
+    return counts.keys() == 0
+        ? ""
+        : "db" + number + ":keys=" + counts.keys() + ",expires=" + counts.expiring();
   }
 
   /**

@@ -190,12 +190,12 @@ final class Invocation extends Arguments {
     return ask(new Request.RunCommands(key(bucket, place), commands.encode(), isRead, timeout));
   }
 
+  /** Returns a key that routes to the leader of {@code place}, even if no object can have it. */
   private static Key key(String bucket, byte[] place) {
-    try {
-      return new Key(bucket, place);
-    } catch (IllegalArgumentException e) {
-      throw new RedisError("ERR " + e.getMessage());
-    }
+    Key key = Key.ofAnyLength(bucket, place);
+    return key.isStorable()
+        ? key
+        : new Key(bucket, KeyspaceRequests.SlotNames.of(Spread.slotOf(place)));
   }
 
   /**

@@ -84,11 +84,30 @@ final class KeyspaceRequests {
   }
 
   /** Counts the keys of a database. */
-  static CompletionStage<Long> size(Invocation call, String bucket) {
+  private static CompletionStage<Long> size(Invocation call, String bucket) {
     return InParallel.each(
             places(call.session()),
             place -> call.ask(bucket, place, true, List.of(ascii("DBSIZE"))))
         .thenApply(all -> all.stream().mapToLong(EncodedReply::number).sum());
+  }
+
+  /** The number of keys in a database, and how many of them have a time to live. */
+  record KeyCounts(long keys, long expiring) {}
+
+  static CompletionStage<KeyCounts> counts(Invocation call, String bucket) {
+    List<byte[]> command = List.of(ascii("DBSIZE"), ascii("WITHEXPIRES"));
+    return InParallel.each(places(call.session()), place -> call.ask(bucket, place, true, command))
+        .thenApply(
+            replies -> {
+              long keys = 0;
+              long expiring = 0;
+              for (EncodedReply reply : replies) {
+                reply.number(); // the length of the array
+                keys += reply.number();
+                expiring += reply.number();
+              }
+              return new KeyCounts(keys, expiring);
+            });
   }
 
   private static CompletionStage<Reply> keys(Invocation call) {
@@ -219,7 +238,7 @@ final class KeyspaceRequests {
   }
 
   /** Names a key for each slot of a Redis cluster. */
-  private static final class SlotNames {
+  static final class SlotNames {
     private static final byte[][] NAMES = new byte[Spread.SLOTS][];
 
     static {

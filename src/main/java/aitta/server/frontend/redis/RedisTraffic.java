@@ -50,8 +50,6 @@ public final class RedisTraffic {
   private final LongAdder ended = new LongAdder();
   private final LongAdder commands = new LongAdder();
   private final LongAdder errors = new LongAdder();
-  private final LongAdder found = new LongAdder();
-  private final LongAdder missed = new LongAdder();
   private final LongAdder received = new LongAdder();
   private final LongAdder sent = new LongAdder();
   private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_NANOS);
@@ -104,14 +102,6 @@ public final class RedisTraffic {
 
   long errors() {
     return errors.sum();
-  }
-
-  long found() {
-    return found.sum();
-  }
-
-  long missed() {
-    return missed.sum();
   }
 
   long receivedBytes() {
@@ -191,11 +181,6 @@ public final class RedisTraffic {
     if (nanos >= 0) {
       meter.ended(family, result, nanos);
     }
-  }
-
-  /** Counts whether a read has found what it was for. */
-  void looked(boolean hasFound) {
-    (hasFound ? found : missed).increment();
   }
 
   /** Takes what is measured by the second. To be called each second; more often does no harm. */

@@ -278,7 +278,7 @@ class BatchTest {
             operation("add", "visits", "\"number\":\"1e3\""),
             operation("add", "visits", "\"number\":\"\""),
             operation("add", "visits", "\"number\":\"\\ud800\""),
-            put("cart", "v", "map", "a".repeat(1025)),
+            put("cart", "v", "map", "a".repeat(RunningEdge.MAX_VALUE + 1)),
             put("cart", "v", "map", "%4"),
             put("cart", "v", "map", "pears"));
     assertThat(statuses(results))

@@ -279,10 +279,29 @@ class CommandsTest {
   }
 
   @Test
+  void keyThatIsTooLongReadsAsAbsentAndCannotBeWritten() {
+    String key = "k".repeat(5_000);
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("SET", key, "x")).isEqualTo("-ERR a key has 1 to 1024 bytes, not 5000");
+      assertThat(client.ask("ZADD", key, "1", "x")).startsWith("-ERR a key has");
+      for (String command : List.of("GET", "DEL", "EXISTS", "TTL", "HGETALL", "LPOP", "MGET")) {
+        assertThat(client.ask(command, key)).isEqualTo(client.ask(command, "absent"));
+      }
+      client.ask("SET", "short", "x");
+      assertThat(client.ask("RENAME", "short", key)).startsWith("-ERR a key has");
+      assertThat(client.ask("DEL", key, "short")).endsWith("1");
+    }
+  }
+
+  @Test
   void namesAndValuesHaveLimits() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("SET", "", "x")).startsWith("-ERR a key has 1 to 1024 bytes, not 0");
-      assertThat(client.ask("SADD", "a", "x".repeat(1025))).startsWith("-ERR the name of a field");
+      assertThat(client.ask("SADD", "s", "x".repeat(1 << 20)))
+          .isEqualTo(client.ask("SCARD", "s"))
+          .endsWith("1");
+      assertThat(client.ask("SADD", "s", "x".repeat((1 << 20) + 1)))
+          .startsWith("-ERR string exceeds");
       assertThat(client.ask("SET", "a", "x".repeat((1 << 20) + 1)))
           .startsWith("-ERR string exceeds maximum allowed size");
       assertThat(client.ask("SET", "a", "x".repeat(1 << 20))).isEqualTo("+OK");

@@ -64,6 +64,13 @@ record BatchRequests(
 
   /** Translates one operation to a read or a write. */
   Request request(BatchItem operation, Key key, Duration left) throws Refusal {
+    if (key.part().length > settings.maxValueBytes()) {
+      throw Refusal.invalid(
+          "the name of a field has at most "
+              + settings.maxValueBytes()
+              + " bytes (aitta.limits.max-value-size), not "
+              + key.part().length);
+    }
     BucketProperties bucket = store.properties(key.bucket());
     if (operation.kind() == BatchItem.Kind.GET) {
       return options.read(key, bucket, left);

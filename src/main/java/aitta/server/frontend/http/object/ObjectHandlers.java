@@ -1,6 +1,7 @@
 package aitta.server.frontend.http.object;
 
 import aitta.api.BucketProperty;
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.Outcome;
@@ -46,8 +47,21 @@ public record ObjectHandlers(
   private static final List<String> OF_TOUCH = List.of("ttl", "timeout");
   private static final List<String> OF_DELETE = List.of("w", "timeout", "strict");
 
+  /** Names a field that is the last segment of a URL, where only short names are allowed. */
+  public static Key fieldInUrl(Key object, PartKind kind, byte[] name) throws Refusal {
+    if (FieldNames.isLong(name)) {
+      throw Refusal.invalid(
+          "a URL can name a field of at most "
+              + FieldNames.MAX_SHORT_BYTES
+              + " bytes, not "
+              + name.length
+              + "; use a batch for longer names");
+    }
+    return field(object, kind, name);
+  }
+
   /** Names a field, or refuses it with the rule that it breaks. */
-  public static Key field(Key object, PartKind kind, byte[] name) throws Refusal {
+  static Key field(Key object, PartKind kind, byte[] name) throws Refusal {
     try {
       return object.part(kind, name);
     } catch (IllegalArgumentException e) {

@@ -137,7 +137,7 @@ public final class Call extends Arguments {
    * @param again the command in a form that means the same later
    */
   public Reply await(List<Key> keys, Reply nothing, List<byte[]> again) {
-    throw new NothingYetException(keys, nothing, again);
+    throw new NothingYetException(keys.stream().filter(Key::isStorable).toList(), nothing, again);
   }
 
   public long now() {
@@ -178,12 +178,9 @@ public final class Call extends Arguments {
     return key(bytes(at));
   }
 
+  /** Returns a key. One that is empty or too long reads as absent, and cannot be written. */
   public Key key(byte[] name) {
-    try {
-      return new Key(bucket, name);
-    } catch (IllegalArgumentException e) {
-      throw new RedisError("ERR " + e.getMessage());
-    }
+    return Key.ofAnyLength(bucket, name);
   }
 
   /** The arguments from one on as keys. */
@@ -238,7 +235,9 @@ public final class Call extends Arguments {
    * @param event as Redis names it
    */
   public void tell(Key key, char kind, String event) {
-    objects.note(new Notice.Changed(key, kind, event));
+    if (key.isStorable()) {
+      objects.note(new Notice.Changed(key, kind, event));
+    }
   }
 
   /** Whether the keyspace events {@code keymiss} and {@code new} are enabled. */
@@ -280,18 +279,7 @@ public final class Call extends Arguments {
 
   /** An argument as the name of a field that may be added. */
   public byte[] name(int at) {
-    return checkName(bytes(at));
-  }
-
-  public byte[] checkName(byte[] name) {
-    if (name.length > Fields.MAX_NAME_BYTES) {
-      throw new RedisError(
-          "ERR the name of a field has up to "
-              + Fields.MAX_NAME_BYTES
-              + " bytes, not "
-              + name.length);
-    }
-    return name;
+    return checked(bytes(at));
   }
 
   /** Fields of the object that a command on one key is about. */

@@ -1,6 +1,7 @@
 package aitta.server.frontend.redis.command;
 
 import aitta.core.model.Key;
+import aitta.server.frontend.redis.protocol.RedisError;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -14,8 +15,11 @@ import java.util.BitSet;
 public final class Glob {
   static final Glob ALL = new Glob(new byte[] {'*'});
 
-  /** Elements that are looked at: no name has bytes for so many. */
+  /** Elements that get a bit. A longer pattern can only match a long field, by backtracking. */
   private static final int MOST = Key.MAX_NAME_BYTES + 1;
+
+  /** Steps that backtracking may take for each byte of the name and the pattern. */
+  private static final int MAX_STEPS_PER_BYTE = 32;
 
   private final byte[] pattern;
   private final int words; // of 64 bits
@@ -90,6 +94,9 @@ public final class Glob {
 
   /** Whether a name matches. */
   public boolean matches(byte[] name) {
+    if (size == MOST) {
+      return name.length >= MOST && matchesByBacktracking(name);
+    }
     long[] used = new long[words];
     used[0] = 1;
     for (byte b : name) {
@@ -102,5 +109,39 @@ public final class Glob {
       }
     }
     return (used[size / Long.SIZE] >>> size & 1) != 0;
+  }
+
+  /** After a mismatch, lets the most recent star take one more byte and continues from there. */
+  private boolean matchesByBacktracking(byte[] name) {
+    long stepsLeft = (long) MAX_STEPS_PER_BYTE * (name.length + pattern.length);
+    BitSet taken = new BitSet(256);
+    int at = 0;
+    int afterStar = -1;
+    int starEnd = 0; // in the name
+    for (int i = 0; i < name.length || at < pattern.length; ) {
+      if (at < pattern.length && pattern[at] == '*') {
+        afterStar = ++at;
+        starEnd = i;
+        continue;
+      }
+      taken.clear();
+      int next = at < pattern.length ? read(at, taken) : at;
+      stepsLeft -= Math.max(1, next - at);
+      if (stepsLeft < 0) {
+        throw new RedisError(
+            "ERR the pattern is too expensive to match; use one of at most "
+                + (MOST - 1)
+                + " bytes");
+      } else if (i < name.length && taken.get(name[i] & 0xff)) {
+        at = next;
+        i++;
+      } else if (afterStar >= 0 && i < name.length) {
+        at = afterStar;
+        i = ++starEnd;
+      } else {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis.datatype;
 
+import aitta.core.strong.UnstorableKeyException;
 import aitta.core.strong.WrongTypeException;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.CommandFamily;
@@ -95,6 +96,8 @@ public final class DataCommands {
       throw e;
     } catch (WrongTypeException e) {
       return Reply.error(RedisError.WRONG_TYPE);
+    } catch (UnstorableKeyException e) {
+      return Reply.error("ERR " + e.getMessage());
     } catch (RedisError e) {
       return Reply.error(e.getMessage());
     }

@@ -141,7 +141,7 @@ final class DumpCommands {
   }
 
   private static void put(Call call, Fields fields, byte[] name, byte[] value) {
-    call.checkName(name);
+    call.checked(name);
     if (fields instanceof StoredSortedSet ranking) {
       ranking.put(name, Score.parse(value));
     } else {

@@ -78,13 +78,9 @@ final class FieldCommands {
     }
     Supplier<Field> any = () -> fields.draw(call.random());
     if (all <= MAX_NAMES && all / Fields.ROWS_A_DRAW < Math.abs(count)) {
-      List<byte[]> names = new ArrayList<>();
-      fields.all().forEach(field -> names.add(field.name()));
-      any =
-          () -> {
-            byte[] name = names.get(call.random().nextInt(names.size()));
-            return new Field(name, fields.find(name));
-          };
+      List<byte[]> sortKeys = new ArrayList<>();
+      fields.all().forEach(field -> sortKeys.add(field.sortKey()));
+      any = () -> fields.withSortKey(sortKeys.get(call.random().nextInt(sortKeys.size())));
     }
     if (count >= 0) {
       return drawDifferent(call, fields, any, (int) count);
@@ -146,13 +142,13 @@ final class FieldCommands {
     Key key = call.key();
     Fields fields = call.fields(kind);
     byte[] from =
-        call.cursors().find(call.cursor(2), call.bucket(), key, fields.all(), Field::name);
+        call.cursors().find(call.cursor(2), call.bucket(), key, fields.all(), Field::sortKey);
     List<Reply> found = new ArrayList<>();
     int looked = 0;
     long bytes = 0;
     for (Field field : fields.range(from, null, false)) {
       if (looked++ == options.count() || bytes >= STEP_BYTES) {
-        return ScanOptions.step(call.cursors().at(call.bucket(), key, field.name()), found);
+        return ScanOptions.step(call.cursors().at(call.bucket(), key, field.sortKey()), found);
       }
       bytes += field.name().length + field.value().bytes().length;
       if (options.pattern().matches(field.name())) {

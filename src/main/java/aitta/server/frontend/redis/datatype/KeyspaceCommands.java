@@ -1,6 +1,7 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.Bucket;
+import aitta.core.strong.BucketSize;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Glob;
@@ -21,7 +22,7 @@ final class KeyspaceCommands {
   private KeyspaceCommands() {}
 
   static void addTo(DataCommands table) {
-    table.read("DBSIZE", 1, Keys.NONE, call -> Reply.of(bucket(call).size().keys()));
+    table.read("DBSIZE", 1, Keys.NONE, KeyspaceCommands::size);
     table.read("KEYS", 2, Keys.NONE, KeyspaceCommands::keys);
     table.read("SCAN", -2, Keys.NONE, KeyspaceCommands::scan);
     table.read("RANDOMKEY", 1, Keys.NONE, KeyspaceCommands::any);
@@ -31,6 +32,17 @@ final class KeyspaceCommands {
 
   private static Bucket bucket(Call call) {
     return call.objects().bucket(call.bucket());
+  }
+
+  /**
+   * Returns the number of keys. {@code INFO} adds an argument, which a client cannot do, to get the
+   * number of keys with a time to live as well.
+   */
+  private static Reply size(Call call) {
+    BucketSize size = bucket(call).size();
+    return call.size() == 1
+        ? Reply.of(size.keys())
+        : Reply.array(Reply.of(size.keys()), Reply.of(size.expiring()));
   }
 
   private static Reply any(Call call) {

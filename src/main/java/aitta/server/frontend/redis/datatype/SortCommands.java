@@ -165,9 +165,7 @@ final class SortCommands {
     int arrow = name.indexOf("->", star);
     int end = arrow < 0 || arrow + 2 == name.length() ? name.length() : arrow;
     String whole = name.substring(0, star) + text(element) + name.substring(star + 1, end);
-    if (whole.length() > Key.MAX_NAME_BYTES) {
-      return null;
-    }
+
     Key key = call.key(bytes(whole));
     StoredObject found = call.objects().find(key);
     ObjectType kind = end == name.length() ? ObjectType.VALUE : ObjectType.MAP;

@@ -71,8 +71,8 @@ record Span(StoredSortedSet members, long first, long count) {
     if (text[0] == '-' || text[0] == '+') {
       return text[0] == '-' ? StoredSortedSet.before(score) : StoredSortedSet.behind(score);
     }
-    // More than the longest name has makes no difference.
-    byte[] name = Arrays.copyOfRange(text, 1, Math.min(text.length, Fields.MAX_NAME_BYTES + 2));
+
+    byte[] name = Arrays.copyOfRange(text, 1, text.length);
     return StoredSortedSet.position(score, text[0] == '[' == isLast ? Fields.behind(name) : name);
   }
 

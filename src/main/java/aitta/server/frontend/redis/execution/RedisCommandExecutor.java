@@ -193,7 +193,7 @@ public final class RedisCommandExecutor {
   private static boolean hasChanged(
       List<CommandRequest.Watched> watched, String bucket, ObjectStore objects) {
     for (CommandRequest.Watched one : watched) {
-      if (objects.lastChange(new Key(bucket, one.key())) != one.change()) {
+      if (objects.lastChange(Key.ofAnyLength(bucket, one.key())) != one.change()) {
         return true;
       }
     }

@@ -1,6 +1,7 @@
 package aitta.server.store.backup.continuous;
 
 import aitta.core.codec.Output;
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,8 @@ import java.util.Arrays;
  * bucket and name, and each object is directly followed by its parts.
  *
  * <p>The row name of an object is the bucket, a zero byte, the object's name with a 1 inserted
- * after each zero byte, and two zero bytes. For a part, the code of its kind and its name follow.
+ * after each zero byte, and two zero bytes. For a part, the code of its kind and the {@linkplain
+ * FieldNames sort key and suffix} of its name follow.
  */
 public final class StrongRowNames {
   private StrongRowNames() {}
@@ -27,7 +29,9 @@ public final class StrongRowNames {
     }
     row.putByte(0).putByte(0);
     if (key.isPart()) {
-      row.putByte(key.kind().code()).putRaw(key.part());
+      row.putByte(key.kind().code())
+          .putRaw(FieldNames.sortKey(key.part()))
+          .putRaw(FieldNames.suffix(key.part()));
     }
     return row.toBytes();
   }
@@ -45,8 +49,13 @@ public final class StrongRowNames {
     }
     Key object = new Key(bucket, name.toBytes());
     int kind = at + 2;
-    return kind == row.length
-        ? object
-        : object.part(PartKind.of(row[kind]), Arrays.copyOfRange(row, kind + 1, row.length));
+    if (kind == row.length) {
+      return object;
+    }
+    int suffix = Math.min(row.length, kind + 1 + FieldNames.LONG_SORT_KEY_BYTES);
+    byte[] part =
+        FieldNames.name(
+            Arrays.copyOfRange(row, kind + 1, suffix), Arrays.copyOfRange(row, suffix, row.length));
+    return object.part(PartKind.of(row[kind]), part);
   }
 }

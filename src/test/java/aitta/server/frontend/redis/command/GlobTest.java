@@ -1,6 +1,7 @@
 package aitta.server.frontend.redis.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.model.Key;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +64,21 @@ class GlobTest {
             .startsWith(new String(glob(pattern).prefix(), StandardCharsets.ISO_8859_1));
       }
     }
+  }
+
+  @Test
+  void longPatternIsMatchedToItsEnd() {
+    String common = "c".repeat(2_000);
+    Random random = new Random(1);
+    for (int i = 0; i < 500; i++) {
+      String pattern = text(random, "ab*?", 7);
+      String name = text(random, "ab", 9);
+      assertThat(matches(common + pattern, common + name))
+          .as("%s on %s", pattern, name)
+          .isEqualTo(matches(pattern, name));
+    }
+    assertThatThrownBy(() -> matches("*" + common + "d", "c".repeat(100_000)))
+        .hasMessageContaining("too expensive");
   }
 
   @Test

@@ -2,12 +2,15 @@ package aitta.server.store.backup.continuous;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StrongRowNamesTest {
@@ -32,6 +35,23 @@ class StrongRowNamesTest {
             .map(StrongRowNames::keyOf)
             .toList();
     assertThat(decoded).isEqualTo(keys.stream().sorted().toList());
+  }
+
+  @Test
+  void longFieldsSortInTheOrderInWhichTheyAreStored() {
+    List<Key> stored =
+        IntStream.range(1_020, 1_070)
+            .mapToObj(length -> Key.of("b", "k").inMap("f".repeat(length)))
+            .sorted(
+                Comparator.comparing(
+                    key -> FieldNames.sortKey(key.part()), Arrays::compareUnsigned))
+            .toList();
+    assertThat(
+            stored.stream()
+                .map(StrongRowNames::of)
+                .sorted(Arrays::compareUnsigned)
+                .map(StrongRowNames::keyOf))
+        .containsExactlyElementsOf(stored);
   }
 
   @Test

@@ -1,0 +1,271 @@
+package aitta.core.strong;
+
+import aitta.core.codec.Hashes;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
+import aitta.core.strong.row.Transaction;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+
+/**
+ * A sorted map whose keys may have any length, stored in rows whose names are bounded. It keeps a
+ * sorted set in the exact order of score and member, however much its members have in common.
+ *
+ * <p>The map is a trie whose digits are chunks of {@link #CHUNK_BYTES}. A node is a prefix of row
+ * names, and each of its rows is one of three kinds:
+ *
+ * <ul>
+ *   <li>A key that ends within one chunk is a plain row, so short keys cost nothing extra.
+ *   <li>A <em>leaf link</em> stands for the only longer key that starts with its chunk. It holds
+ *       the value. The rest of the key is in a separate row, which counting never reads.
+ *   <li>A <em>branch link</em> stands for all longer keys that start with its chunk. They continue
+ *       in a child node, which is named by the hash of the link.
+ * </ul>
+ *
+ * <p>A link is named by its chunk and a zero byte, which sorts it where its keys belong. An
+ * operation touches at most a few rows per chunk of its key, regardless of the number of keys.
+ */
+final class LongKeyMap {
+  static final int CHUNK_BYTES = 1024;
+
+  private static final byte[] EMPTY = {};
+  private static final byte[] BRANCH = {0};
+  private static final byte[] LEAF = {1}; // followed by the value
+
+  private final Transaction rows;
+  private final long generation;
+  private final byte[] root;
+
+  /** Opens the map of one object whose root node is stored under a {@link Layout} prefix. */
+  LongKeyMap(Transaction rows, byte[] prefix, long generation) {
+    this.rows = rows;
+    this.generation = generation;
+    this.root = Layout.numbered(prefix, generation);
+  }
+
+  void put(byte[] key, byte[] value) {
+    put(root, key, 0, value);
+  }
+
+  private void put(byte[] start, byte[] key, int startOffset, byte[] value) {
+    byte[] node = start;
+    int offset = startOffset;
+    for (; isLong(key, offset); offset += CHUNK_BYTES) {
+      byte[] link = rowName(node, key, offset);
+      byte[] stored = rows.get(link);
+      node = child(link);
+      if (stored == null || !isBranch(stored)) {
+        byte[] rest = Arrays.copyOfRange(key, offset + CHUNK_BYTES, key.length);
+        byte[] otherRest = stored == null ? rest : rows.get(node);
+        if (Arrays.equals(rest, otherRest)) {
+          rows.put(link, Layout.joined(LEAF, value));
+          rows.put(node, rest);
+        } else {
+          split(link, otherRest, valueOfLeaf(stored), rest, value);
+        }
+        return;
+      }
+    }
+    rows.put(rowName(node, key, offset), value);
+  }
+
+  /** Replaces a leaf by one branch for each chunk that its key shares with a new key. */
+  private void split(byte[] leaf, byte[] oldRest, byte[] oldValue, byte[] rest, byte[] value) {
+    byte[] node = child(leaf);
+    rows.put(node, null);
+    rows.put(leaf, BRANCH);
+    int shared = Arrays.mismatch(oldRest, rest);
+    int offset = 0;
+    while (offset + CHUNK_BYTES <= shared && isLong(oldRest, offset) && isLong(rest, offset)) {
+      byte[] link = rowName(node, rest, offset);
+      rows.put(link, BRANCH);
+      node = child(link);
+      offset += CHUNK_BYTES;
+    }
+    put(node, oldRest, offset, oldValue);
+    put(node, rest, offset, value);
+  }
+
+  /** Removes a key, which must be present, and the branches that are empty afterwards. */
+  void remove(byte[] key) {
+    Deque<byte[]> branches = new ArrayDeque<>();
+    byte[] name = rowName(root, key, 0);
+    int offset = 0;
+    while (isLong(key, offset) && isBranch(rows.get(name))) {
+      branches.push(name);
+      offset += CHUNK_BYTES;
+      name = rowName(child(name), key, offset);
+    }
+    rows.put(name, null);
+    if (isLong(key, offset)) {
+      rows.put(child(name), null);
+    }
+    while (!branches.isEmpty() && rows.first(child(branches.peek())) == null) {
+      rows.put(branches.pop(), null);
+    }
+  }
+
+  Iterable<Entry> all() {
+    return range(EMPTY, null, false);
+  }
+
+  /**
+   * Returns the entries with {@code from <= key < to}. The current entry may be removed meanwhile.
+   *
+   * @param to null for no upper bound
+   */
+  Iterable<Entry> range(byte[] from, byte[] to, boolean reversed) {
+    return () -> new Walk(from, to, reversed);
+  }
+
+  /** Whether a key continues beyond the chunk that starts at {@code offset}. */
+  private static boolean isLong(byte[] key, int offset) {
+    return key.length - offset > CHUNK_BYTES;
+  }
+
+  /** Returns the name of the plain row or the link that a key has in a node. */
+  private static byte[] rowName(byte[] node, byte[] key, int offset) {
+    int length = Math.min(CHUNK_BYTES, key.length - offset);
+    return ByteBuffer.allocate(node.length + length + (isLong(key, offset) ? 1 : 0))
+        .put(node)
+        .put(key, offset, length)
+        .array();
+  }
+
+  /**
+   * Returns the child node of a branch, which for a leaf is the row with the rest of its key. The
+   * hash leaves out the generation, so that an object can be copied row by row.
+   */
+  private byte[] child(byte[] link) {
+    byte[] withoutGeneration = link.clone();
+    Arrays.fill(withoutGeneration, root.length - Long.BYTES, root.length, (byte) 0);
+    return Layout.numbered(Layout.TRIE_NODES, generation, Hashes.sha256(withoutGeneration));
+  }
+
+  private static boolean isBranch(byte[] link) {
+    return link[0] == BRANCH[0];
+  }
+
+  private static byte[] valueOfLeaf(byte[] link) {
+    return Arrays.copyOfRange(link, LEAF.length, link.length);
+  }
+
+  /** A plain row or a link. A caller only sees plain rows and leaves, which stand for one key. */
+  final class Entry {
+    private final Entry parent; // the branch that leads here; null in the root
+    private final Row row;
+    private final int nodeLength;
+    private final int offset; // of this row's chunk within the key
+
+    private Entry(Entry parent, Row row, int nodeLength) {
+      this.parent = parent;
+      this.row = row;
+      this.nodeLength = nodeLength;
+      this.offset = parent == null ? 0 : parent.offset + CHUNK_BYTES;
+    }
+
+    /** Assembles the key. For a long key this reads one more row. */
+    byte[] key() {
+      byte[] rest = isLink() ? rows.get(child(row.name())) : EMPTY;
+      int end = offset + chunkLength();
+      ByteBuffer key = ByteBuffer.allocate(end + rest.length).put(end, rest);
+      for (Entry entry = this; entry != null; entry = entry.parent) {
+        key.put(entry.offset, entry.row.name(), entry.nodeLength, entry.chunkLength());
+      }
+      return key.array();
+    }
+
+    byte[] value() {
+      return isLink() ? valueOfLeaf(row.value()) : row.value();
+    }
+
+    /** Replaces the value. The map must not have changed since this entry was read. */
+    void setValue(byte[] value) {
+      rows.put(row.name(), isLink() ? Layout.joined(LEAF, value) : value);
+    }
+
+    private boolean isLink() {
+      return row.name().length - nodeLength > CHUNK_BYTES;
+    }
+
+    private int chunkLength() {
+      return Math.min(CHUNK_BYTES, row.name().length - nodeLength);
+    }
+  }
+
+  /**
+   * The rows of one node that a walk visits.
+   *
+   * @param fromRow the row of the lower bound, or null if that bound is outside of this node
+   * @param toRow the same for the upper bound
+   */
+  private record Level(
+      Entry branch, byte[] node, byte[] fromRow, byte[] toRow, Iterator<Row> rows) {}
+
+  /** A depth-first walk. It has its own stack, because a trie can be thousands of levels deep. */
+  private final class Walk implements Iterator<Entry> {
+    private final byte[] from;
+    private final byte[] to;
+    private final boolean reversed;
+    private final Deque<Level> levels = new ArrayDeque<>();
+    private Entry next;
+
+    Walk(byte[] from, byte[] to, boolean reversed) {
+      this.from = from;
+      this.to = to;
+      this.reversed = reversed;
+      enter(null, root, true, to != null);
+    }
+
+    private void enter(Entry branch, byte[] node, boolean containsFrom, boolean containsTo) {
+      int offset = branch == null ? 0 : branch.offset + CHUNK_BYTES;
+      byte[] fromRow = containsFrom ? rowName(node, from, offset) : null;
+      byte[] toRow = containsTo ? rowName(node, to, offset) : null;
+      // The link of a long upper bound may still lead to keys below that bound.
+      byte[] end =
+          !containsTo ? Layout.behind(node) : isLong(to, offset) ? Layout.next(toRow) : toRow;
+      Scan<Row> scan = new Scan<>(rows, containsFrom ? fromRow : node, end, reversed, row -> row);
+      levels.push(new Level(branch, node, fromRow, toRow, scan.iterator()));
+    }
+
+    @Override
+    public boolean hasNext() {
+      while (next == null && !levels.isEmpty()) {
+        Level level = levels.peek();
+        if (level.rows.hasNext()) {
+          visit(level, level.rows.next());
+        } else {
+          levels.pop();
+        }
+      }
+      return next != null;
+    }
+
+    private void visit(Level level, Row row) {
+      Entry entry = new Entry(level.branch, row, level.node.length);
+      boolean atFrom = Arrays.equals(row.name(), level.fromRow);
+      boolean atTo = Arrays.equals(row.name(), level.toRow);
+      if (entry.isLink() && isBranch(row.value())) {
+        enter(entry, child(row.name()), atFrom, atTo);
+      } else if ((!atFrom || Arrays.compareUnsigned(from, entry.key()) <= 0)
+          && (!atTo || Arrays.compareUnsigned(entry.key(), to) < 0)) {
+        next = entry;
+      }
+    }
+
+    @Override
+    public Entry next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      Entry found = next;
+      next = null;
+      return found;
+    }
+  }
+}
