@@ -23,8 +23,14 @@ public final class RetryReplies {
    */
   private static final long KEPT_MILLIS = 24 * 3_600_000L;
 
-  /** Longest reply that is stored. The replies of a pipeline count as one. */
+  /** Size at which the replies of pipelined commands, which are stored as one, end their group. */
   public static final int MAX_BYTES = 16 << 10;
+
+  /**
+   * Longest reply that is stored. It exceeds the default limit for values, because a popped job
+   * exists only in its reply.
+   */
+  public static final int MAX_STORED_BYTES = 2 << 20;
 
   /**
    * Longest reply in a shared row. A longer one has its own row, so that shared rows stay small.
@@ -128,7 +134,7 @@ public final class RetryReplies {
       }
     }
     rows.put(name, out.toBytes());
-    if (answer.length > MAX_SHARED_BYTES && answer.length <= MAX_BYTES) {
+    if (answer.length > MAX_SHARED_BYTES && answer.length <= MAX_STORED_BYTES) {
       keepLong(place, answer);
     }
   }

@@ -181,6 +181,14 @@ final class HeldMemory {
       taken += more;
     }
 
+    /** Counts bytes that are in memory already, even if that exceeds the limit. */
+    synchronized void takeRegardless(long more) {
+      if (!isOver) {
+        share.take(more);
+        taken += more;
+      }
+    }
+
     /** Counts a command that begins. */
     void takeCommand(List<byte[]> arguments) {
       take(COMMAND + HeldMemory.sizeOf(arguments) + (long) CARRIED_OUT * arguments.size());

@@ -156,12 +156,21 @@ final class Invocation extends Arguments {
     if (pipeline == null) {
       return ask(session.bucket(), place, isRead, request(List.of(command)));
     }
-    return pipeline.add(this, key(session.bucket(), place), isRead, command).thenApply(this::hold);
+    return pipeline
+        .add(this, key(session.bucket(), place), isRead, command)
+        .thenApply(reply -> hold(reply, isRead));
   }
 
-  /** Counts a reply against the memory limit until it is sent. */
-  private byte[] hold(byte[] reply) {
-    loan.take(reply.length);
+  /**
+   * Counts a reply against the memory limit until it is sent. The reply of a write is never
+   * refused, because the write has happened and its reply may be the only copy of a popped job.
+   */
+  private byte[] hold(byte[] reply, boolean isRead) {
+    if (isRead) {
+      loan.take(reply.length);
+    } else {
+      loan.takeRegardless(reply.length);
+    }
     return reply;
   }
 
@@ -253,7 +262,7 @@ final class Invocation extends Arguments {
                 hasWritten.set(true);
               }
               if (outcome instanceof Outcome.CommandsDone done) {
-                return hold(done.reply());
+                return hold(done.reply(), isRead);
               }
               throw RedisError.of(outcome, isRead);
             });

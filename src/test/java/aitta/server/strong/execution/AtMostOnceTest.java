@@ -115,8 +115,17 @@ class AtMostOnceTest {
   }
 
   @Test
+  void repeatedPopReturnsAJobOfTheLargestDefaultSize() {
+    replies("RPUSH jobs " + "x".repeat(1 << 20) + " b");
+    Request.RunCommands request = pipeline(List.of("LPOP jobs"));
+    String first = replies(request.at(PLACE));
+    assertThat(replies(request.at(PLACE.repeated()))).hasSameSizeAs(first).endsWith("xx");
+    assertThat(replies("LLEN jobs")).isEqualTo(":1");
+  }
+
+  @Test
   void firstCommandWhoseReplyCannotBeStoredRunsAloneAndOnce() {
-    replies("RPUSH jobs " + "x".repeat(RetryReplies.MAX_BYTES) + " b c");
+    replies("RPUSH jobs " + "x".repeat(RetryReplies.MAX_STORED_BYTES) + " b c");
     Request.RunCommands request = pipeline(List.of("LPOP jobs", "LPOP jobs"));
     assertThat(replies(request.at(PLACE))).endsWith("xx");
     assertThat(((Outcome.QuorumNotMet) run(request.at(PLACE.repeated()))).leavesEffectUnknown())
