@@ -42,6 +42,7 @@ import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.store.Store;
 import java.util.function.LongSupplier;
+import org.apache.pekko.http.javadsl.server.PathMatcher1;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
@@ -50,10 +51,16 @@ import org.apache.pekko.http.javadsl.server.Route;
  * are in {@link ApiDirectives}, and openapi.json describes the same endpoints.
  *
  * <p>Names extracted from the path are still percent-encoded. They are decoded after the access
- * check, so that a client without a token learns nothing from a 400. Alternatives are tried in
- * order, so the routes of keys come first. The order of methods is that of the Allow header.
+ * check, so that a client without a token learns nothing from a 400. The order of methods is that
+ * of the Allow header.
+ *
+ * <p>Pekko builds the inner routes of a directive for each request, and a response passes through
+ * every alternative of a {@code concat}. The route to a key therefore comes first at each level,
+ * and its alternatives are grouped behind {@code pass}, which builds them only when needed.
  */
 final class ApiRoutes extends ApiDirectives {
+  private static final PathMatcher1<String> KEYS = segment("keys").slash(NAME);
+
   private final ObjectHandlers objects;
   private final FieldHandlers fields;
   private final BatchHandlers batches;
@@ -94,20 +101,23 @@ final class ApiRoutes extends ApiDirectives {
 
   /** Returns the whole tree. It expects the attribute {@link #CALL} on each request. */
   Route route() {
-    return withProblemDocuments(
-        withRawPath(
-            concat(
-                pathPrefix(segment("v1").slash("buckets").slash(NAME), this::bucket),
-                pathPrefix(segment("v1").slash("cluster"), this::cluster),
-                pathPrefix("v1", this::allBuckets),
-                monitoring(),
-                console())));
+    Route data = pathPrefix(segment("v1").slash("buckets").slash(NAME), this::bucket);
+    Route others =
+        concat(
+            pathPrefix(segment("v1").slash("cluster"), this::cluster),
+            pathPrefix("v1", this::allBuckets),
+            monitoring(),
+            console());
+    return withProblemDocuments(withRawPath(concat(data, others)));
   }
 
   /** The routes below {@code /v1/buckets/{bucket}}. */
   private Route bucket(String bucket) {
+    return concat(pathPrefix(KEYS, key -> object(bucket, key)), pass(() -> wholeBucket(bucket)));
+  }
+
+  private Route wholeBucket(String bucket) {
     return concat(
-        pathPrefix(segment("keys").slash(NAME), key -> object(bucket, key)),
         path("keys", () -> keys(bucket)),
         path("changes", () -> changes(bucket)),
         path(segment("deletions").slash(NAME), id -> deletion(bucket, id)),
@@ -139,8 +149,11 @@ final class ApiRoutes extends ApiDirectives {
   /** The routes below {@code /v1/buckets/{bucket}/keys/{key}}. */
   private Route object(String bucket, String name) {
     EncodedKey key = new EncodedKey.OfObject(bucket, name);
+    return concat(pathEnd(() -> value(key)), pass(() -> belowObject(key)));
+  }
+
+  private Route belowObject(EncodedKey key) {
     return concat(
-        pathEnd(() -> value(key)),
         path("touch", () -> touch(key)),
         path("add", () -> increment(key)),
         pathPrefix("map", () -> collection(key, PartKind.MAP)),
@@ -162,13 +175,18 @@ final class ApiRoutes extends ApiDirectives {
 
   /** Reads, writes and deletes an object or one of its fields. */
   private Route value(EncodedKey key) {
-    String bucket = key.bucket();
-    Handler write = call -> objects.write(call, key.decode());
+    Handler read = call -> objects.read(call, key.decode());
     return concat(
-        getOrHead(() -> withRole(READER, bucket, READ, call -> objects.read(call, key.decode()))),
-        put(() -> withRole(WRITER, bucket, WRITE, write)),
-        post(() -> withRole(WRITER, bucket, WRITE, write)),
-        delete(() -> withRole(WRITER, bucket, DELETE, call -> objects.delete(call, key.decode()))));
+        getOrHead(() -> withRole(READER, key.bucket(), READ, read)), pass(() -> writes(key)));
+  }
+
+  private Route writes(EncodedKey key) {
+    Handler write = call -> objects.write(call, key.decode());
+    Handler delete = call -> objects.delete(call, key.decode());
+    return concat(
+        put(() -> withRole(WRITER, key.bucket(), WRITE, write)),
+        post(() -> withRole(WRITER, key.bucket(), WRITE, write)),
+        delete(() -> withRole(WRITER, key.bucket(), DELETE, delete)));
   }
 
   private Route touch(EncodedKey key) {
