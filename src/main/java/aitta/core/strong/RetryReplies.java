@@ -23,8 +23,6 @@ public final class RetryReplies {
    */
   private static final long KEPT_MILLIS = 24 * 3_600_000L;
 
-  /** Size at which the replies of pipelined commands, which are stored as one, end their group. */
-  public static final int MAX_BYTES = 16 << 10;
 
   /**
    * Longest reply that is stored. It exceeds the default limit for values, because a popped job
@@ -108,6 +106,16 @@ public final class RetryReplies {
     rows.put(name, out.putVarint(end).putVarint(place.turn()).putBytes(reply).toBytes());
   }
 
+  /** Deletes the long reply that a newer one has replaced, so that it takes no space for a day. */
+  private void dropLong(Place place) {
+    byte[] name = ownRowOf(place);
+    byte[] row = rows.get(name);
+    if (row != null) {
+      rows.put(Layout.end(new Input(row).getVarint(), name), null);
+      rows.put(name, null);
+    }
+  }
+
   private static byte[] readAnswer(Input in) {
     int code = (int) in.getVarint();
     return code == IS_FORGOTTEN ? FORGOTTEN : code == IS_OK ? OK : in.getRaw(code - FIRST_LENGTH);
@@ -122,10 +130,12 @@ public final class RetryReplies {
     Output out = new Output((row == null ? 0 : row.length) + MAX_SHARED_BYTES);
     out.putVarint(end);
     int own = place.number() % TOGETHER;
+    boolean wasLong = false;
     for (int i = 0; i <= own || in.remaining() > 0; i++) {
       long turn = in.remaining() == 0 ? 0 : in.getVarint();
       byte[] kept = turn == 0 ? null : readAnswer(in);
       if (i == own) {
+        wasLong = kept == FORGOTTEN;
         write(out.putVarint(place.turn()), answer);
       } else if (turn == 0) {
         out.putVarint(0);
@@ -136,6 +146,8 @@ public final class RetryReplies {
     rows.put(name, out.toBytes());
     if (answer.length > MAX_SHARED_BYTES && answer.length <= MAX_STORED_BYTES) {
       keepLong(place, answer);
+    } else if (wasLong) {
+      dropLong(place);
     }
   }
 

@@ -27,6 +27,7 @@ public final class Transaction implements Rows {
   private long lastChange;
   private final long maxChange;
   private long bytes;
+  private boolean isLimited = true;
 
   /** Creates a transaction whose new versions, if it has any, are never shown to clients. */
   public Transaction(Rows decided, long entry, long millis) {
@@ -90,7 +91,7 @@ public final class Transaction implements Rows {
     if (!savepoints.isEmpty()) {
       savepoints.peek().putIfAbsent(row, before == null ? UNCHANGED : before);
     }
-    if (bytes > MAX_BYTES) {
+    if (bytes > MAX_BYTES && isLimited) {
       throw new EntryFullException();
     }
   }
@@ -98,6 +99,16 @@ public final class Transaction implements Rows {
   /** Id below which there is no change of this entry. */
   public long beforeFirst() {
     return beforeFirst;
+  }
+
+  /** Makes a small change that must not fail, even if it takes the entry beyond its limit. */
+  public void beyondLimit(Runnable change) {
+    isLimited = false;
+    try {
+      change.run();
+    } finally {
+      isLimited = true;
+    }
   }
 
   /** Changes a small row for which every entry has room. */

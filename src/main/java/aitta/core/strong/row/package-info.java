@@ -10,7 +10,8 @@
  *   <li>{@link aitta.core.strong.row.Layout} defines every row key. Keys are compared as unsigned
  *       bytes.
  *   <li>A transaction reads its own writes and never modifies the rows below it.
- *   <li>One entry changes at most {@link aitta.core.strong.row.Transaction#MAX_BYTES}.
+ *   <li>One entry changes at most {@link aitta.core.strong.row.Transaction#MAX_BYTES}, apart from a
+ *       few small rows of bookkeeping.
  * </ul>
  */
 package aitta.core.strong.row;

@@ -7,10 +7,10 @@ import aitta.core.strong.RetryReplies;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.request.TakesLongException;
 import aitta.core.strong.row.EntryFullException;
-import java.util.Arrays;
-import java.util.Iterator;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Runs no request twice. Say leader A has a change decided, and dies before it answers. The
@@ -26,13 +26,16 @@ record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
   /** Limit for the replies of a pipeline that only reads, which need not be stored. */
   private static final int MAX_READ_BYTES = 1 << 20;
 
+  /** Limit for the replies of a pipeline that writes, which are stored in its entry. */
+  static final int MAX_WRITE_BYTES = 64 << 10;
+
   /**
    * Runs a request, unless an earlier leader has already run it.
    *
    * <p>Of a pipeline, this runs a prefix of at least one command, and the sender submits the rest
    * as a new request. The prefix ends before a command that does not fit into the entry, is
-   * refused, takes long, or would make the replies too long to store. A repeated pipeline therefore
-   * returns the same prefix.
+   * refused, takes long, or would make the replies too long. A repeated pipeline therefore returns
+   * the same prefix.
    *
    * @param betweenCommands called between two commands; returns whether the pipeline may continue
    */
@@ -41,53 +44,62 @@ record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
     if (known != null) {
       return known;
     }
-    Request.Place place = placeOf(request);
     long before = objects.changes();
-    UnaryOperator<Outcome> store =
-        outcome -> {
-          if (objects.changes() != before || place != null && place.isRepeated()) {
-            keep(request, outcome, objects);
-          }
-          return outcome;
-        };
-    Iterator<Request> commands = judge.split(request).iterator();
-    Request first = commands.next();
-    Outcome outcome = whole.run(first, objects, () -> store.apply(judge.run(first, objects, n)));
-    int maxBytes = request.isRead() ? MAX_READ_BYTES : RetryReplies.MAX_BYTES;
+    List<Request> commands = judge.split(request);
+    Outcome first =
+        whole.run(
+            request,
+            objects,
+            () -> keepIfNeeded(request, judge.run(commands.get(0), objects, n), objects, before));
+    int maxBytes = request.isRead() ? MAX_READ_BYTES : MAX_WRITE_BYTES;
+    if (commands.size() == 1
+        || !(first instanceof Outcome.CommandsDone done)
+        || done.reply().length >= maxBytes) {
+      return first;
+    }
+    ByteArrayOutputStream replies = new ByteArrayOutputStream();
+    replies.writeBytes(done.reply());
     try {
-      while (commands.hasNext()
-          && outcome instanceof Outcome.CommandsDone prefix
-          && prefix.reply().length < maxBytes
-          && betweenCommands.getAsBoolean()) {
-        Request next = commands.next();
-        Outcome extended =
-            whole.run(
-                next,
-                objects,
-                () -> store.apply(append(prefix, judge.run(next, objects, n), maxBytes)));
-        if (!(extended instanceof Outcome.CommandsDone)) {
-          break;
-        }
-        outcome = extended;
+      for (int i = 1; i < commands.size() && betweenCommands.getAsBoolean(); i++) {
+        replies.writeBytes(runNext(commands.get(i), objects, maxBytes - replies.size()));
       }
     } catch (EntryFullException | TakesLongException | DoesNotFitException e) {
       // That command was undone. It will be the first one of the sender's next request.
     }
-    return outcome;
+    Outcome all = new Outcome.CommandsDone(replies.toByteArray());
+    objects.rows().beyondLimit(() -> keepIfNeeded(request, all, objects, before));
+    return all;
   }
 
-  private static Outcome append(Outcome.CommandsDone prefix, Outcome next, int maxBytes) {
-    if (next instanceof Outcome.CommandsDone done
-        && done.reply().length <= maxBytes - prefix.reply().length) {
-      int at = prefix.reply().length;
-      byte[] replies = Arrays.copyOf(prefix.reply(), at + done.reply().length);
-      System.arraycopy(done.reply(), 0, replies, at, done.reply().length);
-      return new Outcome.CommandsDone(replies);
+  /** Runs a further command of a pipeline and returns its reply, or undoes it and throws. */
+  private byte[] runNext(Request command, ObjectStore objects, int maxBytes) {
+    Supplier<Outcome> work =
+        () -> {
+          Outcome outcome = judge.run(command, objects, n);
+          if (outcome instanceof Outcome.CommandsDone done && done.reply().length > maxBytes) {
+            throw new DoesNotFitException();
+          }
+          return outcome;
+        };
+    if (whole.run(command, objects, work) instanceof Outcome.CommandsDone done) {
+      return done.reply();
     }
     throw new DoesNotFitException();
   }
 
-  /** Undoes a command whose reply cannot be added to those of its pipeline. */
+  /**
+   * @param before {@link ObjectStore#changes} before the request ran
+   */
+  private static Outcome keepIfNeeded(
+      Request request, Outcome outcome, ObjectStore objects, long before) {
+    Request.Place place = placeOf(request);
+    if (objects.changes() != before || place != null && place.isRepeated()) {
+      keep(request, outcome, objects);
+    }
+    return outcome;
+  }
+
+  /** Ends a pipeline before a command that is refused, or whose reply is too long. */
   private static final class DoesNotFitException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -11,17 +11,20 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RetryReplies;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.request.TakesLongException;
+import aitta.core.strong.row.Transaction;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.strong.replica.RaftCapacity;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -104,8 +107,8 @@ class AtMostOnceTest {
   }
 
   @Test
-  void commandWhoseReplyCannotBeStoredIsUndone() {
-    String job = "x".repeat(RetryReplies.MAX_BYTES / 3);
+  void commandWhoseReplyExceedsTheLimitOfThePipelineIsUndone() {
+    String job = "x".repeat(AtMostOnce.MAX_WRITE_BYTES / 3);
     replies("RPUSH jobs " + String.join(" ", Collections.nCopies(5, job)));
     Request.RunCommands request = pipeline(Collections.nCopies(5, "LPOP jobs"));
     String first = replies(request.at(PLACE));
@@ -115,12 +118,23 @@ class AtMostOnceTest {
   }
 
   @Test
-  void repeatedPopReturnsAJobOfTheLargestDefaultSize() {
+  void poppedValueOfTheMaximumSizeIsStoredUntilTheNextRequest() {
     replies("RPUSH jobs " + "x".repeat(1 << 20) + " b");
-    Request.RunCommands request = pipeline(List.of("LPOP jobs"));
-    String first = replies(request.at(PLACE));
-    assertThat(replies(request.at(PLACE.repeated()))).hasSameSizeAs(first).endsWith("xx");
-    assertThat(replies("LLEN jobs")).isEqualTo(":1");
+    Request.RunCommands pop = pipeline(List.of("LPOP jobs"));
+    String job = replies(pop.at(PLACE));
+    assertThat(replies(pop.at(PLACE.repeated()))).hasSizeGreaterThan(1 << 20).isEqualTo(job);
+    assertThat(replies(pop.at(PLACE.next()))).isEqualTo("$1 b");
+    assertThat(rows.ofObjects()).allMatch(row -> rows.get(row).length < 1 << 20);
+  }
+
+  @Test
+  void repliesAreStoredEvenIfThePipelineFillsTheEntry() {
+    List<String> commands = new ArrayList<>();
+    commands.add("SETRANGE large " + (Transaction.MAX_BYTES - 10_000) + " x");
+    IntStream.range(0, 500).forEach(i -> commands.add("INCR key" + i));
+    String first = replies(pipeline(commands).at(PLACE));
+    assertThat(first.split(" ")).hasSizeBetween(20, 500);
+    assertThat(replies(pipeline(commands).at(PLACE.repeated()))).isEqualTo(first);
   }
 
   @Test
