@@ -23,7 +23,6 @@ public final class RetryReplies {
    */
   private static final long KEPT_MILLIS = 24 * 3_600_000L;
 
-
   /**
    * Longest reply that is stored. It exceeds the default limit for values, because a popped job
    * exists only in its reply.

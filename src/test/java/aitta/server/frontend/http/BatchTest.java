@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.core.model.Key;
+import aitta.core.model.Spread;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
@@ -126,6 +127,19 @@ class BatchTest {
     edge.backend.requests.clear();
     post(query, "{\"operations\":[" + operations + "]}");
     return ((Request.Write) edge.backend.requests.peek()).timeout();
+  }
+
+  @Test
+  void operationsOnAStrongBucketAreSubmittedRangeByRangeSoThatTheyShareRaftEntries()
+      throws Exception {
+    edge.backend.makeStrong("b");
+    batch(IntStream.range(0, 100).mapToObj(i -> put("k" + i, "")).toArray(String[]::new));
+    assertThat(
+            edge.backend.requests.stream()
+                .map(one -> Spread.BY_TAG.rangeOf(one.key(), 128))
+                .toList())
+        .hasSize(100)
+        .isSorted();
   }
 
   @Test

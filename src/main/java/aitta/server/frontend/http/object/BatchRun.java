@@ -5,6 +5,7 @@ import aitta.api.FieldPage;
 import aitta.api.Problem;
 import aitta.api.SiblingList;
 import aitta.core.model.Key;
+import aitta.core.model.Token;
 import aitta.core.quorum.Outcome;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
@@ -55,8 +56,9 @@ final class BatchRun {
    * A well-formed operation that can be sent to the store.
    *
    * @param line key whose operations are carried out in order
+   * @param token position of the key on the ring, which depends on the kind of bucket
    */
-  private record Step(int index, BatchItem operation, Key key, Key line) {}
+  private record Step(int index, BatchItem operation, Key key, Key line, Token token) {}
 
   private final ApiCall call;
   private final BatchRequests requests;
@@ -103,7 +105,8 @@ final class BatchRun {
       if (keys[i] != null) {
         Key object = keys[i].object();
         Key line = named.contains(object) ? object : keys[i];
-        add(new Step(i, operations.get(i), keys[i], line));
+        Token token = requests.store().properties(object.bucket()).spread().tokenOf(keys[i]);
+        add(new Step(i, operations.get(i), keys[i], line, token));
       }
     }
   }
@@ -123,7 +126,7 @@ final class BatchRun {
       answer.complete(new BatchAnswer(List.of()));
     }
     int atOnce = Math.max(MIN_AT_ONCE, storeCall.inFlight().free() / SHARE);
-    ready.sort(Comparator.comparing(step -> step.key().token()));
+    ready.sort(Comparator.comparing(Step::token));
     IntStream.range(0, atOnce).forEach(i -> goOn());
     return answer;
   }
