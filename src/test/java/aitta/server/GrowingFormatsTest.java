@@ -71,7 +71,8 @@ class GrowingFormatsTest {
           Map.entry("server.backup.IncrementReader", "has a checksum: IncrementFilesTest"),
           Map.entry("core.strong.SavedObjects", "reads the beginning: a change"),
           Map.entry("server.log.TableObjects", "reads the beginning of a note"),
-          Map.entry("server.coordinator.listing.RowMerge", "reads a time in a row's name"),
+          Map.entry(
+              "server.eventual.replica.table.EventualListing", "reads a time in a row's name"),
           Map.entry("server.hint.HintState", "a note: HintFormatTest"),
           Map.entry(
               "server.membership.directory.AtomicFile", "has a checksum: GoldenDirectoryTest"),

@@ -8,6 +8,7 @@ import aitta.server.store.feed.Feed;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
 import aitta.server.store.feed.Feeds;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -198,7 +199,7 @@ final class ConnectedReaders {
               late.feed().close();
             }
           });
-      asked.feeds().tell(new Feeds.Open(request, opened));
+      asked.feeds().tell(new Feeds.Open(request, DirectRef.of(opened::complete)));
     }
 
     private void opened(FeedOutcome outcome) {

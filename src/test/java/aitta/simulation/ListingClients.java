@@ -8,9 +8,14 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.store.sharding.DeletionDispatcher;
+import aitta.server.store.sharding.DeletionJob;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Clients that list or delete all keys of a bucket, and check that none is missing, or left. */
 final class ListingClients {
@@ -59,23 +64,48 @@ final class ListingClients {
     long began = cluster.timeline().now();
     cluster.tell(() -> "client of " + node.id + ": delete all keys of " + bucket);
     SimulatedProcess process = node.process();
-    DeletionReport begun = process.listings().deletions().start(node.id, bucket, "", bucket + '\1');
-    if (begun != null) { // else too many are running
-      awaitEnd(node, process, begun.id(), () -> checkDeleted(node, bucket, began));
-    }
+    DeletionJob job =
+        new DeletionJob(node.id + "." + began, bucket, "", bucket + '\1', node.clock.millis());
+    ActorRef<DeletionDispatcher.StartResponse> replyTo =
+        DirectRef.of(
+            response -> {
+              if (response
+                  instanceof DeletionDispatcher.Started) { // otherwise too many are running
+                awaitEnd(node, process, job.id(), () -> checkDeleted(node, bucket, began));
+              }
+            });
+    long deadlineNanos = node.clock.nanos() + TIMEOUT.toNanos();
+    node.run(
+        () ->
+            process
+                .listings()
+                .deletions()
+                .tell(new DeletionDispatcher.Start(job, deadlineNanos, replyTo)));
   }
 
   private void awaitEnd(SimulatedNode node, SimulatedProcess process, String id, Runnable ifDone) {
+    ActorRef<Optional<DeletionDispatcher.Found>> replyTo =
+        DirectRef.of(
+            found -> {
+              DeletionReport.State state = found.orElseThrow().report().state();
+              if (state == DeletionReport.State.RUNNING) {
+                awaitEnd(node, process, id, ifDone);
+              } else if (state == DeletionReport.State.DONE) {
+                ifDone.run();
+              }
+            });
     cluster
         .timeline()
         .after(
             POLL_NANOS,
             () -> {
-              DeletionReport.State state = process.listings().deletions().report(id).state();
-              if (node.process() == process && state == DeletionReport.State.RUNNING) {
-                awaitEnd(node, process, id, ifDone);
-              } else if (state == DeletionReport.State.DONE) {
-                ifDone.run();
+              if (node.process() == process) {
+                node.run(
+                    () ->
+                        process
+                            .listings()
+                            .deletions()
+                            .tell(new DeletionDispatcher.Find(id, replyTo)));
               }
             });
   }

@@ -15,17 +15,20 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.eventual.antientropy.RepairScheduler;
+import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.admin.NodeReports;
-import aitta.server.store.listing.Deletions;
 import aitta.server.store.listing.Listings;
 import aitta.server.store.listing.RowLister;
-import aitta.server.strong.routing.Leaders;
+import aitta.server.store.sharding.DeletionDispatcher;
+import aitta.server.store.sharding.DeletionRunner;
+import aitta.server.strong.replica.RaftListing;
 import aitta.server.strong.table.RaftTables;
 import aitta.testing.DirectRef;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,9 +48,9 @@ final class ListingParts {
   private final SharedContext shared;
   private final RouteTable routes;
   private final NodeReports reports;
-  private final ActorRef<RowLister.Answer> lister;
+  private final ActorRef<RowLister.Command> lister;
   private final ActorRef<Listings.Submit> listings;
-  private final Deletions deletions;
+  private final ActorRef<DeletionDispatcher.Command> deletions;
 
   ListingParts(
       ActorContext<?> context,
@@ -63,7 +66,11 @@ final class ListingParts {
     this.reports = new NodeReports(node.clock::nanos);
     lister =
         context.spawnAnonymous(
-            RowLister.create(store, node.clock, this::table, new RaftTables(store, TableId::log)));
+            RowLister.create(
+                node.clock,
+                new EventualListing(store, this::table, node.clock::millis),
+                new RaftListing(
+                    parts.logs(), new RaftTables(store, TableId::log), range -> false)));
     listings =
         context.spawnAnonymous(
             Listings.create(
@@ -71,18 +78,18 @@ final class ListingParts {
                 this::routes,
                 () -> cluster.bug().knowsWhoLacks() ? reports.lacking(node.view()) : Map.of(),
                 bucket -> Spread.APART,
-                new Leaders(SimulatedCluster.RANGES),
+                range -> null,
                 this::submit));
-    deletions =
-        new Deletions(
+    DeletionRunner.Access access =
+        new DeletionRunner.Access(
             request ->
                 ListingParts.<ListOutcome>outcome(done -> list(request, done))
                     .thenApply(cluster.bug()::page),
             this::submit,
             bucket -> BucketProperties.DEFAULT,
-            node.clock::nanos,
-            task ->
-                cluster.timeline().after(Deletions.RETRY_AFTER.toNanos(), () -> node.run(task)));
+            node.clock::nanos);
+    // The simulation has no Cluster Sharding, so deletions run on the node that accepts them.
+    deletions = context.spawnAnonymous(DeletionDispatcher.create(id -> Optional.empty(), access));
     reportLater();
   }
 
@@ -148,10 +155,10 @@ final class ListingParts {
   }
 
   void list(ListRequest request, Consumer<ListOutcome> done) {
-    listings.tell(new Listings.Submit(request, done));
+    listings.tell(new Listings.Submit(request, DirectRef.of(done)));
   }
 
-  Deletions deletions() {
+  ActorRef<DeletionDispatcher.Command> deletions() {
     return deletions;
   }
 
@@ -163,7 +170,7 @@ final class ListingParts {
     if (question instanceof NodeReport report) {
       reports.put(from, report);
     } else if (question instanceof ListingMessage.ListRows rows) {
-      lister.tell(new RowLister.Answer(rows, Map.of(), deadlineNanos, reply::tell));
+      lister.tell(new RowLister.ReadRows(rows, deadlineNanos, reply));
     }
   }
 }

@@ -17,7 +17,6 @@ import aitta.server.cluster.request.PeerHealth;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.ComparedEpochs;
 import aitta.server.eventual.antientropy.LocalReplicas;
-import aitta.server.eventual.antientropy.RangeSteward;
 import aitta.server.eventual.antientropy.RecoverySupervisor;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.TombstoneCollector;
@@ -41,6 +40,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.Engines;
 import aitta.server.store.admin.RepairAnswers;
 import aitta.server.store.feed.Watchers;
+import aitta.server.store.sharding.RangeSteward;
 import aitta.server.strong.replica.RaftReplica;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftSetup;
@@ -97,6 +97,7 @@ final class NodeParts {
   private ActorRef<HintStore.Command> hints;
   private Engines engines;
   private ActorRef<RepairScheduler.Command> repairs;
+  private ActorRef<TombstoneCollector.Command> collector;
   private ActorRef<ReplicaSupervisor.Command> replicaSupervisor; // null if no range ever moves
   private OwnershipAnswers ownerAnswers; // null if no range ever moves
   private ListingParts listings; // null in runs without listings
@@ -182,7 +183,7 @@ final class NodeParts {
         logs,
         hints,
         engines::accept,
-        new RepairAnswers(repairs, localReplicas, local.peerPositions(), logs),
+        new RepairAnswers(repairs, collector, localReplicas, local.peerPositions(), logs),
         ownerAnswers == null ? (question, reply) -> false : ownerAnswers::to,
         new ServedTransfers(
             () -> Long.MAX_VALUE, node.clock::nanos, (wait, answer) -> answer.run()),
@@ -232,7 +233,7 @@ final class NodeParts {
         cluster.limits(),
         SimulatedCluster.GRACE,
         new ReplicaSetup.Ownership(
-            owners, this::mayVote, range -> RangeSteward.compareNow(shared(null), range)),
+            owners, this::mayVote, range -> RepairScheduler.compareNow(shared(null), range)),
         new ReplicaSetup.Published(
             local.statistics(), local.peerPositions(), rowCache, new ChangeSignals()),
         new LogStarts(node.id, random.nextLong()));
@@ -382,18 +383,19 @@ final class NodeParts {
                 () -> disk.disk().isCopied,
                 repairs,
                 this::trustDirectory)));
-    part(
-        context,
-        TombstoneCollector.create(
-            shared(random()),
-            localReplicas,
-            new TombstoneSettings(SimulatedCluster.GRACE, SimulatedCluster.SETTLE)));
+    collector =
+        part(
+            context,
+            TombstoneCollector.create(
+                shared(random()),
+                localReplicas,
+                new TombstoneSettings(SimulatedCluster.GRACE, SimulatedCluster.SETTLE)));
+    RangeSteward.Intervals intervals =
+        new RangeSteward.Intervals(
+            SimulatedCluster.REPAIR_INTERVAL, TombstoneCollector.interval(SimulatedCluster.GRACE));
     SharedContext stewards = shared(random());
     for (int range : cluster.stewardsOn(node.id)) {
-      part(
-          context,
-          RangeSteward.create(
-              stewards, SimulatedCluster.REPAIR_INTERVAL, range, SimulatedCluster.RANGES));
+      part(context, RangeSteward.create(stewards, intervals, range));
     }
   }
 

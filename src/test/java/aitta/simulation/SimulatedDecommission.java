@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.ring.DeparturePlan;
 import aitta.server.cluster.handoff.Decommission;
 import java.util.function.BooleanSupplier;
 
@@ -28,7 +29,7 @@ final class SimulatedDecommission {
   /** Takes the next step if possible. To be called every second. */
   void look() {
     boolean empty =
-        Decommission.mayGo(register.ring(), node.id)
+        DeparturePlan.mayGo(register.ring(), node.id)
             && Decommission.isHeard(register.ring(), node.id, node::believesReachable)
             && isEmptied.getAsBoolean();
     looksEmptied = empty ? looksEmptied + 1 : 0;
@@ -38,7 +39,7 @@ final class SimulatedDecommission {
         return;
       }
       register.change(
-          ring -> Decommission.mayGo(ring, node.id) ? ring.withoutMember(node.id) : ring);
+          ring -> DeparturePlan.mayGo(ring, node.id) ? ring.withoutMember(node.id) : ring);
       if (register.ring().isRemoved(node.id)) {
         cluster.tell(() -> node.id + " has left");
         if (cluster.bug().saysGoodbye()) {

@@ -228,4 +228,11 @@ public final class DeparturePlan {
   private static String names(Collection<NodeId> nodes) {
     return nodes.stream().map(NodeId::value).sorted().collect(Collectors.joining(", "));
   }
+
+  /** Whether the node is leaving and the ring does not need it any more. */
+  public static boolean mayGo(Ring ring, NodeId self) {
+    return ring.isLeaving(self)
+        && ring.rangesOwnedBy(self).isEmpty()
+        && ring.placed().stream().noneMatch(member -> member.id().equals(self));
+  }
 }

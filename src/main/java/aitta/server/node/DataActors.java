@@ -9,6 +9,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Owners;
+import aitta.core.ring.Ring;
 import aitta.core.ring.Route;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
@@ -37,18 +38,35 @@ import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.RuntimeSetting;
+import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.cluster.settings.ThrottlingSources;
+import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.eventual.coordinator.Explanation;
 import aitta.server.eventual.coordinator.ReadMemory;
+import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.store.Engines;
 import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.store.admin.RepairReports;
+import aitta.server.store.backup.BackupSource;
+import aitta.server.store.backup.Backups;
+import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.restore.RestoreIntake;
+import aitta.server.store.feed.FeedService;
+import aitta.server.store.listing.ListingService;
+import aitta.server.store.listing.Listings;
+import aitta.server.store.listing.RowLister;
 import aitta.server.store.reimport.Reimporter;
+import aitta.server.store.sharding.DeletionDispatcher;
+import aitta.server.store.sharding.DeletionRunner;
+import aitta.server.store.sharding.Deletions;
+import aitta.server.store.sharding.RangeSteward;
+import aitta.server.store.sharding.ShardedEntities;
 import aitta.server.strong.replica.Leadership;
+import aitta.server.strong.replica.RaftListing;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.routing.Leaders;
@@ -57,6 +75,7 @@ import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Spawner;
+import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Settings;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -72,6 +91,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -106,13 +126,14 @@ final class DataActors {
   private final StrongHandoff logHandoff;
   private final StartupReplay replay;
   private final Engines engines;
-  private final ListingPlane listings;
-  private final FeedPlane feeds;
+  private final ListingService listings;
+  private final Deletions deletions;
+  private final FeedService feeds;
   private final Healing healing;
   private final ControlPlane control;
   private final ConsistencyChange consistency;
   private final StrongExplanation strongExplanation;
-  private final BackupPlane backups;
+  private final Backups backups;
   private final Reimporter reimporter;
 
   /**
@@ -156,24 +177,9 @@ final class DataActors {
             guardian, node, shared, storage, channels, lostLogs, logStatistics, local.signals());
     replay = new StartupReplay(system, owners, local, logs, logTables);
     engines = startEngines(guardian);
-    listings =
-        new ListingPlane(
-            guardian,
-            shared,
-            routes::all,
-            () -> reports.lacking(views.get()),
-            storage.store(),
-            replay::listedTable,
-            logTables,
-            logs,
-            range ->
-                replay.listedTable(range) != null
-                    && logTables.isUnused(range, routes.of(range).epoch(), lostLogs),
-            engines.leaders(),
-            this::submit,
-            node.buckets()::propertiesOf);
+    listings = startListings(guardian, storage, views);
     feeds =
-        new FeedPlane(
+        new FeedService(
             guardian,
             settings,
             shared,
@@ -199,9 +205,8 @@ final class DataActors {
         count ->
             CompletableFuture.supplyAsync(
                 () -> Json.text(metrics.apply(Integer.parseInt(count))), blocking));
-    backups =
-        new BackupPlane(
-            system, node, storage.store(), replay, peers, routes, control, this::submit);
+    deletions = startSharding(guardian);
+    backups = createBackups(node, storage);
     reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
 
     answers.by(answering());
@@ -210,6 +215,82 @@ final class DataActors {
     guardian.spawn(restarting(relays.prober()), "relay-prober");
     guardian.spawn(restarting(PeerEndpoint.create(receiver)), PeerEndpoint.NAME);
     guardian.spawn(restarting(PeerEndpoint.createBulk(receiver, clock)), PeerEndpoint.BULK_NAME);
+  }
+
+  private ListingService startListings(
+      ActorContext<?> guardian, NodeStorage storage, Supplier<ClusterView> views) {
+    Behavior<Listings.Submit> pages =
+        Listings.create(
+            shared,
+            routes::all,
+            () -> reports.lacking(views.get()),
+            bucket -> buckets.propertiesOf(bucket).spread(),
+            engines.leaders()::of,
+            this::submit);
+    Behavior<RowLister.Command> rows =
+        RowLister.create(
+            shared.clock(),
+            new EventualListing(storage.store(), replay::listedTable, shared.clock()::millis),
+            new RaftListing(
+                logs,
+                logTables,
+                range ->
+                    replay.listedTable(range) != null
+                        && logTables.isUnused(range, routes.of(range).epoch(), lostLogs)));
+    return new ListingService(
+        guardian.spawn(restarting(pages), "listings"),
+        guardian.spawn(restarting(rows), "row-lister", Supervision.STORAGE),
+        system.scheduler());
+  }
+
+  /** Starts the sharded entities, and returns the entry point for those that delete by prefix. */
+  private Deletions startSharding(ActorContext<?> guardian) {
+    DeletionRunner.Access store =
+        new DeletionRunner.Access(
+            listings::list, this::submit, buckets::propertiesOf, shared.clock()::nanos);
+    ShardedEntities entities = new ShardedEntities(system, shared);
+    entities.start(
+        new RangeSteward.Intervals(
+            settings.repair().interval(),
+            TombstoneCollector.interval(settings.tombstone().grace())),
+        store);
+    ActorRef<DeletionDispatcher.Command> dispatcher =
+        guardian.spawn(
+            restarting(DeletionDispatcher.create(entities::bulkDeletion, store)), "deletions");
+    Deletions started =
+        new Deletions(
+            shared.self(),
+            shared.clock(),
+            dispatcher,
+            entities::bulkDeletion,
+            control,
+            system.scheduler());
+    control.on(Deletions.TOPIC, started::serve);
+    return started;
+  }
+
+  private Backups createBackups(NodeContext node, NodeStorage storage) {
+    Ring ring = shared.owners().ring();
+    return new Backups(
+        system,
+        settings.backup().dir(),
+        new NodeBackup.Identity(
+            settings.cluster().name(),
+            ring.id(),
+            shared.self().value(),
+            ring.ranges(),
+            ring.replicas()),
+        new BackupSource(storage.store(), node.directory(), node.view(), replay::check),
+        new SettingsClient(node.runtimeSettings(), node.settingsKeeper(), system.scheduler()),
+        node.keeper(),
+        control,
+        new RestoreIntake(
+            shared.peers(),
+            control,
+            routes::of,
+            () -> node.view().get().secrets(),
+            buckets::propertiesOf,
+            this::submit));
   }
 
   /** Two changes of owners in a row could lose what a log decided before the first. */
@@ -304,8 +385,8 @@ final class DataActors {
       ActorRef<PeerMessage.Reply> replyTo) {
     if (question instanceof NodeReport report) {
       reports.put(from, report);
-    } else if (question instanceof ListingMessage.OfNode ofNode) {
-      listings.answer(ofNode, deadlineNanos, replyTo);
+    } else if (question instanceof ListingMessage.ListRows list) {
+      listings.answer(list, deadlineNanos, replyTo);
     } else if (question instanceof ChannelMessage.OfListeners ofListeners) {
       channels.answer(from, ofListeners, replyTo);
     } else if (question instanceof FeedMessage.OfFeeds ofFeeds) {
@@ -402,11 +483,11 @@ final class DataActors {
     return channels;
   }
 
-  ListingPlane listings() {
+  ListingService listings() {
     return listings;
   }
 
-  FeedPlane feeds() {
+  FeedService feeds() {
     return feeds;
   }
 
@@ -418,7 +499,11 @@ final class DataActors {
     return repairs;
   }
 
-  BackupPlane administration() {
+  Deletions deletions() {
+    return deletions;
+  }
+
+  Backups backups() {
     return backups;
   }
 

@@ -95,7 +95,7 @@ public final class DataPlane implements Part {
         .thenApply(
             done -> {
               started.replay().end();
-              started.administration().start();
+              started.backups().start();
               return done;
             });
   }
@@ -135,7 +135,7 @@ public final class DataPlane implements Part {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
     actors.reimporter().stop();
-    actors.administration().continuous().close();
+    actors.backups().continuous().close();
     return actors.leadership().handOver();
   }
 

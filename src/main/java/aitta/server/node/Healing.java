@@ -15,7 +15,6 @@ import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.cluster.settings.ThrottlingSources;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.ComparedEpochs;
-import aitta.server.eventual.antientropy.RangeSteward;
 import aitta.server.eventual.antientropy.RecoverySupervisor;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.TombstoneCollector;
@@ -32,17 +31,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the actors that work on this node's replicas in the background: anti-entropy, recovery of
  * replicas that must catch up, tombstone garbage collection, and handoff of ranges.
  */
 final class Healing {
-  private static final Logger LOG = LoggerFactory.getLogger(Healing.class);
 
   private final Settings settings;
   private final RuntimeSettings runtimeSettings;
@@ -83,7 +78,11 @@ final class Healing {
                         comparedEpochs,
                         interval))),
             "repairs");
-    answers = new RepairAnswers(repairs, router, router.peerPositions(), logs);
+    ActorRef<TombstoneCollector.Command> collector =
+        guardian.spawn(
+            restarting(TombstoneCollector.create(shared, router, settings.tombstone())),
+            "tombstone-collector");
+    answers = new RepairAnswers(repairs, collector, router, router.peerPositions(), logs);
     guardian.spawn(
         restarting(
             RecoverySupervisor.create(
@@ -96,10 +95,6 @@ final class Healing {
                     storage::trustDirectory))),
         "recovery",
         STORAGE);
-    guardian.spawn(
-        restarting(TombstoneCollector.create(shared, router, settings.tombstone())),
-        "tombstone-collector");
-    startStewards(guardian.getSystem(), interval);
     ActorRef<ReplicaSupervisor.Command> replicaSupervisor =
         guardian.spawn(
             restartingAlone(
@@ -145,21 +140,6 @@ final class Healing {
   private RepairScheduler.Lane lane(Rate rate, IntSupplier concurrency) {
     RateLimiter pacer = new RateLimiter(rate, shared.clock().nanos());
     return new RepairScheduler.Lane(pacer, concurrency);
-  }
-
-  /** Starts the range stewards on a thread of their own, as a late start does no harm. */
-  private void startStewards(ActorSystem<?> system, Duration interval) {
-    system
-        .dispatchers()
-        .lookup(STORAGE)
-        .execute(
-            () -> {
-              try {
-                RangeSteward.keepAlive(system, shared, interval);
-              } catch (RuntimeException e) {
-                LOG.warn("No stewards from this node; owners go on alone: {}", e.toString());
-              }
-            });
   }
 
   /** See {@link RepairScheduler.CompareReturned}. */

@@ -27,6 +27,7 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
+import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.frontend.http.HttpServer;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.settings.ServerNames;
@@ -83,6 +84,7 @@ public final class HttpFront implements Part, Store, Administration {
   private volatile HttpServer edge;
   private volatile RedisPorts redis;
   private volatile MemberAdmin members;
+  private volatile SettingsClient settingsClient;
   private volatile Tokens tokens;
 
   /**
@@ -124,6 +126,8 @@ public final class HttpFront implements Part, Store, Administration {
                 Set.of(settings.cluster().host(), settings.node().id().value()),
                 settings.http().serverNames()));
     ActorSystem<?> system = guardian.getSystem();
+    settingsClient =
+        new SettingsClient(node.runtimeSettings(), node.settingsKeeper(), system.scheduler());
     members = new MemberAdmin(context.view(), context.keeper(), system);
     return HttpServer.bind(system, edgeSettings, this, metrics, protection)
         .thenApply(
@@ -196,13 +200,14 @@ public final class HttpFront implements Part, Store, Administration {
   }
 
   @Override
-  public NodeReply<DeletionReport> startDeletion(String bucket, String prefix, String to) {
-    return new NodeReply.Given<>(data().listings().startDeletion(bucket, prefix, to));
+  public CompletionStage<NodeReply<DeletionReport>> startDeletion(
+      String bucket, String prefix, String to) {
+    return data().deletions().start(bucket, prefix, to);
   }
 
   @Override
   public CompletionStage<NodeReply<DeletionReport>> deletion(String id) {
-    return data().listings().deletion(id);
+    return data().deletions().progress(id);
   }
 
   @Override
@@ -312,32 +317,32 @@ public final class HttpFront implements Part, Store, Administration {
 
   @Override
   public CompletionStage<BackupCoordinator.Started> startBackup(String name) {
-    return data().administration().startBackup(name);
+    return data().backups().startBackup(name);
   }
 
   @Override
   public CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule) {
-    return data().administration().schedule(name, schedule);
+    return data().backups().schedule(name, schedule);
   }
 
   @Override
   public CompletionStage<BackupReport> backup(String name) {
-    return data().administration().backup(name);
+    return data().backups().backup(name);
   }
 
   @Override
   public Map<String, String> settings() {
-    return data().administration().settings();
+    return context.runtimeSettings().values();
   }
 
   @Override
   public CompletionStage<Map<String, String>> changeSettings(Map<String, String> changes) {
-    return data().administration().changeSettings(changes);
+    return settingsClient.change(changes);
   }
 
   @Override
   public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch, boolean merge) {
-    return data().administration().restore(batch, merge);
+    return data().backups().restore(batch, merge);
   }
 
   @Override

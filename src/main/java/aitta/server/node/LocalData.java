@@ -18,7 +18,7 @@ import aitta.server.cluster.peer.message.RangeTransfer;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.eventual.ReplicaRouter;
-import aitta.server.eventual.antientropy.RangeSteward;
+import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.hint.HintDelivery;
 import aitta.server.eventual.hint.HintSetup;
 import aitta.server.eventual.hint.HintStatistics;
@@ -107,7 +107,7 @@ final class LocalData {
         limits(),
         settings.tombstone().grace(),
         new ReplicaSetup.Ownership(
-            shared.owners(), mayVote, range -> RangeSteward.compareNow(shared, range)),
+            shared.owners(), mayVote, range -> RepairScheduler.compareNow(shared, range)),
         new ReplicaSetup.Published(router.statistics(), router.peerPositions(), rowCache, signals),
         new LogStarts(shared.self(), Dot.drawWriter(shared.random())));
   }

@@ -90,7 +90,7 @@ final class NodeReadings extends Readings {
             (long) orphaned.left(),
             "done",
             (long) orphaned.done()));
-    Duration saved = data.administration().continuous().age();
+    Duration saved = data.backups().continuous().age();
     gauge(
         "aitta_backup_age_seconds",
         "Time since everything here was saved by the continuous backup",

@@ -62,7 +62,7 @@ public interface Store {
    * @param to first row behind the keys, see {@link ListRequest}
    * @return a reply of null where too many deletions are already running
    */
-  NodeReply<DeletionReport> startDeletion(String bucket, String prefix, String to);
+  CompletionStage<NodeReply<DeletionReport>> startDeletion(String bucket, String prefix, String to);
 
   /** Progress of a deletion that any node started; null where the id is unknown. */
   CompletionStage<NodeReply<DeletionReport>> deletion(String id);

@@ -5,12 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
@@ -191,7 +193,9 @@ class RestartClusterTest {
   private static void remove(InProcessNode by, NodeId node) {
     by.context()
         .keeper()
-        .tell(new RingKeeper.Change(ring -> ring.withoutMember(node), by.system().ignoreRef()));
+        .tell(
+            new RingKeeper.Change(
+                new RingChange.Remove(node, true, Set.of()), by.system().ignoreRef()));
     await().atMost(InProcessCluster.PATIENCE).until(() -> ringOf(by).isRemoved(node));
   }
 

@@ -171,11 +171,11 @@ class StartupReplayTest {
   }
 
   private BackupReport.State backUp(String name) {
-    return get(data.actors().administration().startBackup(name)).report().state();
+    return get(data.actors().backups().startBackup(name)).report().state();
   }
 
   private BackupReport.State stateOf(String name) {
-    return get(data.actors().administration().backup(name)).state();
+    return get(data.actors().backups().backup(name)).state();
   }
 
   /** Sends a request to a strong bucket, so that the journal has the election of a Raft leader. */

@@ -1,10 +1,12 @@
 package aitta.server.cluster.handoff;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
@@ -78,7 +80,7 @@ public final class Decommission {
       end(hasBegunToGo ? LEFT : ExitReason.removed("this node itself"));
       return;
     }
-    if (!isHeard || !mayGo(ring, view.self())) {
+    if (!isHeard || !DeparturePlan.mayGo(ring, view.self())) {
       looksEmptied = 0;
       return;
     }
@@ -131,13 +133,6 @@ public final class Decommission {
     saidItIsHeldBack = heldBack;
   }
 
-  /** Whether the node is leaving and the ring does not need it any more. */
-  public static boolean mayGo(Ring ring, NodeId self) {
-    return ring.isLeaving(self)
-        && ring.rangesOwnedBy(self).isEmpty()
-        && ring.placed().stream().noneMatch(member -> member.id().equals(self));
-  }
-
   /** Whether a member that stays can be told that this node leaves. */
   public static boolean isHeard(Ring ring, NodeId self, Predicate<NodeId> reachable) {
     return ring.placed().stream()
@@ -147,16 +142,14 @@ public final class Decommission {
 
   /** Whether a node may leave at any moment or has left, so that it must not accept new data. */
   public static boolean isOver(Ring ring, NodeId self) {
-    return mayGo(ring, self) || ring.isRemoved(self);
+    return DeparturePlan.mayGo(ring, self) || ring.isRemoved(self);
   }
 
   private void go(NodeId self) {
     LOG.info("All data is handed off; leaving the ring");
     AskPattern.<RingKeeper.Command, RingKeeper.Kept>ask(
             context.keeper(),
-            replyTo ->
-                new RingKeeper.Change(
-                    ring -> mayGo(ring, self) ? ring.withoutMember(self) : ring, replyTo),
+            replyTo -> new RingKeeper.Change(new RingChange.FinishLeaving(self), replyTo),
             KEPT_WITHIN,
             system.scheduler())
         .whenComplete((kept, failure) -> onKept(self, kept, failure));

@@ -216,10 +216,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
         && !now.members().get(self.node()).equals(self.asRingMember())) {
       keeper.tell(
           new RingKeeper.Change(
-              newest ->
-                  newest.members().containsKey(self.node())
-                      ? newest.withMember(self.asRingMember())
-                      : newest,
+              new RingChange.UpdateMember(self.asRingMember()),
               getContext().getSystem().ignoreRef()));
     }
   }

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -24,6 +24,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
+import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
+import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
+import org.slf4j.Logger;
 
 /**
  * Keeps this node's ring on disk and merges it with those of other nodes. Also stores the addresses
@@ -33,6 +37,14 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private static final Duration COALESCE = Duration.ofMillis(100);
   private static final Duration RETRY = Duration.ofSeconds(2);
+
+  /** Limit for other nodes to confirm a ring. Those that miss it get the ring by gossip. */
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
+
+  /**
+   * Limit for the local replicator. The actor fails after it, so it allows for a very slow machine.
+   */
+  private static final Duration REPLICATOR_TIMEOUT = Duration.ofMinutes(10);
 
   public sealed interface Command {}
 
@@ -58,20 +70,20 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   public record Decided(ReplicaSet replicaSet) implements Command {}
 
   /**
-   * Changes the ring. The change is on disk here, and all reachable nodes know it, before {@code
-   * replyTo} is answered; a node without a ring never answers. Of two simultaneous changes at nodes
-   * that reach each other, at least one is answered with a ring that has both.
-   *
-   * @param change applied to the newest ring; returns it unchanged if there is nothing to do
+   * Changes the ring. The response comes after the change is on this node's disk and all reachable
+   * nodes know it; a node without a ring does not respond. If two nodes that reach each other make
+   * concurrent changes, at least one of the responses has a ring with both.
    */
-  public record Change(UnaryOperator<Ring> change, ActorRef<Kept> replyTo) implements Command {}
+  public record Change(RingChange change, ActorRef<Kept> replyTo) implements Command {}
 
   /**
-   * Answer to {@link Change}.
+   * The response to {@link Change}.
    *
+   * @param before the ring to which the change was applied
+   * @param ring the newest ring
    * @param problem why the change is not on this node's disk; empty if it is
    */
-  public record Kept(Ring ring, String problem) {}
+  public record Kept(Ring before, Ring ring, String problem) {}
 
   /** Sends this node's ring to all other nodes. A node without a ring never answers. */
   public record Spread(ActorRef<SpreadResult> replyTo) implements Command {}
@@ -108,13 +120,30 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     INSTANCE
   }
 
-  private record Run(Runnable what) implements Command {}
+  // Responses of the Distributed Data replicator
+
+  private record Gossiped(Replicator.SubscribeResponse<RingRegistry> response) implements Command {}
+
+  private enum Published implements Command {
+    INSTANCE
+  }
+
+  private record ChangePublished(Ring before, ActorRef<Kept> replyTo) implements Command {}
+
+  private record ChangeReread(
+      Replicator.GetResponse<RingRegistry> response, Ring before, ActorRef<Kept> replyTo)
+      implements Command {}
+
+  /** Reports whether as many nodes as {@code attempted} have confirmed the ring. */
+  private record SpreadEnded(
+      SpreadResult attempted, boolean confirmed, ActorRef<SpreadResult> replyTo)
+      implements Command {}
 
   private final DataDirectory directory;
   private final RingFiles files;
   private final ActorRef<Membership.Command> membership;
   private final TimerScheduler<Command> timers;
-  private final RingGossip<Command> gossip;
+  private final ReplicatorMessageAdapter<Command, RingRegistry> replicator;
   private final NodeId self;
   private RingState state; // null without a ring
   private final Map<Integer, ReplicaSet> decided = new HashMap<>(); // not in the ring yet; by range
@@ -143,11 +172,14 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     this.membership = membership;
     this.timers = timers;
     this.files = new RingFiles(self, directory);
-    this.gossip = new RingGossip<>(context, Run::new, this::hear);
+    this.replicator =
+        new ReplicatorMessageAdapter<>(
+            context, DistributedData.get(context.getSystem()).replicator(), REPLICATOR_TIMEOUT);
+    replicator.subscribe(RingRegistry.KEY, Gossiped::new);
     this.state = files.read().orElse(null);
     if (state != null) {
       tellMembership();
-      gossip.spread(state);
+      gossip();
     }
   }
 
@@ -162,7 +194,11 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
         .onMessage(AddSecrets.class, this::onAddSecrets)
         .onMessage(Raise.class, this::onRaise)
         .onMessage(KeepPeers.class, this::onKeepPeers)
-        .onMessage(Run.class, this::onRun)
+        .onMessage(Gossiped.class, this::onGossiped)
+        .onMessageEquals(Published.INSTANCE, Behaviors::same)
+        .onMessage(ChangePublished.class, this::onChangePublished)
+        .onMessage(ChangeReread.class, this::onChangeReread)
+        .onMessage(SpreadEnded.class, this::onSpreadEnded)
         .onMessageEquals(Save.INSTANCE, this::onSave)
         .onSignal(PostStop.class, signal -> onStop())
         .build();
@@ -190,7 +226,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     }
     tellMembership();
     heard.ring(given.id()).ifPresent(this::take);
-    gossip.spread(state);
+    gossip();
     message.replyTo().tell(new Adopted(state, ""));
     return this;
   }
@@ -207,7 +243,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   private Behavior<Command> onTakeDecided() {
     if (state != null && take(state.with(withDecided()))) {
-      gossip.spread(state);
+      gossip();
     }
     return this;
   }
@@ -231,44 +267,100 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
       return this;
     }
     onTakeDecided();
-    Ring changed = message.change().apply(state.ring());
-    if (changed.equals(state.ring())) {
-      message.replyTo().tell(new Kept(changed, ""));
+    Ring before = state.ring();
+    Ring changed = message.change().applyTo(before);
+    if (changed.equals(before)) {
+      message.replyTo().tell(new Kept(before, before, ""));
       return this;
     }
     try {
       directory.keepRing(changed);
     } catch (IOException e) {
       getContext().getLog().error("Cannot store a change of the ring", e);
-      message.replyTo().tell(new Kept(state.ring(), e.toString()));
+      message.replyTo().tell(new Kept(before, before, e.toString()));
       return this;
     }
     state = state.with(changed);
     tellMembership();
-    // Changes of other nodes may have arrived meanwhile; the answer has to include them.
-    gossip.tellAll(
-        state,
-        told -> gossip.look(this::hear, () -> message.replyTo().tell(new Kept(state.ring(), ""))));
+    publish(
+        new Replicator.WriteAll(CONFIRM_TIMEOUT),
+        response -> new ChangePublished(before, message.replyTo()));
+    return this;
+  }
+
+  /** Reads the ring again, because the response must include concurrent changes of other nodes. */
+  private Behavior<Command> onChangePublished(ChangePublished message) {
+    replicator.askGet(
+        replyTo -> new Replicator.Get<>(RingRegistry.KEY, Replicator.readLocal(), replyTo),
+        response -> new ChangeReread(response, message.before(), message.replyTo()));
+    return this;
+  }
+
+  private Behavior<Command> onChangeReread(ChangeReread message) {
+    if (message.response() instanceof Replicator.GetSuccess<RingRegistry> known) {
+      hear(known.get(RingRegistry.KEY));
+    }
+    message.replyTo().tell(new Kept(message.before(), state.ring(), ""));
     return this;
   }
 
   private Behavior<Command> onSpread(Spread message) {
-    if (state == null) {
-      return this;
+    if (state != null) {
+      onTakeDecided();
+      spread(new Replicator.WriteAll(CONFIRM_TIMEOUT), SpreadResult.ALL, message.replyTo());
     }
-    onTakeDecided();
-    gossip.tellAll(
-        state,
-        all -> {
-          if (all) {
-            message.replyTo().tell(SpreadResult.ALL);
-          } else {
-            gossip.tellAnother(
-                state,
-                some -> message.replyTo().tell(some ? SpreadResult.SOME : SpreadResult.NONE));
-          }
-        });
     return this;
+  }
+
+  private Behavior<Command> onSpreadEnded(SpreadEnded message) {
+    if (message.confirmed()) {
+      message.replyTo().tell(message.attempted());
+    } else if (message.attempted() == SpreadResult.ALL) {
+      // This node counts as one of the two.
+      spread(new Replicator.WriteTo(2, CONFIRM_TIMEOUT), SpreadResult.SOME, message.replyTo());
+    } else {
+      message.replyTo().tell(SpreadResult.NONE);
+    }
+    return this;
+  }
+
+  private void spread(
+      Replicator.WriteConsistency consistency,
+      SpreadResult attempted,
+      ActorRef<SpreadResult> replyTo) {
+    publish(
+        consistency,
+        response ->
+            new SpreadEnded(
+                attempted, response instanceof Replicator.UpdateSuccess<RingRegistry>, replyTo));
+  }
+
+  /** Publishes the ring without waiting for other nodes. */
+  private void gossip() {
+    publish(Replicator.writeLocal(), response -> Published.INSTANCE);
+  }
+
+  private void publish(
+      Replicator.WriteConsistency consistency,
+      Function<Replicator.UpdateResponse<RingRegistry>, Command> adapt) {
+    RingState ring = state;
+    Logger log = getContext().getLog();
+    replicator.askUpdate(
+        replyTo ->
+            new Replicator.Update<>(
+                RingRegistry.KEY,
+                RingRegistry.EMPTY,
+                consistency,
+                replyTo,
+                registry -> registry.with(ring)),
+        response -> {
+          if (response instanceof Replicator.UpdateTimeout<RingRegistry>) {
+            log.info("Some nodes do not have the newest ring yet");
+          } else if (!(response instanceof Replicator.UpdateSuccess<RingRegistry>)) {
+            log.warn("Cannot spread the ring: {}", response);
+          }
+          return adapt.apply(response);
+        });
   }
 
   private Behavior<Command> onAddSecrets(AddSecrets message) {
@@ -291,7 +383,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private Behavior<Command> onRaise(Raise message) {
     if (state != null
         && take(new RingState(state.ring(), state.claims(), state.level().join(message.level())))) {
-      gossip.spread(state);
+      gossip();
     }
     return this;
   }
@@ -306,8 +398,10 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     return this;
   }
 
-  private Behavior<Command> onRun(Run message) {
-    message.what().run();
+  private Behavior<Command> onGossiped(Gossiped message) {
+    if (message.response() instanceof Replicator.Changed<RingRegistry> changed) {
+      hear(changed.get(RingRegistry.KEY));
+    }
     return this;
   }
 

@@ -3,6 +3,8 @@ package aitta.server.eventual.antientropy;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RangeExchanger.Task;
@@ -13,8 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -48,11 +50,10 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
   public record CompareReturned(Set<NodeId> hinted) implements Command {}
 
   /**
-   * Report the exchanges of each range of this node.
-   *
-   * @param replyTo called once, from this actor's thread
+   * Requests the results of this node's exchanges. The response is a {@link RangeMessage.Progress}
+   * with this id.
    */
-  public record Report(Consumer<List<RangeRepair>> replyTo) implements Command {}
+  public record Report(long id, ActorRef<PeerMessage.Reply> replyTo) implements Command {}
 
   /** Let this node's replica catch up with a peer's. Answered when the exchange has ended. */
   public record CatchUp(Task task, ActorRef<Ended> replyTo) implements Command {}
@@ -85,7 +86,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
    * Intervals without a request from a range's steward after which its owners go on alone, once an
    * interval.
    */
-  private static final int SILENT_INTERVALS = 3;
+  static final int SILENT_INTERVALS = 3;
 
   private static final int ALL = -1;
 
@@ -118,6 +119,15 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
                   startChecking(timers, setup.interval());
                   return new RepairScheduler(context, shared, setup);
                 }));
+  }
+
+  /** Has this node's replica of a range compared with that of another reachable owner now. */
+  public static void compareNow(SharedContext shared, int range) {
+    Owners owners = shared.owners();
+    boolean mayBegin = owners.partnersIn(range).stream().anyMatch(owners::isReachable);
+    Stream<NodeId> others = owners.othersOf(range).stream().filter(owners::isReachable);
+    (mayBegin ? Stream.of(shared.self()) : others.limit(1))
+        .forEach(owner -> shared.peers().ask(owner, new RangeMessage.StartRepair(0, range), 0));
   }
 
   private static void startChecking(TimerScheduler<Command> timers, Duration interval) {
@@ -226,12 +236,11 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
   }
 
   private Behavior<Command> onReport(Report message) {
-    message
-        .replyTo()
-        .accept(
-            setup.replicas().ranges().stream()
-                .map(range -> progress.getOrDefault(range, new RepairProgress()).report(range))
-                .toList());
+    List<RangeRepair> ranges =
+        setup.replicas().ranges().stream()
+            .map(range -> progress.getOrDefault(range, new RepairProgress()).report(range))
+            .toList();
+    message.replyTo().tell(new RangeMessage.Progress(message.id(), ranges));
     return this;
   }
 

@@ -31,15 +31,21 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Frees the space of deleted and expired keys in the ranges whose first owner is this node, by a
- * {@link CollectionRound} for each. Starts none while a member of the ring cannot be reached, as
- * any may keep a hint. A range has no second round within the settle time, since a replica that
- * misses two is dropped and rebuilt. Each node has one.
+ * Frees the space of deleted and expired keys in the ranges whose first owner is this node, with
+ * one {@link CollectionRound} at a time per range. The steward of a range requests the rounds. If
+ * the steward is silent for three intervals, the collector starts them by itself.
+ *
+ * <p>No round starts while a member of the ring is unreachable, because any member may hold a hint.
+ * A range has no second round within the settle time, because a replica that misses two is dropped
+ * and rebuilt.
  */
 public final class TombstoneCollector extends AbstractBehavior<TombstoneCollector.Command> {
   public sealed interface Command {}
 
-  private enum Look implements Command {
+  /** Requests the collection of the tombstones that are due in a range. */
+  public record Collect(int range) implements Command {}
+
+  private enum CheckStewards implements Command {
     INSTANCE
   }
 
@@ -82,6 +88,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private final TombstoneSettings settings;
   private final TimerScheduler<Command> timers;
   private final Map<Integer, Running> running = new HashMap<>();
+  private final Map<Integer, Long> requestedNanos = new HashMap<>(); // by range
+  private final long startNanos;
   private final Set<Integer> looking = new HashSet<>();
   private final Set<Integer> due = new LinkedHashSet<>(); // to be looked at, in this order
 
@@ -98,7 +106,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     this.replicas = replicas;
     this.settings = settings;
     this.timers = timers;
-    timers.startTimerWithFixedDelay(Look.INSTANCE, interval(settings.grace()));
+    this.startNanos = shared.clock().nanos();
+    timers.startTimerWithFixedDelay(CheckStewards.INSTANCE, interval(settings.grace()));
   }
 
   public static Behavior<Command> create(
@@ -109,8 +118,11 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
                 timers -> new TombstoneCollector(context, timers, shared, replicas, settings)));
   }
 
-  /** A quarter of the grace time, within bounds: space is freed soon after it. */
-  private static Duration interval(Duration grace) {
+  /**
+   * Returns the interval between collections of a range: a quarter of the grace time, within
+   * bounds.
+   */
+  public static Duration interval(Duration grace) {
     Duration quarter = grace.dividedBy(4);
     Duration atMost = quarter.compareTo(LATEST) > 0 ? LATEST : quarter;
     return atMost.compareTo(SOONEST) < 0 ? SOONEST : atMost;
@@ -119,7 +131,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessageEquals(Look.INSTANCE, this::onLook)
+        .onMessage(Collect.class, this::onCollect)
+        .onMessageEquals(CheckStewards.INSTANCE, this::onCheckStewards)
         .onMessage(Dead.class, this::onDead)
         .onMessage(Replied.class, this::onReplied)
         .onMessage(Settled.class, this::onSettled)
@@ -129,8 +142,22 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
         .build();
   }
 
-  private Behavior<Command> onLook() {
-    due.addAll(replicas.ranges());
+  private Behavior<Command> onCollect(Collect message) {
+    requestedNanos.put(message.range(), shared.clock().nanos());
+    due.add(message.range());
+    lookAtNext();
+    return this;
+  }
+
+  private Behavior<Command> onCheckStewards() {
+    long now = shared.clock().nanos();
+    long limit =
+        interval(settings.grace()).multipliedBy(RepairScheduler.SILENT_INTERVALS).toNanos();
+    for (int range : replicas.ranges()) {
+      if (now - requestedNanos.getOrDefault(range, startNanos) >= limit) {
+        due.add(range);
+      }
+    }
     lookAtNext();
     return this;
   }

@@ -8,7 +8,7 @@
  * verified by the other owners, and lets those that lost something catch up; {@link
  * aitta.server.eventual.antientropy.TombstoneCollector} frees the space of deletes. {@link
  * aitta.server.eventual.antientropy.RepairScheduler} runs a node's exchanges, {@link
- * aitta.server.eventual.antientropy.RangeSteward} says when.
+ * aitta.server.store.sharding.RangeSteward} schedules exchanges and collections.
  *
  * <p>Invariants:
  *

@@ -5,15 +5,15 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.Moves;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -39,10 +39,7 @@ public record MemberAdmin(
     return depart(
         node,
         force,
-        ring ->
-            DeparturePlan.judgeLeave(ring, node, force) instanceof DeparturePlan.Granted
-                ? DeparturePlan.leaving(ring, node, force)
-                : ring,
+        new RingChange.StartLeaving(node, force),
         ring -> ring.isLeaving(node) || ring.isRemoved(node),
         () -> told(DeparturePlan.judgeLeave(ring(), node, force), id));
   }
@@ -62,13 +59,10 @@ public record MemberAdmin(
     return depart(
         node,
         force,
-        ring ->
-            force
-                ? DeparturePlan.removedByForce(ring, node)
-                : DeparturePlan.judgeRemoval(ring, node, reachable, false)
-                        instanceof DeparturePlan.Granted
-                    ? DeparturePlan.removed(ring, node)
-                    : ring,
+        new RingChange.Remove(
+            node,
+            force,
+            view.peers().keySet().stream().filter(reachable).collect(Collectors.toSet())),
         ring -> ring.isRemoved(node),
         () -> told(DeparturePlan.judgeRemoval(ring(), node, reachable, force), id));
   }
@@ -86,38 +80,35 @@ public record MemberAdmin(
   private CompletionStage<MemberOutcome> depart(
       NodeId node,
       boolean force,
-      UnaryOperator<Ring> change,
+      RingChange change,
       Predicate<Ring> done,
       Supplier<MemberOutcome> otherwise) {
-    AtomicReference<Ring> before = new AtomicReference<>();
-    return change(
-            ring -> {
-              before.set(ring);
-              return change.apply(ring);
-            })
+    return change(change)
         .thenCompose(
-            told -> {
-              if (!done.test(told)) {
+            kept -> {
+              if (!done.test(kept.ring())) {
                 return CompletableFuture.completedFuture(refusal(otherwise.get()));
               }
-              return force || DeparturePlan.unlessTooMany(told, before.get(), node) == told
+              return force
+                      || DeparturePlan.unlessTooMany(kept.ring(), kept.before(), node)
+                          == kept.ring()
                   ? CompletableFuture.completedFuture(MemberOutcome.Begun.INSTANCE)
-                  : takeBack(before.get(), node);
+                  : takeBack(kept.before(), node);
             });
   }
 
   private CompletionStage<MemberOutcome> takeBack(Ring before, NodeId node) {
     LOG.warn("Node {} stays: another one was asked to go at the same time", node);
-    return change(ring -> DeparturePlan.unlessTooMany(ring, before, node))
+    return change(new RingChange.RevertDeparture(before, node))
         .thenApply(
-            ring ->
+            kept ->
                 new MemberOutcome.Conflict(
                     "another node was asked to go at the same time, and without both too few would"
                         + " be left; ask again"));
   }
 
   /** Changes the ring. Completes with the newest ring, once the others know it. */
-  private CompletionStage<Ring> change(UnaryOperator<Ring> change) {
+  private CompletionStage<RingKeeper.Kept> change(RingChange change) {
     CompletionStage<RingKeeper.Kept> kept =
         AskPattern.ask(
             keeper,
@@ -129,7 +120,7 @@ public record MemberAdmin(
           if (!answer.problem().isEmpty()) {
             throw new IllegalStateException("cannot store the ring: " + answer.problem());
           }
-          return answer.ring();
+          return answer;
         });
   }
 

@@ -6,6 +6,7 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.antientropy.RepairScheduler;
+import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.antientropy.VerificationAnswer;
 import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.table.RecoveryState;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public record RepairAnswers(
     ActorRef<RepairScheduler.Command> repairs,
+    ActorRef<TombstoneCollector.Command> collector,
     LocalReplicas replicas,
     PeerPositions positions,
     RaftRouter logs) {
@@ -42,14 +44,14 @@ public record RepairAnswers(
     if (question instanceof RangeMessage.StartRepair start) {
       repairs.tell(new RepairScheduler.Begin(start.range()));
       replyTo.tell(new RangeMessage.Started(start.id()));
+    } else if (question instanceof RangeMessage.StartCollection start) {
+      collector.tell(new TombstoneCollector.Collect(start.range()));
     } else if (question instanceof RangeMessage.FetchCaughtUp fetch) {
       replyTo.tell(new RangeMessage.CaughtUp(fetch.id(), caughtUp(), logs.waiting()));
     } else if (question instanceof RangeMessage.AcceptLoss accept) {
       replyTo.tell(acceptLoss(accept));
     } else if (question instanceof RangeMessage.RepairProgress progress) {
-      repairs.tell(
-          new RepairScheduler.Report(
-              ranges -> replyTo.tell(new RangeMessage.Progress(progress.id(), ranges))));
+      repairs.tell(new RepairScheduler.Report(progress.id(), replyTo));
     } else if (question instanceof RangeMessage.Confirm confirm) {
       VerificationAnswer answer =
           VerificationAnswer.to(

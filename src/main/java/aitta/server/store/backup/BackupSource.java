@@ -2,10 +2,9 @@ package aitta.server.store.backup;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
-import aitta.server.cluster.NodeContext;
-import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.eventual.hint.SavedHints;
-import aitta.server.node.StartupReplay;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.TableScan;
 import aitta.server.persistence.state.table.RowStore;
@@ -19,14 +18,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 
-/** Data of this node that backups save. */
+/**
+ * The data of this node that backups save.
+ *
+ * @param checkReplayed throws while the tables lack events of the journal, because a backup would
+ *     then miss acknowledged writes
+ */
 public record BackupSource(
-    StateStore store, NodeContext context, ControlRequests nodes, StartupReplay replay)
+    StateStore store, DataDirectory directory, Supplier<ClusterView> views, Runnable checkReplayed)
     implements ContinuousBackup.Source {
   @Override
   public void checkpoint(Path target, Runnable meanwhile) {
-    replay.check();
+    checkReplayed.run();
     store.checkpoint(target, meanwhile);
   }
 
@@ -37,7 +42,7 @@ public record BackupSource(
 
   @Override
   public SortedMap<TableId, TableMark> marks() {
-    replay.check();
+    checkReplayed.run();
     return store.marks();
   }
 
@@ -48,12 +53,12 @@ public record BackupSource(
 
   @Override
   public List<String> members() {
-    return nodes.members().stream().map(NodeId::value).sorted().toList();
+    return views.get().knownRing().members().keySet().stream().map(NodeId::value).sorted().toList();
   }
 
   @Override
   public FeatureLevel level() {
-    return context.view().get().level();
+    return views.get().level();
   }
 
   @Override
@@ -70,8 +75,8 @@ public record BackupSource(
   @Override
   public ClusterSecrets secrets() {
     try {
-      byte[] kept = context.directory().settings().orElse(new byte[0]);
-      return new ClusterSecrets(context.view().get().secrets(), kept);
+      byte[] kept = directory.settings().orElse(new byte[0]);
+      return new ClusterSecrets(views.get().secrets(), kept);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -5,24 +5,29 @@ import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.pattern.StatusReply;
 
 /**
  * Actor that follows buckets for all clients of this node: sends what {@link FollowedBucket}
@@ -31,12 +36,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class Feeds extends AbstractBehavior<Feeds.Command> {
   public sealed interface Command {}
 
-  /** Opens a feed. Completes within the timeout of the request. */
-  public record Open(FeedRequest request, CompletableFuture<FeedOutcome> done) implements Command {}
+  /** Opens a feed. The response comes within the timeout of the request. */
+  public record Open(FeedRequest request, ActorRef<FeedOutcome> replyTo) implements Command {}
 
-  private record Take(Client client, CompletableFuture<Feed.News> news) implements Command {}
+  private record Take(long feed, ActorRef<StatusReply<Feed.News>> replyTo) implements Command {}
 
-  private record Close(Client client) implements Command {}
+  private record Close(long feed) implements Command {}
 
   private record Replied(Followed followed, Ask ask, PeerMessage.Reply reply) implements Command {}
 
@@ -50,6 +55,12 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     LOOK,
     RETRY
   }
+
+  /**
+   * Limit for a response of this actor. It only frees memory, because the actor keeps the timeouts
+   * of feeds itself.
+   */
+  static final Duration ASK_TIMEOUT = Duration.ofDays(1);
 
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration RETRY = Duration.ofMillis(200);
@@ -70,14 +81,32 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
 
   private record Followed(Name name, FollowedBucket bucket) {}
 
-  /** A client as this actor knows it. */
+  /** The client's handle of an open feed. */
+  private record Subscription(ActorRef<Command> feeds, long id, Scheduler scheduler)
+      implements Feed {
+    @Override
+    public CompletionStage<News> next() {
+      return Stages.direct(
+          AskPattern.askWithStatus(
+              feeds, replyTo -> new Take(id, replyTo), ASK_TIMEOUT, scheduler));
+    }
+
+    @Override
+    public void close() {
+      feeds.tell(new Close(id));
+    }
+  }
+
+  /** The state of one client's feed. */
   private static final class Client {
+    private final long id =
+        ThreadLocalRandom.current().nextLong(); // differs after a restart of the actor
     private final Followed followed;
     private final Reader reader;
-    private CompletableFuture<FeedOutcome> opening; // null once it is open
-    private CompletableFuture<Feed.News> taking; // null while the client has enough
+    private ActorRef<FeedOutcome> opening; // null once the feed is open
+    private ActorRef<StatusReply<Feed.News>> taking; // null unless the client waits for changes
 
-    Client(Followed followed, Reader reader, CompletableFuture<FeedOutcome> opening) {
+    Client(Followed followed, Reader reader, ActorRef<FeedOutcome> opening) {
       this.followed = followed;
       this.reader = reader;
       this.opening = opening;
@@ -88,6 +117,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private final TimerScheduler<Command> timers;
   private final Map<Name, Followed> buckets = new HashMap<>();
   private final Map<Reader, Client> clients = new HashMap<>();
+  private final Map<Long, Client> clientsById = new HashMap<>();
   private final WatchedNodes watched = new WatchedNodes();
   private final HeldBytes memory;
 
@@ -127,8 +157,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     FeedRequest request = message.request();
     if (clients.size() >= setup.max()) {
       message
-          .done()
-          .complete(
+          .replyTo()
+          .tell(
               new FeedOutcome.Overloaded(
                   "this node already has " + setup.max() + " feeds, its limit"));
       return this;
@@ -140,8 +170,9 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
       buckets.put(name, followed);
       followedHaveChanged();
     }
-    Client client = new Client(followed, new Reader(request, memory), message.done());
+    Client client = new Client(followed, new Reader(request, memory), message.replyTo());
     clients.put(client.reader, client);
+    clientsById.put(client.id, client);
     setup.statistics().opened(clients.size());
     if (client.reader.waits()) {
       watch();
@@ -156,17 +187,24 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   }
 
   private Behavior<Command> onTake(Take message) {
-    if (clients.containsKey(message.client().reader)) {
-      message.client().taking = message.news();
-      serve(message.client());
-      return follow(message.client().followed);
+    Client client = clientsById.get(message.feed());
+    if (client == null) {
+      message.replyTo().tell(StatusReply.error(new Feed.CutException("the feed has ended")));
+      return this;
     }
-    message.news().completeExceptionally(new Feed.CutException("the feed has ended"));
-    return this;
+    client.taking = message.replyTo();
+    serve(client);
+    return follow(client.followed);
   }
 
   private Behavior<Command> onClose(Close message) {
-    close(message.client());
+    Client client = clientsById.get(message.feed());
+    if (client != null) {
+      close(client);
+      if (client.taking != null) {
+        client.taking.tell(StatusReply.error(new Feed.CutException("the feed was closed")));
+      }
+    }
     return this;
   }
 
@@ -174,6 +212,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     if (clients.remove(client.reader) == null) {
       return;
     }
+    clientsById.remove(client.id);
     timers.cancel(client);
     setup.statistics().opened(clients.size());
     client.followed.bucket().close(client.reader);
@@ -210,7 +249,9 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
       return;
     }
     if (client.opening != null && client.reader.isOpen()) {
-      client.opening.complete(new FeedOutcome.Opened(feedOf(client)));
+      Feed feed =
+          new Subscription(getContext().getSelf(), client.id, getContext().getSystem().scheduler());
+      client.opening.tell(new FeedOutcome.Opened(feed));
       client.opening = null;
     }
     if (client.taking == null) {
@@ -223,7 +264,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
       return;
     }
     setup.statistics().told(news.lines().stream().filter(Feed.Change.class::isInstance).count());
-    client.taking.complete(news);
+    client.taking.tell(StatusReply.success(news));
     client.taking = null;
     if (news.isLast()) {
       close(client);
@@ -234,30 +275,13 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private void end(Client client, FeedOutcome outcome) {
     close(client);
     if (client.opening != null) {
-      client.opening.complete(outcome);
+      client.opening.tell(outcome);
       return;
     }
     setup.statistics().cut();
     if (client.taking != null) {
-      client.taking.completeExceptionally(new Feed.CutException("a feed was cut: " + outcome));
+      client.taking.tell(StatusReply.error(new Feed.CutException("a feed was cut: " + outcome)));
     }
-  }
-
-  private Feed feedOf(Client client) {
-    var self = getContext().getSelf();
-    return new Feed() {
-      @Override
-      public CompletionStage<News> next() {
-        CompletableFuture<News> news = new CompletableFuture<>();
-        self.tell(new Take(client, news));
-        return news;
-      }
-
-      @Override
-      public void close() {
-        self.tell(new Close(client));
-      }
-    };
   }
 
   // Owners

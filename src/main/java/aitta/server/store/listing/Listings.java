@@ -9,15 +9,14 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.SharedContext;
-import aitta.server.strong.routing.Leaders;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -34,18 +33,14 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   /** Pages without values that one with values counts for: it may take some MiB. */
   private static final int WITH_VALUES = 8;
 
-  /**
-   * Requests a page.
-   *
-   * @param done called once, on a coordinator's thread
-   */
-  public record Submit(ListRequest request, Consumer<ListOutcome> done) {}
+  /** Requests a page. */
+  public record Submit(ListRequest request, ActorRef<ListOutcome> replyTo) {}
 
   private final SharedContext shared;
   private final Supplier<List<Route>> routes;
   private final Supplier<Map<NodeId, Long>> lacking;
   private final Function<String, Spread> spreads;
-  private final Leaders leaders;
+  private final IntFunction<NodeId> leaders;
   private final Function<Request, CompletionStage<Outcome>> submit;
   private final Map<ActorRef<?>, Integer> running = new HashMap<>(); // what each counts for
 
@@ -55,7 +50,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
       Supplier<List<Route>> routes,
       Supplier<Map<NodeId, Long>> lacking,
       Function<String, Spread> spreads,
-      Leaders leaders,
+      IntFunction<NodeId> leaders,
       Function<Request, CompletionStage<Outcome>> submit) {
     super(context);
     this.shared = shared;
@@ -70,6 +65,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
    * @param routes current routes of all ranges, in ring order
    * @param lacking number of acknowledged versions that each node is known to lack; absent for none
    * @param spreads of each bucket; all but {@link Spread#APART} are of strong ones
+   * @param leaders the last known leader of a range, or null
    * @param submit reads a key
    */
   public static Behavior<Submit> create(
@@ -77,7 +73,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
       Supplier<List<Route>> routes,
       Supplier<Map<NodeId, Long>> lacking,
       Function<String, Spread> spreads,
-      Leaders leaders,
+      IntFunction<NodeId> leaders,
       Function<Request, CompletionStage<Outcome>> submit) {
     return Behaviors.setup(
         context -> new Listings(context, shared, routes, lacking, spreads, leaders, submit));
@@ -96,8 +92,8 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
     int weight = request.show() == ListRequest.Show.VALUES ? WITH_VALUES : 1;
     if (running.values().stream().mapToInt(Integer::intValue).sum() + weight > MAX_RUNNING) {
       message
-          .done()
-          .accept(
+          .replyTo()
+          .tell(
               new ListOutcome.Overloaded(
                   "this node has " + running.size() + " listings in progress already"));
       return this;
@@ -118,7 +114,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
                         new ListingRound(
                             plan, ledOnly ? leadersFirst(bucket, spread) : owners(request.r())),
                     submit,
-                    message.done()));
+                    message.replyTo()));
     running.put(page, weight);
     getContext().watch(page);
     return this;
@@ -141,7 +137,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
             route ->
                 ListingRound.RangeOwners.of(
                     route,
-                    Comparator.comparing(owner -> !owner.equals(leaders.of(route.range()))),
+                    Comparator.comparing(owner -> !owner.equals(leaders.apply(route.range()))),
                     its.contains(route.range()) ? 1 : 0))
         .toList();
   }

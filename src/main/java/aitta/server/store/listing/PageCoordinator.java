@@ -13,9 +13,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -60,7 +60,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   private final boolean ledOnly;
   private final Supplier<ListingRound> rounds;
   private final Function<Request, CompletionStage<Outcome>> submit;
-  private final Consumer<ListOutcome> done;
+  private final ActorRef<ListOutcome> replyTo;
   private final TimerScheduler<Command> timers;
   private final long deadlineNanos;
   private final Map<Long, Integer> open = new HashMap<>(); // portions by question
@@ -75,7 +75,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
       boolean ledOnly,
       Supplier<ListingRound> rounds,
       Function<Request, CompletionStage<Outcome>> submit,
-      Consumer<ListOutcome> done) {
+      ActorRef<ListOutcome> replyTo) {
     super(context);
     this.shared = shared;
     this.request = request;
@@ -83,7 +83,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     this.rounds = rounds;
     this.round = rounds.get();
     this.submit = submit;
-    this.done = done;
+    this.replyTo = replyTo;
     this.timers = timers;
     this.deadlineNanos = shared.clock().nanos() + request.timeout().toNanos();
     context.getSelf().tell(Begin.INSTANCE); // an actor that fails while it is made gets no signal
@@ -107,13 +107,13 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
       boolean ledOnly,
       Supplier<ListingRound> rounds,
       Function<Request, CompletionStage<Outcome>> submit,
-      Consumer<ListOutcome> done) {
+      ActorRef<ListOutcome> replyTo) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new PageCoordinator(
-                        context, timers, shared, request, ledOnly, rounds, submit, done)));
+                        context, timers, shared, request, ledOnly, rounds, submit, replyTo)));
   }
 
   @Override
@@ -204,9 +204,9 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     if (outcome instanceof ListOutcome.Page page && !round.disputed().isEmpty()) {
       new DisputedKeys(request, submit, this::left, shared.clock().millis())
           .settle(page, round.disputed())
-          .thenAccept(done);
+          .thenAccept(replyTo::tell);
     } else {
-      done.accept(outcome);
+      replyTo.tell(outcome);
     }
     return Behaviors.stopped();
   }
@@ -215,7 +215,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   private Behavior<Command> onStop() {
     forget();
     if (!isAnswered) {
-      done.accept(new ListOutcome.Incomplete("the listing has failed; this node's log says why"));
+      replyTo.tell(new ListOutcome.Incomplete("the listing has failed; this node's log says why"));
     }
     return this;
   }

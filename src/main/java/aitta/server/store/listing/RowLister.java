@@ -1,103 +1,159 @@
 package aitta.server.store.listing;
 
-import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.cluster.engine.LeaderListingSource;
+import aitta.server.cluster.engine.ListingSource;
+import aitta.server.cluster.peer.message.ListingMessage.ListRows;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
-import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.RaftTables;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.concurrent.Supervision;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.Routers;
 
 /**
- * Actor that lists rows of this node's replicas. Reads snapshots of the store, without the
- * replicas' actors; two listings at a time, on the storage dispatcher.
+ * Serves requests for the rows on this node. A small pool of workers reads them from the disk, and
+ * a bounded number of requests wait for the workers.
  */
-public final class RowLister {
-  private static final int AT_ONCE = 2;
+public final class RowLister extends AbstractBehavior<RowLister.Command> {
+  private static final int WORKERS = 2;
   private static final int MAX_WAITING = 256;
   private static final int MAX_ROWS = 10_000;
+
+  public sealed interface Command {}
 
   /**
    * Requests rows.
    *
-   * @param ledAtMillis see {@link RaftTables#at}
-   * @param deadlineNanos on the monotonic clock; nobody waits for the reply after it
-   * @param reply called once
+   * @param deadlineNanos the time on the monotonic clock after which the sender no longer waits
    */
-  public record Answer(
-      ListingMessage.ListRows question,
-      Map<Integer, Long> ledAtMillis,
-      long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply) {}
-
-  private RowLister() {}
+  public record ReadRows(ListRows request, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
+      implements Command {}
 
   /**
-   * @param tables table of a range; null if it may not be listed
-   * @param logs those with the objects of strong buckets
+   * A request that is ready for a worker.
+   *
+   * @param ranges the requested ranges that this node may list
+   * @param unused the requested ranges that have never had a Raft log here
+   * @param logMillis see {@link LeaderListingSource#rowsAt}
    */
-  public static Behavior<Answer> create(
-      RowStore store, NodeClock clock, IntFunction<TableId> tables, RaftTables logs) {
-    return Behaviors.setup(
-        context -> {
-          AtomicInteger waiting = new AtomicInteger();
-          Behavior<Answer> worker =
-              Behaviors.supervise(
-                      Behaviors.receiveMessage(
-                          (Answer message) -> {
-                            waiting.decrementAndGet();
-                            message.reply().accept(answer(store, clock, tables, logs, message));
-                            return Behaviors.same();
-                          }))
-                  .onFailure(SupervisorStrategy.restart());
-          var pool =
-              context.spawnAnonymous(
-                  Routers.pool(AT_ONCE, worker)
-                      .withRouteeProps(
-                          org.apache.pekko.actor.typed.DispatcherSelector.fromConfig(
-                              "aitta.storage-dispatcher")));
-          return Behaviors.receiveMessage(
-              message -> {
-                if (waiting.incrementAndGet() > MAX_WAITING) {
-                  waiting.decrementAndGet();
-                  message
-                      .reply()
-                      .accept(refused(message, Reason.OVERLOADED, "too many listings wait"));
-                } else {
-                  pool.tell(message);
-                }
-                return Behaviors.same();
-              });
-        });
+  private record Job(
+      ReadRows read, List<Integer> ranges, List<Integer> unused, Map<Integer, Long> logMillis)
+      implements Command {}
+
+  private enum JobDone implements Command {
+    INSTANCE
   }
 
-  private static PeerMessage.Reply answer(
-      RowStore store,
+  private final NodeClock clock;
+  private final ListingSource eventual;
+  private final LeaderListingSource strong;
+  private final ActorRef<Job> workers;
+  private int jobs;
+
+  public static Behavior<Command> create(
+      NodeClock clock, ListingSource eventual, LeaderListingSource strong) {
+    return Behaviors.setup(context -> new RowLister(context, clock, eventual, strong));
+  }
+
+  private RowLister(
+      ActorContext<Command> context,
       NodeClock clock,
-      IntFunction<TableId> tables,
-      RaftTables logs,
-      Answer message) {
-    if (message.deadlineNanos() - clock.nanos() < 0) {
-      return refused(message, Reason.LATE, "a listing");
+      ListingSource eventual,
+      LeaderListingSource strong) {
+    super(context);
+    this.clock = clock;
+    this.eventual = eventual;
+    this.strong = strong;
+    this.workers =
+        context.spawnAnonymous(
+            Routers.pool(WORKERS, worker(context.getSelf())).withRouteeProps(Supervision.STORAGE));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(ReadRows.class, this::onReadRows)
+        .onMessage(Job.class, this::onJob)
+        .onMessageEquals(JobDone.INSTANCE, this::onJobDone)
+        .build();
+  }
+
+  private Behavior<Command> onReadRows(ReadRows read) {
+    List<Integer> ranges = read.request().ranges();
+    if (!read.request().ledOnly()) {
+      return onJob(new Job(read, ranges, List.of(), Map.of()));
     }
+    // Unused ranges start no Raft log. Otherwise, listing a new bucket would wait for an election
+    // in every range.
+    List<Integer> unused = ranges.stream().filter(strong::isUnused).toList();
+    getContext()
+        .pipeToSelf(
+            strong.confirmLeadership(without(ranges, unused), read.deadlineNanos()),
+            (confirmed, failure) -> {
+              Map<Integer, Long> led = failure == null ? confirmed : Map.of();
+              return new Job(read, ranges.stream().filter(led::containsKey).toList(), unused, led);
+            });
+    return this;
+  }
+
+  private Behavior<Command> onJob(Job job) {
+    if (jobs >= WORKERS + MAX_WAITING) {
+      job.read().replyTo().tell(refused(job, Reason.OVERLOADED, "too many listings wait"));
+    } else {
+      jobs++;
+      workers.tell(job);
+    }
+    return this;
+  }
+
+  private Behavior<Command> onJobDone() {
+    jobs--;
+    return this;
+  }
+
+  private Behavior<Job> worker(ActorRef<Command> parent) {
+    Behavior<Job> worker =
+        Behaviors.receiveMessage(
+            job -> {
+              try {
+                job.read().replyTo().tell(list(job));
+              } finally {
+                parent.tell(JobDone.INSTANCE);
+              }
+              return Behaviors.same();
+            });
+    return Behaviors.supervise(worker).onFailure(SupervisorStrategy.restart());
+  }
+
+  /** Runs in a worker, so it uses only the immutable fields of this actor. */
+  private PeerMessage.Reply list(Job job) {
+    if (job.read().deadlineNanos() - clock.nanos() < 0) {
+      return refused(job, Reason.LATE, "a listing");
+    }
+    ListRows request = job.read().request();
     try {
-      RaftTables timed = logs.at(message.ledAtMillis());
-      return RowMerge.answer(store, tables, timed, message.question(), clock.millis(), MAX_ROWS);
+      return RowMerge.list(
+              eventual, strong.rowsAt(job.logMillis()), request.of(job.ranges()), MAX_ROWS)
+          .without(without(request.ranges(), job.ranges()), job.unused());
     } catch (StorageException e) {
-      return refused(message, Reason.DISK, e.getMessage());
+      return refused(job, Reason.DISK, e.getMessage());
     }
   }
 
-  private static PeerMessage.Refused refused(Answer message, Reason reason, String detail) {
-    return new PeerMessage.Refused(message.question().id(), reason, detail);
+  private static List<Integer> without(List<Integer> ranges, List<Integer> others) {
+    return ranges.stream().filter(range -> !others.contains(range)).toList();
+  }
+
+  private static PeerMessage.Refused refused(Job job, Reason reason, String detail) {
+    return new PeerMessage.Refused(job.read().request().id(), reason, detail);
   }
 }

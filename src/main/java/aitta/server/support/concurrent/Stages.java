@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 
 /** Waits for several stages, and finds out why one has failed. */
 public final class Stages {
@@ -29,6 +30,15 @@ public final class Stages {
               results.values().removeIf(Objects::isNull);
               return results;
             });
+  }
+
+  /**
+   * Returns a stage whose dependent actions run on the thread that completes it. The stages of
+   * Pekko's {@code ask} run them on the common pool instead, which starts a thread for each action
+   * on a machine with two cores.
+   */
+  public static <T> CompletionStage<T> direct(CompletionStage<T> stage) {
+    return stage.whenCompleteAsync((value, failure) -> {}, Runnable::run);
   }
 
   /** Failure of a stage, without what dependent stages wrap around it. */

@@ -7,7 +7,7 @@ import aitta.api.Json;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.node.BackupPlane;
+import aitta.server.store.backup.Backups;
 import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.testing.DirectRef;
 import java.util.List;
@@ -32,7 +32,7 @@ class ControlPlaneTest {
     ControlPlane control = new ControlPlane(null);
     control.on(
         RestoreIntake.SECRETS,
-        document -> BackupPlane.takeSecrets(KIT.system(), keeper.ref(), document));
+        document -> Backups.takeSecrets(KIT.system(), keeper.ref(), document));
     control.on("echo", CompletableFuture::completedStage);
     List<PeerMessage.Reply> replies = new CopyOnWriteArrayList<>();
     String secrets = Json.text(new RestoreIntake.Secrets(List.of(new byte[16])));

@@ -3,6 +3,7 @@ package aitta.server.cluster.handoff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
@@ -26,23 +27,23 @@ class DecommissionTest {
 
   @Test
   void aMemberThatIsNotLeavingMayNotGo() {
-    assertThat(Decommission.mayGo(ALL_WITH_A, B)).isFalse();
+    assertThat(DeparturePlan.mayGo(ALL_WITH_A, B)).isFalse();
     assertThat(Decommission.isOver(ALL_WITH_A, B)).isFalse();
   }
 
   @Test
   void aLeavingNodeMayGoOnceItOwnsNothing() {
     Ring leaving = ALL_WITH_A.withLeavingByForce(A);
-    assertThat(Decommission.mayGo(leaving, A)).isFalse();
+    assertThat(DeparturePlan.mayGo(leaving, A)).isFalse();
     assertThat(Decommission.isOver(leaving, A)).isFalse();
-    assertThat(Decommission.mayGo(ALL_WITH_A.withLeavingByForce(B), B)).isTrue();
+    assertThat(DeparturePlan.mayGo(ALL_WITH_A.withLeavingByForce(B), B)).isTrue();
     assertThat(Decommission.isOver(ALL_WITH_A.withLeavingByForce(B), B)).isTrue();
   }
 
   @Test
   void aRemovedNodeIsOver() {
     Ring without = ALL_WITH_A.withoutMember(B);
-    assertThat(Decommission.mayGo(without, B)).isFalse();
+    assertThat(DeparturePlan.mayGo(without, B)).isFalse();
     assertThat(Decommission.isOver(without, B)).isTrue();
   }
 }

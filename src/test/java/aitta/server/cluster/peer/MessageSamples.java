@@ -106,9 +106,9 @@ final class MessageSamples {
     all.put("list-rows", listRows());
     all.putAll(ofLogs());
     all.putAll(ofChannels());
-    all.put("fetch-deletion", new ListingMessage.FetchDeletion(16, "node-2-0a"));
+
     all.put("rows", rows());
-    all.put("deletion-is", new ListingMessage.DeletionIs(18, "{}"));
+
     all.put("ask", new ControlMessage.Ask(19, "backup-first", "{\"name\":\"ä\"}"));
     all.put("told", new ControlMessage.Told(19, "{}"));
     for (PeerMessage.Reason reason : PeerMessage.Reason.values()) {
@@ -237,6 +237,7 @@ final class MessageSamples {
     all.put("hints-about", new RangeMessage.HintsAbout(29, 17, List.of(KEY)));
     all.put("held-hints", new RangeMessage.HeldHints(29, new int[] {0}));
     all.put("start-repair", new RangeMessage.StartRepair(30, -1));
+    all.put("start-collection", new RangeMessage.StartCollection(30, 17));
     all.put("started", new RangeMessage.Started(30));
     all.put("repair-progress", new RangeMessage.RepairProgress(31));
     all.put(

@@ -78,7 +78,7 @@ class PeerFormatTest {
   void kindsThatThisNodeDoesNotKnowAreRefusals() {
     byte[] question = PeerFormat.encode(samples.get("fetch"));
     byte[] reply = PeerFormat.encode(samples.get("full"));
-    byte[] cold = PeerFormat.encode(samples.get("fetch-deletion"));
+    byte[] cold = PeerFormat.encode(samples.get("ask"));
     int kindAt = PeerFormat.encode(samples.get("go-on")).length - 2; // kind and id
     question[kindAt] = 63;
     reply[kindAt] = 127;

@@ -164,7 +164,8 @@ final class ExchangingNode implements LocalHandlers {
                   .toArray()));
     } else if (question instanceof RangeMessage.HintsAbout about) {
       reply.tell(new RangeMessage.HeldHints(about.id(), hints));
-    } else if (!(question instanceof RangeMessage.StartRepair)) {
+    } else if (!(question instanceof RangeMessage.StartRepair
+        || question instanceof RangeMessage.StartCollection)) {
       synchronized (replica) {
         reply.tell(replica.answer(question));
       }

@@ -5,13 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.store.sharding.RangeSteward;
 import java.time.Duration;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RangeStewardTest {
-  private static final int RANGES = ExchangingNode.RANGES;
   private static final Duration INTERVAL = Duration.ofSeconds(100);
   private final ExchangingCluster cluster = new ExchangingCluster(3);
   private final ExchangingNode host = cluster.node("n3");
@@ -23,7 +22,7 @@ class RangeStewardTest {
 
   @Test
   void eachOwnerButTheLastIsAskedOnceAnInterval() {
-    start(7, RANGES);
+    start(7);
     passIntervals(4);
     await()
         .untilAsserted(
@@ -33,36 +32,28 @@ class RangeStewardTest {
             });
     assertThat(asked("n3")).isZero();
     assertThat(cluster.node("n1").asked)
-        .allMatch(question -> ((RangeMessage.StartRepair) question).range() == 7);
+        .allMatch(question -> ((RangeMessage.OfRange) question).range() == 7);
   }
 
   @Test
   void unreachableOwnerIsPassedOver() {
     host.unreachable.add(new NodeId("n1"));
-    start(7, RANGES);
+    start(7);
     passIntervals(2);
     await().until(() -> asked("n2") >= 1);
     assertThat(asked("n1")).isZero();
   }
 
   @Test
-  void stewardOfSeveralRangesAsksForAllOfThem() {
-    start(1, RANGES / 4);
+  void firstOwnerIsAskedToCollectTombstonesOncePerCollectionInterval() {
+    start(7);
     passIntervals(2);
-    await()
-        .untilAsserted(
-            () ->
-                assertThat(cluster.node("n1").asked)
-                    .extracting(question -> ((RangeMessage.StartRepair) question).range())
-                    .contains(1, 33, 65, 97)
-                    .doesNotContain(0, 2, 3));
-  }
-
-  @Test
-  void stewardStopsOnRequest() {
-    ActorRef<RangeSteward.Command> steward = start(7, RANGES);
-    steward.tell(RangeSteward.Command.STOP);
-    cluster.kit().createTestProbe().expectTerminated(steward);
+    cluster.settle();
+    assertThat(cluster.node("n1").asked)
+        .filteredOn(RangeMessage.StartCollection.class::isInstance)
+        .hasSize(4)
+        .containsOnly(new RangeMessage.StartCollection(0, 7));
+    assertThat(cluster.node("n2").asked).noneMatch(RangeMessage.StartCollection.class::isInstance);
   }
 
   private void passIntervals(int count) {
@@ -72,10 +63,14 @@ class RangeStewardTest {
   }
 
   private long asked(String node) {
-    return cluster.node(node).asked.size();
+    return cluster.node(node).asked.stream()
+        .filter(RangeMessage.StartRepair.class::isInstance)
+        .count();
   }
 
-  private ActorRef<RangeSteward.Command> start(int index, int stewards) {
-    return cluster.spawn(RangeSteward.create(host.shared(), INTERVAL, index, stewards));
+  private void start(int range) {
+    cluster.spawn(
+        RangeSteward.create(
+            host.shared(), new RangeSteward.Intervals(INTERVAL, INTERVAL.dividedBy(2)), range));
   }
 }

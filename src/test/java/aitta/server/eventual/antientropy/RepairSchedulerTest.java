@@ -5,12 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.testing.DirectRef;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -169,9 +170,9 @@ class RepairSchedulerTest {
   }
 
   private RangeRepair report(ActorRef<RepairScheduler.Command> scheduler) {
-    CompletableFuture<List<RangeRepair>> report = new CompletableFuture<>();
-    scheduler.tell(new RepairScheduler.Report(report::complete));
-    return report.join().get(0);
+    CompletableFuture<PeerMessage.Reply> report = new CompletableFuture<>();
+    scheduler.tell(new RepairScheduler.Report(1, DirectRef.of(report::complete)));
+    return ((RangeMessage.Progress) report.join()).ranges().get(0);
   }
 
   private long compared(String node) {
@@ -194,9 +195,11 @@ class RepairSchedulerTest {
         new RepairScheduler.CatchUp(new RangeExchanger.Task(RANGE, N2, true), caller.ref()));
     scheduler.tell(
         new RepairScheduler.Report(
-            ranges -> {
-              throw new IllegalStateException("a defect");
-            }));
+            1,
+            DirectRef.of(
+                progress -> {
+                  throw new IllegalStateException("a bug");
+                })));
     assertThat(caller.receiveMessage(Duration.ofSeconds(30)).end())
         .isInstanceOf(ExchangeStep.Failed.class);
   }

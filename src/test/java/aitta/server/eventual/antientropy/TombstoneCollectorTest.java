@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,8 +33,7 @@ class TombstoneCollectorTest {
   @Test
   void deadKeyIsForgottenByAllOwnersAfterTheSettleTime() {
     holdEverywhere();
-    start("n1");
-    pass(1);
+    start("n1").tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
     await().until(() -> approvals() == 3);
     cluster.settle();
     assertThat(held()).isEqualTo(3);
@@ -41,6 +41,29 @@ class TombstoneCollectorTest {
     assertThat(List.of("n1", "n2", "n3"))
         .allMatch(node -> cluster.node(node).replica.collections == 1);
     await().until(() -> first.peers().openCount() == 0);
+  }
+
+  @Test
+  void ownerCollectsByItselfAfterThreeIntervalsWithoutItsSteward() {
+    holdEverywhere();
+    start("n1");
+    pass(2);
+    cluster.settle();
+    assertThat(approvals()).isZero();
+    pass(1);
+    await().until(() -> approvals() == 3);
+  }
+
+  @Test
+  void ownerWaitsForItsStewardWhileThatIsNotSilent() {
+    ActorRef<TombstoneCollector.Command> collector = start("n1");
+    pass(2);
+    collector.tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
+    cluster.settle();
+    holdEverywhere();
+    pass(2);
+    cluster.settle();
+    assertThat(approvals()).isZero();
   }
 
   @Test
@@ -68,8 +91,7 @@ class TombstoneCollectorTest {
   @Test
   void roundStartsAgainWhenTheReplicaSetHasChanged() {
     holdEverywhere();
-    start("n1");
-    pass(1);
+    start("n1").tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
     await().until(() -> approvals() == 3);
     first.epoch++;
     pass(3);
@@ -171,9 +193,9 @@ class TombstoneCollectorTest {
     first.dead = List.of(new DeadKey(KEY, first.replica.get(KEY).digest()));
   }
 
-  private void start(String name) {
+  private ActorRef<TombstoneCollector.Command> start(String name) {
     ExchangingNode node = cluster.node(name);
-    cluster.spawn(
+    return cluster.spawn(
         TombstoneCollector.create(
             node.shared(),
             node.replicas(),

@@ -260,19 +260,20 @@ public final class FakeBackend implements Store {
   }
 
   @Override
-  public NodeReply<DeletionReport> startDeletion(String bucket, String prefix, String to) {
+  public CompletionStage<NodeReply<DeletionReport>> startDeletion(
+      String bucket, String prefix, String to) {
     if (stoodStill != null) {
-      return new NodeReply.NotReady<>(stoodStill);
+      return CompletableFuture.completedFuture(new NodeReply.NotReady<>(stoodStill));
     }
     if (deletions.size() == 4) {
-      return new NodeReply.Given<>(null);
+      return given(null);
     }
     String id = "n1." + deletions.size();
     DeletionReport report =
         new DeletionReport(
             id, bucket, prefix, DeletionReport.State.RUNNING, 0, "2026-11-22T10:00:00Z", null);
     deletions.put(id, report);
-    return new NodeReply.Given<>(report);
+    return given(report);
   }
 
   @Override

@@ -100,8 +100,9 @@ class MemberAdminTest {
    */
   private void keepAndHear(UnaryOperator<Ring> others) {
     RingKeeper.Change change = keeper.expectMessageClass(RingKeeper.Change.class);
-    ring = others.apply(change.change().apply(ring));
-    change.replyTo().tell(new RingKeeper.Kept(ring, ""));
+    Ring before = ring;
+    ring = others.apply(change.change().applyTo(before));
+    change.replyTo().tell(new RingKeeper.Kept(before, ring, ""));
   }
 
   private static MemberOutcome of(CompletionStage<MemberOutcome> outcome) throws Exception {

@@ -106,7 +106,7 @@ class FeedsTest {
                 false,
                 wait,
                 Duration.ofMillis(500)),
-            outcome));
+            DirectRef.of(outcome::complete)));
     return outcome.get(30, TimeUnit.SECONDS);
   }
 

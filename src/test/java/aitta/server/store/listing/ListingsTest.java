@@ -11,7 +11,6 @@ import aitta.core.ring.Route;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ListingMessage;
-import aitta.server.strong.routing.Leaders;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.time.Duration;
@@ -83,11 +82,11 @@ class ListingsTest {
                 () -> List.of(route),
                 () -> lacking,
                 bucket -> Spread.APART,
-                new Leaders(1),
+                range -> null,
                 request -> null));
     CompletableFuture<ListOutcome> outcome = new CompletableFuture<>();
     var request = new ListRequest(ListRequest.Show.KEYS, "", "", 10, 1 << 20, false, timeout);
-    listings.tell(new Listings.Submit(request, outcome::complete));
+    listings.tell(new Listings.Submit(request, DirectRef.of(outcome::complete)));
     return outcome.get(30, TimeUnit.SECONDS);
   }
 

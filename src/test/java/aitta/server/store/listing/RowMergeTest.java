@@ -11,12 +11,14 @@ import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.StrongListing;
 import aitta.server.strong.table.WrittenRaftLog;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,14 +74,26 @@ class RowMergeTest {
     store.apply(table, ++seqNr, List.of(RowChange.put(row, value)), new byte[0]);
   }
 
+  private ListingMessage.Rows merge(
+      IntFunction<TableId> tables,
+      RaftTables strong,
+      ListingMessage.ListRows request,
+      long nowMillis,
+      int maxRows) {
+    return RowMerge.list(
+        new EventualListing(store, tables, () -> nowMillis),
+        new StrongListing(strong),
+        request,
+        maxRows);
+  }
+
   private RaftTables logs() {
     return new RaftTables(store, TableId::log);
   }
 
   private ListingMessage.Rows list(
       ListRequest.Show show, String from, String to, int limit, int max) {
-    return RowMerge.answer(
-        store,
+    return merge(
         range -> range == 3 ? null : TableId.range(range, 1),
         logs(),
         question(show, from, to, limit, List.of(0, 1, 2, 3)),
@@ -135,8 +150,7 @@ class RowMergeTest {
     put(1, "b", "k1", "v");
     Set<Integer> asked = new HashSet<>();
     ListingMessage.Rows rows =
-        RowMerge.answer(
-            store,
+        merge(
             range -> {
               TableId table = TableId.range(range, 1);
               if (range == 1 && asked.add(range)) {
@@ -240,7 +254,7 @@ class RowMergeTest {
     var question =
         new ListingMessage.ListRows(
             9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
-    ListingMessage.Rows rows = RowMerge.answer(store, range -> null, logs(), question, NOW, 9);
+    ListingMessage.Rows rows = merge(range -> null, logs(), question, NOW, 9);
     assertThat(names(rows)).containsExactly("b\0k");
     assertThat(rows.missing()).isEmpty();
   }
@@ -259,6 +273,6 @@ class RowMergeTest {
     var question =
         new ListingMessage.ListRows(
             9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
-    return names(RowMerge.answer(store, range -> null, logs, question, nowMillis, 9));
+    return names(merge(range -> null, logs, question, nowMillis, 9));
   }
 }

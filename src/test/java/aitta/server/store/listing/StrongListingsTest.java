@@ -12,7 +12,6 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ListingMessage.ListRows;
 import aitta.server.cluster.peer.message.ListingMessage.Rows;
-import aitta.server.strong.routing.Leaders;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.time.Duration;
@@ -72,9 +71,9 @@ class StrongListingsTest {
                 () -> routes,
                 Map::of,
                 bucket -> spread,
-                new Leaders(RANGES),
+                range -> null,
                 any -> null))
-        .tell(new Listings.Submit(request, outcome::complete));
+        .tell(new Listings.Submit(request, DirectRef.of(outcome::complete)));
     return outcome.orTimeout(30, TimeUnit.SECONDS).join();
   }
 

@@ -5,12 +5,9 @@ import aitta.core.quorum.ListRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Messages between nodes about listings and deletions by prefix. */
+/** Messages between nodes about listings. */
 public final class ListingMessage {
   private ListingMessage() {}
-
-  /** Question to a node as a whole, not to one replica. */
-  public sealed interface OfNode extends PeerMessage.Question {}
 
   /**
    * Asks for the entries of several ranges, merged in byte order.
@@ -32,7 +29,7 @@ public final class ListingMessage {
       ListRequest.Show show,
       boolean latest,
       boolean ledOnly)
-      implements OfNode {
+      implements PeerMessage.Question {
     public ListRows {
       ranges = List.copyOf(ranges);
     }
@@ -70,14 +67,4 @@ public final class ListingMessage {
       return new Rows(id, entries, reached, all, unused);
     }
   }
-
-  /** Asks for the progress of a deletion that the node is running. */
-  public record FetchDeletion(long id, String name) implements OfNode {}
-
-  /**
-   * Progress of a deletion.
-   *
-   * @param report JSON; empty if there is no deletion with that name
-   */
-  public record DeletionIs(long id, String report) implements PeerMessage.Reply {}
 }

@@ -215,6 +215,9 @@ public final class RangeMessage {
   /** Asks the node to compare its replica with the other owners now. */
   public record StartRepair(long id, int range) implements OfRange {}
 
+  /** Asks the first owner of a range to collect its tombstones now. There is no response. */
+  public record StartCollection(long id, int range) implements OfRange {}
+
   public record Started(long id) implements PeerMessage.Reply {}
 
   /** Asks for the results of the latest comparisons. */

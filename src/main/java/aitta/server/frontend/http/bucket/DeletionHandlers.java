@@ -2,7 +2,6 @@ package aitta.server.frontend.http.bucket;
 
 import aitta.api.DeletionReport;
 import aitta.api.ProblemType;
-import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.limit.InFlightRequests;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
@@ -14,7 +13,6 @@ import aitta.server.frontend.http.syntax.Query;
 import aitta.server.store.Store;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -43,8 +41,10 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
               + " with the deletion of a single key instead");
     }
     call.checkWaiting();
-    NodeReply<DeletionReport> reply = store.startDeletion(bucket, prefix, keys.to());
-    return CompletableFuture.completedFuture(Responses.of(reply, report -> begun(bucket, report)));
+    return storeCall.run(
+        TIMEOUT,
+        () -> store.startDeletion(bucket, prefix, keys.to()),
+        reply -> Responses.of(reply, report -> begun(bucket, report)));
   }
 
   /** Empty for all keys, which have to be asked for: a prefix may be empty by mistake. */
@@ -83,8 +83,7 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
       return Problems.answer(
           ProblemType.NOT_FOUND,
           String.format(
-              "bucket %s has no deletion with the id %s; a node forgets its deletions when it"
-                  + " stops",
+              "bucket %s has no deletion with the id %s; deletions are kept in memory only, so it may have been lost in a restart",
               bucket, id));
     }
     return Responses.ok(report);

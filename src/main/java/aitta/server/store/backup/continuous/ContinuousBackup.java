@@ -3,10 +3,10 @@ package aitta.server.store.backup.continuous;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
+import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.ShareFolder;
 import aitta.server.store.backup.full.NodeBackup;
@@ -245,7 +245,7 @@ public final class ContinuousBackup implements AutoCloseable {
     }
     Progress now = progress;
     Instant last = now == null ? started : now.unsavedFrom();
-    SavedPlace saved = now == null ? null : now.places().get(IncrementHeader.part(range, false));
+    SavedPlace saved = now == null ? null : now.places().get(SavedPlace.part(range, false));
     return saved != null && saved.collections() >= collection - 1
         || clock.instant().isAfter(last.plus(PATIENCE));
   }

@@ -2,11 +2,13 @@ package aitta.server.store.backup.continuous;
 
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.MergedRows;
 import aitta.server.store.backup.format.SavedReplica;
 import aitta.server.store.backup.format.SavedRows;
+import aitta.server.strong.table.StrongRowNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,7 +73,7 @@ final class IncrementChain implements AutoCloseable {
   Set<Integer> held() {
     return Stream.of(readers.get(0), readers.get(readers.size() - 1))
         .flatMap(reader -> reader.header().places().stream())
-        .map(IncrementHeader.SavedPlace::part)
+        .map(SavedPlace::part)
         .collect(Collectors.toSet());
   }
 
@@ -104,11 +106,11 @@ final class IncrementChain implements AutoCloseable {
     SavedRows rows =
         new MergedRows(
             found.stream().map(IncrementReader::rows).toList(),
-            IncrementHeader.isStrong(part) ? SavedObjects::newer : Siblings::join);
+            SavedPlace.isStrong(part) ? SavedObjects::newer : Siblings::join);
     return new Replica(
         folder,
         new Section(part, isWhole, collections, last.forgotten()),
-        isWhole && IncrementHeader.isStrong(part) ? new StrongRows(rows) : rows);
+        isWhole && SavedPlace.isStrong(part) ? new StrongRows(rows) : rows);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package aitta.server.store.backup.continuous;
 
 import aitta.core.version.Siblings;
+import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.store.backup.continuous.IncrementChain.Replica;
 import aitta.server.store.backup.format.SavedRows;
 import java.io.IOException;
@@ -97,7 +98,7 @@ record IncrementFolding(IncrementFolder folder, int ranges, Duration keep, int w
 
   private static void write(Replica replica, IncrementWriter writer) throws IOException {
     boolean hasNothingBefore =
-        replica.section().isWhole() && !IncrementHeader.isStrong(replica.section().part());
+        replica.section().isWhole() && !SavedPlace.isStrong(replica.section().part());
     writer.begin(replica.section());
     SavedRows rows = replica.rows();
     for (byte[] row = rows.next(); row != null; row = rows.next()) {

@@ -14,7 +14,6 @@ import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.MemoryRows;
 import aitta.server.store.backup.format.MergedRows;
 import aitta.server.store.backup.format.SavedRows;
-import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.support.io.NativeLibrary;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import java.io.BufferedInputStream;
@@ -29,6 +28,9 @@ import java.util.List;
 
 /** Reads a file of {@link IncrementWriter} from its beginning to its end. For one thread. */
 final class IncrementReader implements AutoCloseable {
+  /** A longer block is damaged: no key with all its versions is this large. */
+  private static final int MAX_BLOCK_BYTES = 72 << 20;
+
   /** Reads what a file has; damage is reported with its name. */
   private interface Reading<T> {
     T read() throws IOException;
@@ -95,7 +97,7 @@ final class IncrementReader implements AutoCloseable {
   }
 
   private byte[] block(int length) throws IOException {
-    if (length <= 0 || length > RestoreBatch.MAX_BYTES) {
+    if (length <= 0 || length > MAX_BLOCK_BYTES) {
       throw new MalformedException("a block of " + length + " bytes");
     }
     byte[] block = in.readNBytes(length);

@@ -1,7 +1,8 @@
 package aitta.server.store.backup.continuous;
 
+import aitta.server.cluster.engine.LiveReplica;
+import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.BackupFormatException;
@@ -267,7 +268,7 @@ final class IncrementSaver {
     if (names != null && names.isEmpty() && forgotten.isEmpty()) {
       return null;
     }
-    long state = IncrementHeader.isStrong(now.part()) ? now.next() : now.collections();
+    long state = SavedPlace.isStrong(now.part()) ? now.next() : now.collections();
     Section section = new Section(now.part(), names == null, state, forgotten);
     return new Change(replica, section, names == null ? null : saved);
   }

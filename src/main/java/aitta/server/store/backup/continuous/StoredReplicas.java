@@ -1,11 +1,14 @@
 package aitta.server.store.backup.continuous;
 
+import aitta.server.cluster.engine.LiveReplica;
+import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.eventual.replica.table.EventualLiveReplica;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.strong.table.StrongLiveReplica;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +29,7 @@ record StoredReplicas(ContinuousBackup.Source node, NodeBackup.Identity identity
     Map<Integer, TableId> newest = new TreeMap<>();
     for (TableId table : all) { // in their order
       if (table.kind() != TableId.HINTS) {
-        newest.put(IncrementHeader.part(table.range(), table.kind() == TableId.LOG), table);
+        newest.put(SavedPlace.part(table.range(), table.kind() == TableId.LOG), table);
       }
     }
     return newest;
@@ -54,8 +57,8 @@ record StoredReplicas(ContinuousBackup.Source node, NodeBackup.Identity identity
 
   private LiveReplica open(TableId table, TableMark mark, SavedPlace saved) {
     return table.kind() == TableId.LOG
-        ? StrongReplica.open(node.rows(), table, mark, saved)
-        : StoredReplica.open(node.rows(), table, mark, saved);
+        ? StrongLiveReplica.open(node.rows(), table, mark, saved)
+        : EventualLiveReplica.open(node.rows(), table, mark, saved);
   }
 
   @Override

@@ -19,7 +19,7 @@ public interface NodeShare extends AutoCloseable {
    * Returns the replicas of a part, to be read before the next one. Parts have to come in their
    * order.
    *
-   * @param part see {@link aitta.server.store.backup.continuous.IncrementHeader#part}
+   * @param part see {@link aitta.server.cluster.engine.SavedPlace#part(int, boolean)}
    */
   List<? extends SavedReplica> replicas(int part) throws IOException;
 

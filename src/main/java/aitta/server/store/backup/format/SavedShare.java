@@ -5,6 +5,7 @@ import aitta.core.model.Key;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.hint.SavedHints;
 import aitta.server.eventual.replica.table.RowNames;
@@ -15,7 +16,6 @@ import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.store.backup.continuous.IncrementHeader;
 import aitta.server.strong.table.SavedRaftLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -163,7 +163,7 @@ public final class SavedShare implements NodeShare {
   @Override
   public List<Replica> replicas(int part) {
     return replicas.stream()
-        .filter(replica -> IncrementHeader.part(replica.table().range(), false) == part)
+        .filter(replica -> SavedPlace.part(replica.table().range(), false) == part)
         .toList();
   }
 

@@ -2,13 +2,12 @@ package aitta.server.store.backup.restore;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSnapshot;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.store.backup.continuous.IncrementFolder;
-import aitta.server.store.backup.continuous.IncrementHeader;
 import aitta.server.store.backup.continuous.IncrementShare;
-import aitta.server.store.backup.continuous.StrongRowNames;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.NodeShare;
@@ -17,6 +16,7 @@ import aitta.server.store.backup.format.SavedShare;
 import aitta.server.store.backup.format.ShareFolder;
 import aitta.server.store.backup.format.TimeSpan;
 import aitta.server.strong.table.SavedRaftLog;
+import aitta.server.strong.table.StrongRowNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -243,13 +243,13 @@ public final class SavedCluster implements AutoCloseable {
    * replicas and hints. A key of a strong bucket has its state in the newest Raft log of the range.
    */
   public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
-    SavedRange eventual = new SavedRange(replicas(IncrementHeader.part(range, false)), warnings);
+    SavedRange eventual = new SavedRange(replicas(SavedPlace.part(range, false)), warnings);
     for (NodeShare share : shares) {
       share.hints(range, eventual::addHint);
     }
     eventual.visit(RowNames::keyOf, visitor);
     List<SavedReplica> newest =
-        replicas(IncrementHeader.part(range, true)).stream()
+        replicas(SavedPlace.part(range, true)).stream()
             .sorted(Comparator.comparingLong(SavedReplica::collections).reversed())
             .limit(1)
             .toList();

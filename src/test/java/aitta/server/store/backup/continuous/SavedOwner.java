@@ -3,10 +3,11 @@ package aitta.server.store.backup.continuous;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.engine.LiveReplica;
+import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.store.backup.SavedNode;
-import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
 import java.io.IOException;
@@ -26,7 +27,7 @@ public final class SavedOwner implements IncrementSaver.Source {
   private record Row(Siblings siblings, long change) {}
 
   static final int RANGE = 3;
-  private static final int PART = IncrementHeader.part(RANGE, false);
+  private static final int PART = SavedPlace.part(RANGE, false);
   private final String node;
   private final Map<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<Key, Siblings> graves = new TreeMap<>();

@@ -1,4 +1,4 @@
-package aitta.server.store.backup.continuous;
+package aitta.server.strong.table;
 
 import aitta.core.codec.Output;
 import aitta.core.model.FieldNames;
@@ -18,7 +18,7 @@ import java.util.Arrays;
 public final class StrongRowNames {
   private StrongRowNames() {}
 
-  static byte[] of(Key key) {
+  public static byte[] of(Key key) {
     Output row = new Output(key.bucket().length() + key.name().length + key.part().length + 8);
     row.putRaw(key.bucket().getBytes(StandardCharsets.US_ASCII)).putByte(0);
     for (byte one : key.name()) {

@@ -1,13 +1,15 @@
-package aitta.server.store.backup.continuous;
+package aitta.server.cluster.engine;
 
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
 import java.io.IOException;
 import java.util.List;
 
-/** Replica of a running node, as it was when this was opened. For one thread. */
-interface LiveReplica extends AutoCloseable {
+/**
+ * A snapshot of one replica of a running node, as a continuous backup reads it. Each engine
+ * implements this interface. Not thread-safe.
+ */
+public interface LiveReplica extends AutoCloseable {
   /** Receives keys in the order of their rows. */
   interface Visitor {
     void visit(byte[] row, Siblings siblings) throws IOException;

@@ -1,15 +1,14 @@
-package aitta.server.store.backup.continuous;
+package aitta.server.eventual.replica.table;
 
 import aitta.core.feed.Place;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.engine.LiveReplica;
+import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import aitta.server.eventual.replica.table.RowNames;
-import aitta.server.eventual.replica.table.SavedReplicas;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
-import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
 import java.io.IOException;
 import java.util.List;
 
@@ -17,7 +16,7 @@ import java.util.List;
  * Replica of eventual buckets in the store of a running node. Its table is read while the replica
  * goes on.
  */
-final class StoredReplica implements LiveReplica {
+public final class EventualLiveReplica implements LiveReplica {
   /** Most changed keys that are looked up one by one; more are read with all others. */
   private static final int MAX_NAMES = 50_000;
 
@@ -26,7 +25,7 @@ final class StoredReplica implements LiveReplica {
   private final SavedPlace place;
   private final RowScan scan;
 
-  private StoredReplica(TableRows store, TableId table, SavedPlace place) {
+  private EventualLiveReplica(TableRows store, TableId table, SavedPlace place) {
     this.store = store;
     this.table = table;
     this.place = place;
@@ -39,16 +38,17 @@ final class StoredReplica implements LiveReplica {
    * @param saved what is saved of its range; null for nothing
    * @return null if it has not changed since
    */
-  static StoredReplica open(TableRows store, TableId table, TableMark mark, SavedPlace saved) {
+  public static EventualLiveReplica open(
+      TableRows store, TableId table, TableMark mark, SavedPlace saved) {
     Place end = SavedReplicas.placeOf(store, table, mark);
     SavedPlace now =
         new SavedPlace(
-            IncrementHeader.part(table.range(), false),
+            SavedPlace.part(table.range(), false),
             table.taken(),
             end.start(),
             end.number(),
             SavedReplicas.collectionsOf(mark.note()));
-    return now.equals(saved) ? null : new StoredReplica(store, table, now);
+    return now.equals(saved) ? null : new EventualLiveReplica(store, table, now);
   }
 
   @Override

@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.store.feed;
 
 import static aitta.server.support.concurrent.Supervision.every;
 import static aitta.server.support.concurrent.Supervision.restarting;
@@ -11,26 +11,25 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.settings.BucketRegistry;
-import aitta.server.store.feed.FeedOutcome;
-import aitta.server.store.feed.FeedRequest;
-import aitta.server.store.feed.FeedSetup;
-import aitta.server.store.feed.FeedStatistics;
-import aitta.server.store.feed.Feeds;
-import aitta.server.store.feed.Watchers;
+import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.Settings;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** Lets clients follow buckets, and tells other nodes what changes here. */
-final class FeedPlane {
+/**
+ * The entry point for change feeds: it opens feeds for clients of this node, and notifies other
+ * nodes of changes here. Thread-safe.
+ */
+public final class FeedService {
   private static final Duration LOOK = Duration.ofMillis(500);
 
   /**
@@ -42,6 +41,7 @@ final class FeedPlane {
   private static final int SHARE = 16;
 
   private final SharedContext shared;
+  private final Scheduler scheduler;
   private final RouteTable routes;
   private final Supplier<Map<NodeId, Long>> lacking;
   private volatile Map<NodeId, Long> lacks = Map.of(); // some moments old
@@ -54,7 +54,7 @@ final class FeedPlane {
    * @param lacking number of acknowledged versions that each node is known to lack; absent for none
    * @param signals told of each change on this node's disk
    */
-  FeedPlane(
+  public FeedService(
       ActorContext<?> guardian,
       Settings settings,
       SharedContext shared,
@@ -63,6 +63,7 @@ final class FeedPlane {
       BucketRegistry buckets,
       ChangeSignals signals) {
     this.shared = shared;
+    this.scheduler = guardian.getSystem().scheduler();
     this.routes = routes;
     this.lacking = lacking;
     this.watchers = new Watchers(signals, shared.clock()::nanos);
@@ -120,18 +121,19 @@ final class FeedPlane {
   }
 
   /** Opens a feed. Completes with an outcome within the timeout of the request. */
-  CompletionStage<FeedOutcome> follow(FeedRequest request) {
-    CompletableFuture<FeedOutcome> outcome = new CompletableFuture<>();
-    feeds.tell(new Feeds.Open(request, outcome));
-    return outcome;
+  public CompletionStage<FeedOutcome> follow(FeedRequest request) {
+    return Stages.direct(
+        AskPattern.ask(
+            feeds, replyTo -> new Feeds.Open(request, replyTo), Feeds.ASK_TIMEOUT, scheduler));
   }
 
   /** Answers a node that wants to know when something changes here. */
-  void answer(NodeId from, FeedMessage.OfFeeds question, ActorRef<PeerMessage.Reply> replyTo) {
+  public void answer(
+      NodeId from, FeedMessage.OfFeeds question, ActorRef<PeerMessage.Reply> replyTo) {
     watchers.answer(from, (FeedMessage.Watch) question, replyTo);
   }
 
-  FeedStatistics statistics() {
+  public FeedStatistics statistics() {
     return statistics;
   }
 }

@@ -1,24 +1,24 @@
-package aitta.server.store.backup.continuous;
+package aitta.server.strong.table;
 
 import aitta.core.model.Key;
+import aitta.server.cluster.engine.LiveReplica;
+import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.store.backup.continuous.IncrementHeader.SavedPlace;
-import aitta.server.strong.table.TableObjects;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
 /** Objects of a range's strong buckets in the store of a running node. */
-final class StrongReplica implements LiveReplica {
+public final class StrongLiveReplica implements LiveReplica {
   private static final int MAX_NAMES = 50_000;
 
   private final SavedPlace place;
   private final TableObjects objects;
 
-  private StrongReplica(SavedPlace place, TableObjects objects) {
+  private StrongLiveReplica(SavedPlace place, TableObjects objects) {
     this.place = place;
     this.objects = objects;
   }
@@ -29,12 +29,13 @@ final class StrongReplica implements LiveReplica {
    * @param saved what is saved of it; null for nothing
    * @return null if it has not changed since, or has not all objects now
    */
-  static StrongReplica open(RowStore store, TableId table, TableMark mark, SavedPlace saved) {
-    int part = IncrementHeader.part(table.range(), true);
+  public static StrongLiveReplica open(
+      RowStore store, TableId table, TableMark mark, SavedPlace saved) {
+    int part = SavedPlace.part(table.range(), true);
     SavedPlace now = new SavedPlace(part, table.taken(), 0, TableObjects.next(mark), 0);
     return now.equals(saved) || !TableObjects.isWhole(store, table)
         ? null
-        : new StrongReplica(now, new TableObjects(store, table));
+        : new StrongLiveReplica(now, new TableObjects(store, table));
   }
 
   @Override

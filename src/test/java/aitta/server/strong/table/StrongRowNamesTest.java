@@ -1,4 +1,4 @@
-package aitta.server.store.backup.continuous;
+package aitta.server.strong.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

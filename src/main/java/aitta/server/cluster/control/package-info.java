@@ -1,0 +1,9 @@
+/**
+ * Sends rare administrative requests between nodes, as JSON documents with a topic. Backups,
+ * changes of a bucket's consistency and lookups of deletions use it. It is not part of the Dynamo
+ * paper.
+ *
+ * <p>Invariants: a handler never blocks, so one topic cannot delay another. A node refuses a topic
+ * that it does not know.
+ */
+package aitta.server.cluster.control;

@@ -1,0 +1,76 @@
+package aitta.server.cluster.membership;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.DeparturePlan;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
+import java.util.Set;
+
+/**
+ * A change that {@link RingKeeper} applies to its newest ring. Each change checks its precondition
+ * again on that ring, which may be newer than the one its sender saw.
+ */
+public sealed interface RingChange {
+  /** Returns the changed ring, or the same ring if the change is not allowed or not needed. */
+  Ring applyTo(Ring ring);
+
+  /** Updates the zone and weight of a member. */
+  record UpdateMember(RingMember member) implements RingChange {
+    @Override
+    public Ring applyTo(Ring ring) {
+      return ring.members().containsKey(member.id()) ? ring.withMember(member) : ring;
+    }
+  }
+
+  /** Marks a member as leaving, so that it hands off its ranges. */
+  record StartLeaving(NodeId node, boolean force) implements RingChange {
+    @Override
+    public Ring applyTo(Ring ring) {
+      return DeparturePlan.judgeLeave(ring, node, force) instanceof DeparturePlan.Granted
+          ? DeparturePlan.leaving(ring, node, force)
+          : ring;
+    }
+  }
+
+  /** Removes a leaving member that has handed off all of its ranges. */
+  record FinishLeaving(NodeId node) implements RingChange {
+    @Override
+    public Ring applyTo(Ring ring) {
+      return DeparturePlan.mayGo(ring, node) ? ring.withoutMember(node) : ring;
+    }
+  }
+
+  /**
+   * Removes a member without a handoff.
+   *
+   * @param reachable the nodes that were reachable when the operator made the request
+   */
+  record Remove(NodeId node, boolean force, Set<NodeId> reachable) implements RingChange {
+    public Remove {
+      reachable = Set.copyOf(reachable);
+    }
+
+    @Override
+    public Ring applyTo(Ring ring) {
+      if (force) {
+        return DeparturePlan.removedByForce(ring, node);
+      }
+      return DeparturePlan.judgeRemoval(ring, node, reachable::contains, false)
+              instanceof DeparturePlan.Granted
+          ? DeparturePlan.removed(ring, node)
+          : ring;
+    }
+  }
+
+  /**
+   * Reverts a departure if it leaves too few members together with a concurrent one.
+   *
+   * @param before the ring before the departure
+   */
+  record RevertDeparture(Ring before, NodeId node) implements RingChange {
+    @Override
+    public Ring applyTo(Ring ring) {
+      return DeparturePlan.unlessTooMany(ring, before, node);
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package aitta.server.eventual.replica.table;
+
+import aitta.core.codec.Input;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.ListRequest.Show;
+import aitta.core.version.ClientView;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.engine.ListingScan;
+import aitta.server.cluster.engine.ListingSource;
+import aitta.server.cluster.peer.message.ListingMessage.ListRows;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+
+/**
+ * Lists the keys of eventual buckets. It reads snapshots of the tables and does not involve the
+ * replica actors.
+ *
+ * @param tables returns the table of a range, or null while the replica must not be listed
+ * @param millis the wall clock, by which values expire
+ */
+public record EventualListing(RowStore store, IntFunction<TableId> tables, LongSupplier millis)
+    implements ListingSource {
+  /** Sorts before every bucket and after the rows that hold no key. */
+  private static final String FIRST_KEY = "\u0002";
+
+  @Override
+  public Optional<ListingScan> open(int range, ListRows request) {
+    TableId table = tables.apply(range);
+    if (table == null) {
+      return Optional.empty();
+    }
+    Scan scan = new Scan(table, request);
+    // A table that was dropped just before it was opened looks empty.
+    if (!table.equals(tables.apply(range))) {
+      scan.close();
+      return Optional.empty();
+    }
+    return Optional.of(scan);
+  }
+
+  private final class Scan implements ListingScan {
+    private final TableId table;
+    private final ListRows request;
+    private final String index; // prefix of the scanned rows; empty for the keys themselves
+    private final RowScan rows;
+    private final long nowMillis = millis.getAsLong();
+    private String name;
+    private long bytesRead;
+
+    Scan(TableId table, ListRows request) {
+      this.table = table;
+      this.request = request;
+      this.index =
+          switch (request.show()) {
+            case CONFLICTS -> text(RowNames.CONFLICTS);
+            case SIZES -> text(RowNames.SIZES);
+            default -> "";
+          };
+      this.rows = request.show() == Show.HASHED ? inHashOrder() : inNameOrder();
+    }
+
+    private RowScan inHashOrder() {
+      byte[] behind = bytes(ListRequest.behind(request.to()));
+      return new LeafScan(store, table, bytes(request.from()), bytes(request.to()), behind);
+    }
+
+    private RowScan inNameOrder() {
+      String from = request.from().compareTo(FIRST_KEY) < 0 ? FIRST_KEY : request.from();
+      byte[] end = index.isEmpty() ? null : RowNames.endOf(bytes(index));
+      return store.scan(
+          table, bytes(index + from), request.to().isEmpty() ? end : bytes(index + request.to()));
+    }
+
+    @Override
+    public String next() {
+      if (!rows.next()) {
+        return null;
+      }
+      name = text(rows.row()).substring(index.length());
+      if (request.show() == Show.SIZES) {
+        name = name.substring(0, name.indexOf('\0') + 1);
+      }
+      return name;
+    }
+
+    @Override
+    public ListEntry entry() {
+      if (request.show() == Show.SIZES) {
+        return size();
+      }
+      boolean conflictsOnly = request.show() == Show.CONFLICTS;
+      // Even a listing of names needs the value, because the key may be deleted.
+      byte[] stored = conflictsOnly ? store.get(table, bytes(name)) : rows.value();
+      if (stored == null) {
+        return null; // collected since the scan began
+      }
+      bytesRead += stored.length;
+      Siblings siblings = SiblingsFormat.decode(stored);
+      if (request.show() == Show.BUCKETS) {
+        return siblings.hasLive(nowMillis) ? new ListEntry(name, List.of(), List.of()) : null;
+      }
+      ClientView view = ClientView.of(siblings, request.latest(), nowMillis);
+      if (view instanceof ClientView.One one && !conflictsOnly) {
+        return ListEntry.of(name, List.of(one.version()), request.show());
+      }
+      return view instanceof ClientView.Several several
+          ? ListEntry.of(name, several.versions(), request.show())
+          : null;
+    }
+
+    /**
+     * Reads the size of the objects that expire together, or never. Skips those that have expired.
+     */
+    private ListEntry size() {
+      String expiry = text(rows.row()).substring(index.length() + name.length());
+      RangeStatistics size = RangeStatistics.decode(rows.value());
+      long left = expiry.isEmpty() ? 0 : new Input(bytes(expiry)).getLong() - nowMillis;
+      if (!expiry.isEmpty() && left <= 0) {
+        seek(name + RowNames.sizeEnd(nowMillis + 1));
+        return null;
+      }
+      long expiring = expiry.isEmpty() ? 0 : size.keys();
+      return new ListEntry(
+          name, List.of(), List.of(size.keys(), size.bytes(), expiring, expiring * left / 1000));
+    }
+
+    @Override
+    public void seek(String next) {
+      rows.seek(bytes(index + next));
+    }
+
+    @Override
+    public long bytesRead() {
+      return bytesRead;
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+  }
+
+  private static String text(byte[] row) {
+    return new String(row, StandardCharsets.ISO_8859_1);
+  }
+
+  private static byte[] bytes(String row) {
+    return row.getBytes(StandardCharsets.ISO_8859_1);
+  }
+}

@@ -1,0 +1,43 @@
+package aitta.server.store.listing;
+
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.concurrent.Stages;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+
+/**
+ * The entry point for listings: pages for clients of this node, and rows for the coordinators of
+ * all nodes. Thread-safe.
+ */
+public record ListingService(
+    ActorRef<Listings.Submit> listings,
+    ActorRef<RowLister.Command> rowLister,
+    Scheduler scheduler) {
+  /** Time that a coordinator may exceed the timeout of its request by. */
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  /** Reads one page. The stage never fails; it completes with an outcome. */
+  public CompletionStage<ListOutcome> list(ListRequest request) {
+    return Stages.<ListOutcome>direct(
+            AskPattern.ask(
+                listings,
+                replyTo -> new Listings.Submit(request, replyTo),
+                request.timeout().plus(GRACE),
+                scheduler))
+        .exceptionally(
+            timeout ->
+                new ListOutcome.Incomplete("this node did not finish the page in time; try again"));
+  }
+
+  /** Serves a coordinator's request for the rows on this node. */
+  public void answer(
+      ListingMessage.ListRows request, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo) {
+    rowLister.tell(new RowLister.ReadRows(request, deadlineNanos, replyTo));
+  }
+}

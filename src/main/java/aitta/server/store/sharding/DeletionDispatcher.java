@@ -1,0 +1,231 @@
+package aitta.server.store.sharding;
+
+import aitta.api.DeletionReport;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Decides where each deletion that this node accepts will run. It offers the job to a {@link
+ * BulkDeletion} entity, and runs it on this node if the entity does not respond in time. Because
+ * one actor makes this decision once, a job has at most one runner.
+ *
+ * <p>The dispatcher also keeps the latest report of its jobs, in memory, for nodes that cannot
+ * reach the entity.
+ */
+public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatcher.Command> {
+  static final int MAX_RUNNING = 4;
+  static final int MAX_KEPT = 100;
+
+  /** How long the dispatcher waits for the entity before it runs a job itself. */
+  static final Duration ENTITY_TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * Time without a report after which an entity's job is no longer known to run, and no longer
+   * counts towards {@link #MAX_RUNNING}.
+   */
+  static final Duration SILENCE = Duration.ofSeconds(10);
+
+  /** Finds the entity of a deletion; see {@link ShardedEntities#bulkDeletion}. */
+  public interface Entities {
+    Optional<RecipientRef<BulkDeletion.Command>> of(String id);
+  }
+
+  public sealed interface Command {}
+
+  /**
+   * Starts a deletion.
+   *
+   * @param deadlineNanos the time on the monotonic clock after which it must not start, because the
+   *     client may have given up
+   */
+  public record Start(DeletionJob job, long deadlineNanos, ActorRef<StartResponse> replyTo)
+      implements Command {}
+
+  /** Requests the latest report of a deletion that this node accepted. */
+  public record Find(String id, ActorRef<Optional<Found>> replyTo) implements Command {}
+
+  private record EntityResponded(BulkDeletion.Response response) implements Command {}
+
+  private record EntityTimedOut(String id) implements Command {}
+
+  private record RunnerReported(DeletionReport report) implements Command {}
+
+  private record RunnerStopped(String id) implements Command {}
+
+  public sealed interface StartResponse {}
+
+  public record Started(DeletionReport report) implements StartResponse {}
+
+  /** The deletion has not started and never will. */
+  public enum Refused implements StartResponse {
+    TOO_MANY,
+    TOO_LATE
+  }
+
+  /**
+   * The latest report of a deletion.
+   *
+   * @param current false if the job was running at an entity that has been silent since
+   */
+  public record Found(DeletionReport report, boolean current) {}
+
+  private record Received(DeletionReport report, long atNanos) {}
+
+  private final Entities entities;
+  private final DeletionRunner.Access store;
+  private final TimerScheduler<Command> timers;
+  private final ActorRef<BulkDeletion.Response> entityResponses;
+  private final ActorRef<DeletionReport> runnerReports;
+  private final Map<String, Start> offered = new HashMap<>(); // by entity id
+  private final Map<String, Received> jobs = new LinkedHashMap<>(); // oldest first
+
+  public static Behavior<Command> create(Entities entities, DeletionRunner.Access store) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new DeletionDispatcher(context, timers, entities, store)));
+  }
+
+  private DeletionDispatcher(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Entities entities,
+      DeletionRunner.Access store) {
+    super(context);
+    context.setLoggerName(DeletionDispatcher.class);
+    this.timers = timers;
+    this.entities = entities;
+    this.store = store;
+    this.entityResponses =
+        context.messageAdapter(BulkDeletion.Response.class, EntityResponded::new);
+    this.runnerReports = context.messageAdapter(DeletionReport.class, RunnerReported::new);
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Start.class, this::onStart)
+        .onMessage(EntityResponded.class, message -> onEntityResponse(message.response()))
+        .onMessage(EntityTimedOut.class, message -> onEntityTimedOut(message.id()))
+        .onMessage(RunnerReported.class, message -> onReport(message.report()))
+        .onMessage(RunnerStopped.class, message -> onRunnerStopped(message.id()))
+        .onMessage(Find.class, this::onFind)
+        .build();
+  }
+
+  private Behavior<Command> onStart(Start start) {
+    if (offered.size() + jobs.values().stream().filter(this::isRunning).count() >= MAX_RUNNING) {
+      start.replyTo().tell(Refused.TOO_MANY);
+      return this;
+    }
+    DeletionJob job = start.job().sharded();
+    offered.put(job.id(), start);
+    Optional<RecipientRef<BulkDeletion.Command>> entity = entities.of(job.id());
+    if (entity.isEmpty()) {
+      return onEntityTimedOut(job.id());
+    }
+    entity.get().tell(new BulkDeletion.Offer(job, entityResponses));
+    timers.startSingleTimer(new EntityTimedOut(job.id()), ENTITY_TIMEOUT);
+    return this;
+  }
+
+  private Behavior<Command> onEntityResponse(BulkDeletion.Response response) {
+    if (response instanceof BulkDeletion.Ready ready) {
+      takeOffer(ready.id())
+          .ifPresent(
+              start -> {
+                ready.entity().tell(BulkDeletion.Run.INSTANCE);
+                started(start.job().sharded(), start);
+              });
+    }
+    return response instanceof BulkDeletion.Progress progress ? onReport(progress.report()) : this;
+  }
+
+  private Behavior<Command> onEntityTimedOut(String entityId) {
+    takeOffer(entityId)
+        .ifPresent(
+            start -> {
+              DeletionJob job = start.job();
+              getContext()
+                  .getLog()
+                  .info(
+                      "deletion {} runs on this node because its entity cannot be reached",
+                      job.id());
+              getContext()
+                  .watchWith(
+                      getContext().spawnAnonymous(DeletionRunner.create(job, store, runnerReports)),
+                      new RunnerStopped(job.id()));
+              started(job, start);
+            });
+    return this;
+  }
+
+  /** Returns the request if it may start now. Only the first call for a job can return it. */
+  private Optional<Start> takeOffer(String entityId) {
+    Start start = offered.remove(entityId);
+    if (start != null && store.nanos().getAsLong() - start.deadlineNanos() > 0) {
+      start.replyTo().tell(Refused.TOO_LATE);
+      return Optional.empty();
+    }
+    return Optional.ofNullable(start);
+  }
+
+  private void started(DeletionJob job, Start start) {
+    if (jobs.size() >= MAX_KEPT) {
+      jobs.values().stream()
+          .filter(one -> !isRunning(one))
+          .findFirst()
+          .ifPresent(oldest -> forget(oldest.report().id()));
+    }
+    jobs.put(job.id(), new Received(job.initialReport(), store.nanos().getAsLong()));
+    start.replyTo().tell(new Started(job.initialReport()));
+  }
+
+  private void forget(String id) {
+    jobs.remove(id);
+    if (DeletionJob.isSharded(id)) {
+      entities.of(id).ifPresent(entity -> entity.tell(BulkDeletion.Forget.INSTANCE));
+    }
+  }
+
+  private Behavior<Command> onReport(DeletionReport report) {
+    jobs.replace(report.id(), new Received(report, store.nanos().getAsLong()));
+    return this;
+  }
+
+  private Behavior<Command> onRunnerStopped(String id) {
+    Received last = jobs.get(id);
+    return last == null || DeletionJob.isFinished(last.report())
+        ? this
+        : onReport(DeletionJob.interrupted(last.report()));
+  }
+
+  private Behavior<Command> onFind(Find find) {
+    find.replyTo()
+        .tell(
+            Optional.ofNullable(jobs.get(find.id()))
+                .map(
+                    job ->
+                        new Found(
+                            job.report(), DeletionJob.isFinished(job.report()) || isRunning(job))));
+    return this;
+  }
+
+  private boolean isRunning(Received job) {
+    boolean isSilent =
+        DeletionJob.isSharded(job.report().id())
+            && store.nanos().getAsLong() - job.atNanos() > SILENCE.toNanos();
+    return !DeletionJob.isFinished(job.report()) && !isSilent;
+  }
+}

@@ -1,0 +1,76 @@
+package aitta.server.store.sharding;
+
+import aitta.api.DeletionReport;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Describes the deletion of all keys of a bucket that have a prefix.
+ *
+ * @param id the id of the node that accepted the request, a dot and a random number; see {@link
+ *     #sharded}
+ * @param prefix one character per byte; empty for all keys
+ * @param to the first row after the keys, see {@link aitta.core.quorum.ListRequest}
+ * @param startedMillis when the request was accepted, in ms since 1970
+ */
+public record DeletionJob(String id, String bucket, String prefix, String to, long startedMillis) {
+  private static final String SHARDED = "-sharded";
+
+  /**
+   * Returns the same job under the id that it has as an entity. The id thus tells every node where
+   * to ask for the progress.
+   */
+  DeletionJob sharded() {
+    return new DeletionJob(id + SHARDED, bucket, prefix, to, startedMillis);
+  }
+
+  static boolean isSharded(String id) {
+    return id.endsWith(SHARDED);
+  }
+
+  /** Returns the node that accepted a deletion, or nothing if the text is no id. */
+  static Optional<NodeId> originOf(String id) {
+    String node = id.substring(0, Math.max(0, id.lastIndexOf('.')));
+    return NodeId.isLegal(node) ? Optional.of(new NodeId(node)) : Optional.empty();
+  }
+
+  DeletionReport report(DeletionReport.State state, long deleted, String detail) {
+    String encoded =
+        prefix.isEmpty()
+            ? ""
+            : new Key(bucket, prefix.getBytes(StandardCharsets.ISO_8859_1)).encodedName();
+    return new DeletionReport(
+        id,
+        bucket,
+        encoded,
+        state,
+        deleted,
+        Instant.ofEpochMilli(startedMillis).toString(),
+        detail);
+  }
+
+  DeletionReport initialReport() {
+    return report(DeletionReport.State.RUNNING, 0, null);
+  }
+
+  static boolean isFinished(DeletionReport report) {
+    return report.state() != DeletionReport.State.RUNNING;
+  }
+
+  /**
+   * Returns the final report of a deletion whose runner has stopped after the report {@code last}.
+   */
+  static DeletionReport interrupted(DeletionReport last) {
+    return new DeletionReport(
+        last.id(),
+        last.bucket(),
+        last.prefix(),
+        DeletionReport.State.FAILED,
+        last.deleted(),
+        last.started(),
+        "the deletion was interrupted, usually because the node that ran it stopped; start it again to delete the remaining keys");
+  }
+}

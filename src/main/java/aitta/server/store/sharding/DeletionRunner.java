@@ -1,0 +1,271 @@
+package aitta.server.store.sharding;
+
+import aitta.api.DeletionReport;
+import aitta.api.DeletionReport.State;
+import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.settings.BucketProperties;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Executes one {@link DeletionJob}: lists its keys page by page and deletes each one. It sends
+ * regular progress reports, then a final one, and stops.
+ *
+ * <p>Both steps use a strict quorum whatever the bucket's defaults are, because a sloppy delete can
+ * miss a version that its coordinator does not have. A successful run leaves nothing that was
+ * acknowledged before it started. Keys written during the run may or may not be deleted.
+ */
+public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Command> {
+  /**
+   * Time without progress after which a deletion fails. It also applies to a process that was
+   * paused.
+   */
+  static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
+
+  static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  static final int MAX_IN_FLIGHT = 16;
+
+  private static final Duration REPORT_INTERVAL = Duration.ofMillis(500);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final int PAGE_KEYS = 500;
+  private static final int PAGE_BYTES = 1024 * 1024;
+
+  /**
+   * The operations of the node that a deletion runs on.
+   *
+   * @param nanos the monotonic clock
+   */
+  public record Access(
+      Function<ListRequest, CompletionStage<ListOutcome>> list,
+      Function<Request, CompletionStage<Outcome>> submit,
+      Function<String, BucketProperties> properties,
+      LongSupplier nanos) {}
+
+  sealed interface Command {}
+
+  private record Listed(ListOutcome.Page page) implements Command {}
+
+  private record ListingFailed(String error) implements Command {}
+
+  private enum Deleted implements Command {
+    INSTANCE
+  }
+
+  private record DeleteFailed(Key key, String error) implements Command {}
+
+  private record RetryKey(Key key) implements Command {}
+
+  private enum Timer implements Command {
+    RETRY_PAGE,
+    REPORT
+  }
+
+  private final DeletionJob job;
+  private final Access store;
+  private final ActorRef<DeletionReport> reportTo;
+  private final TimerScheduler<Command> timers;
+  private final Deque<Key> keys = new ArrayDeque<>(); // listed, but not yet being deleted
+  private String nextRow; // null after the last page
+  private int inFlight; // requests, including those that wait for a retry
+  private long deleted;
+  private long progressNanos;
+  private String lastError; // null unless a request has failed since the last progress
+
+  static Behavior<Command> create(
+      DeletionJob job, Access store, ActorRef<DeletionReport> reportTo) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new DeletionRunner(context, timers, job, store, reportTo).proceed()));
+  }
+
+  private DeletionRunner(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      DeletionJob job,
+      Access store,
+      ActorRef<DeletionReport> reportTo) {
+    super(context);
+    context.setLoggerName(DeletionRunner.class);
+    this.timers = timers;
+    this.job = job;
+    this.store = store;
+    this.reportTo = reportTo;
+    this.nextRow = job.bucket() + '\0' + job.prefix();
+    this.progressNanos = store.nanos().getAsLong();
+    timers.startTimerWithFixedDelay(Timer.REPORT, REPORT_INTERVAL);
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Listed.class, message -> onListed(message.page()))
+        .onMessageEquals(Deleted.INSTANCE, this::onDeleted)
+        .onMessage(ListingFailed.class, message -> retryLater(Timer.RETRY_PAGE, message.error()))
+        .onMessage(
+            DeleteFailed.class, message -> retryLater(new RetryKey(message.key()), message.error()))
+        .onMessageEquals(Timer.RETRY_PAGE, this::requestEnded)
+        .onMessage(RetryKey.class, this::onRetryKey)
+        .onMessageEquals(Timer.REPORT, this::onReport)
+        .build();
+  }
+
+  private Behavior<Command> onListed(ListOutcome.Page page) {
+    for (ListEntry entry : page.entries()) {
+      String name = entry.name().substring(job.bucket().length() + 1);
+      keys.add(new Key(job.bucket(), name.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+    nextRow = page.next();
+    noteProgress();
+    return requestEnded();
+  }
+
+  private Behavior<Command> onDeleted() {
+    deleted++;
+    noteProgress();
+    return requestEnded();
+  }
+
+  private Behavior<Command> retryLater(Command retry, String error) {
+    lastError = error;
+    timers.startSingleTimer(retry, RETRY_DELAY);
+    return this;
+  }
+
+  private Behavior<Command> onRetryKey(RetryKey message) {
+    keys.addFirst(message.key());
+    return requestEnded();
+  }
+
+  private Behavior<Command> onReport() {
+    reportTo.tell(job.report(State.RUNNING, deleted, lastError));
+    return this;
+  }
+
+  /** A success that arrives after the stall timeout does not revive the deletion. */
+  private void noteProgress() {
+    if (!isStalled()) {
+      progressNanos = store.nanos().getAsLong();
+      lastError = null;
+    }
+  }
+
+  private boolean isStalled() {
+    return store.nanos().getAsLong() - progressNanos > STALL_TIMEOUT.toNanos();
+  }
+
+  private Behavior<Command> requestEnded() {
+    inFlight--;
+    return proceed();
+  }
+
+  /**
+   * Sends the next requests. The final report waits until none is in flight, so that no key is
+   * deleted after it.
+   */
+  private Behavior<Command> proceed() {
+    if (inFlight == 0 && keys.isEmpty() && nextRow == null) {
+      getContext().getLog().info("deletion {} is done: {} keys", job.id(), deleted);
+      return finish(State.DONE, null);
+    }
+    if (isStalled()) {
+      return inFlight == 0 ? fail() : this;
+    }
+    while (inFlight < MAX_IN_FLIGHT && !keys.isEmpty()) {
+      delete(keys.poll());
+    }
+    if (inFlight == 0) {
+      listNextPage();
+    }
+    return this;
+  }
+
+  private Behavior<Command> fail() {
+    String detail =
+        "no progress for "
+            + STALL_TIMEOUT.toMinutes()
+            + " minutes; start the deletion again"
+            + (lastError == null ? "" : ". The last error was: " + lastError);
+    getContext().getLog().error("deletion {} has failed: {}", job.id(), detail);
+    return finish(State.FAILED, detail);
+  }
+
+  private Behavior<Command> finish(State state, String detail) {
+    reportTo.tell(job.report(state, deleted, detail));
+    return Behaviors.stopped();
+  }
+
+  private void listNextPage() {
+    inFlight++;
+    ListRequest request =
+        new ListRequest(
+            ListRequest.Show.KEYS,
+            nextRow,
+            job.to(),
+            PAGE_KEYS,
+            PAGE_BYTES,
+            isLatest(),
+            REQUEST_TIMEOUT,
+            ConsistencyLevel.QUORUM);
+    getContext()
+        .pipeToSelf(
+            store.list().apply(request),
+            (outcome, failure) ->
+                outcome instanceof ListOutcome.Page page
+                    ? new Listed(page)
+                    : new ListingFailed(describe(outcome, failure)));
+  }
+
+  private void delete(Key key) {
+    inFlight++;
+    Request.Write write =
+        new Request.Write(
+            key,
+            null,
+            Request.Supersedes.AllKnown.INSTANCE,
+            null,
+            ConsistencyLevel.QUORUM,
+            true,
+            isLatest(),
+            REQUEST_TIMEOUT);
+    getContext()
+        .pipeToSelf(
+            store.submit().apply(write),
+            (outcome, failure) ->
+                outcome instanceof Outcome.WriteDone
+                    ? Deleted.INSTANCE
+                    : new DeleteFailed(key, "key " + key + ": " + describe(outcome, failure)));
+  }
+
+  private boolean isLatest() {
+    return store.properties().apply(job.bucket()).latest();
+  }
+
+  private static String describe(Object outcome, Throwable failure) {
+    if (outcome instanceof ListOutcome.Incomplete incomplete) {
+      return incomplete.detail();
+    }
+    if (outcome instanceof Outcome.QuorumNotMet noQuorum) {
+      return noQuorum.detail();
+    }
+    return String.valueOf(failure == null ? outcome : failure);
+  }
+}

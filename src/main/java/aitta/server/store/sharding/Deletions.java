@@ -1,0 +1,174 @@
+package aitta.server.store.sharding;
+
+import aitta.api.DeletionReport;
+import aitta.api.Json;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlRequests;
+import aitta.server.cluster.request.NodeReply;
+import aitta.server.store.sharding.DeletionDispatcher.Found;
+import aitta.server.support.clock.NodeClock;
+import aitta.server.support.concurrent.Stages;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+
+/**
+ * The entry point for deletions by prefix: it starts them, and finds their progress wherever they
+ * run. Thread-safe.
+ */
+public final class Deletions {
+  /** The topic under which a node serves the reports of the deletions that it has accepted. */
+  public static final String TOPIC = "deletion";
+
+  /**
+   * The time within which the methods of this class complete. A deletion starts well before it has
+   * passed, or never.
+   */
+  public static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration START_WITHIN = Duration.ofSeconds(3);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The response under {@link #TOPIC} for an unknown id. */
+  private static final String NOT_FOUND = "{}";
+
+  private final NodeId self;
+  private final NodeClock clock;
+  private final ActorRef<DeletionDispatcher.Command> dispatcher;
+  private final DeletionDispatcher.Entities entities;
+  private final ControlRequests nodes;
+  private final Scheduler scheduler;
+
+  public Deletions(
+      NodeId self,
+      NodeClock clock,
+      ActorRef<DeletionDispatcher.Command> dispatcher,
+      DeletionDispatcher.Entities entities,
+      ControlRequests nodes,
+      Scheduler scheduler) {
+    this.self = self;
+    this.clock = clock;
+    this.dispatcher = dispatcher;
+    this.entities = entities;
+    this.nodes = nodes;
+    this.scheduler = scheduler;
+  }
+
+  /**
+   * Starts a deletion; see {@link DeletionJob} for the parameters.
+   *
+   * @return a reply of null if too many deletions that this node accepted are still running
+   */
+  public CompletionStage<NodeReply<DeletionReport>> start(String bucket, String prefix, String to) {
+    String id = self + "." + Long.toHexString(ThreadLocalRandom.current().nextLong());
+    DeletionJob job = new DeletionJob(id, bucket, prefix, to, clock.millis());
+    long deadlineNanos = clock.nanos() + START_WITHIN.toNanos();
+    return Stages.<DeletionDispatcher.StartResponse>direct(
+            AskPattern.ask(
+                dispatcher,
+                replyTo -> new DeletionDispatcher.Start(job, deadlineNanos, replyTo),
+                TIMEOUT,
+                scheduler))
+        .thenApply(
+            response -> {
+              if (response instanceof DeletionDispatcher.Started started) {
+                return new NodeReply.Given<>(started.report());
+              }
+              return response == DeletionDispatcher.Refused.TOO_MANY
+                  ? new NodeReply.Given<>(null)
+                  : new NodeReply.NotReady<>(
+                      "this node was too slow to start the deletion; nothing was deleted, try again");
+            });
+  }
+
+  /**
+   * Finds the progress of a deletion. It asks the entity first, and then the node that accepted the
+   * deletion.
+   *
+   * @return a reply of null if the id is unknown
+   */
+  public CompletionStage<NodeReply<DeletionReport>> progress(String id) {
+    Optional<NodeId> origin = DeletionJob.originOf(id);
+    if (origin.isEmpty()) {
+      return CompletableFuture.completedStage(new NodeReply.Given<>(null));
+    }
+    if (!DeletionJob.isSharded(id)) {
+      return askOrigin(origin.get(), id).thenApply(found -> ofLocalJob(origin.get(), found));
+    }
+    return askEntity(id)
+        .thenCompose(
+            response ->
+                response.orElse(null) instanceof BulkDeletion.Progress progress
+                    ? CompletableFuture.completedStage(new NodeReply.Given<>(progress.report()))
+                    : askOrigin(origin.get(), id)
+                        .thenApply(found -> ofShardedJob(response.isPresent(), found)));
+  }
+
+  private static NodeReply<DeletionReport> ofLocalJob(NodeId origin, NodeReply<Found> reply) {
+    if (reply instanceof NodeReply.Given<Found> given) {
+      return new NodeReply.Given<>(given.value() == null ? null : given.value().report());
+    }
+    return new NodeReply.NotReady<>(
+        "node " + origin + ", which runs this deletion, does not answer now");
+  }
+
+  /**
+   * Derives the progress of a job whose entity has not reported it.
+   *
+   * @param entityIsEmpty true if the entity responded that it has no job, false if it did not
+   *     respond
+   */
+  private static NodeReply<DeletionReport> ofShardedJob(
+      boolean entityIsEmpty, NodeReply<Found> reply) {
+    Found found = reply instanceof NodeReply.Given<Found> given ? given.value() : null;
+    if (entityIsEmpty && found == null) {
+      return new NodeReply.Given<>(null);
+    }
+    if (entityIsEmpty && !DeletionJob.isFinished(found.report())) {
+      return new NodeReply.Given<>(DeletionJob.interrupted(found.report()));
+    }
+    return found != null && found.current()
+        ? new NodeReply.Given<>(found.report())
+        : new NodeReply.NotReady<>(
+            "the node that runs this deletion cannot be reached, and the deletion may still be running; ask again later");
+  }
+
+  /** Completes with nothing if the entity does not respond in time. */
+  private CompletionStage<Optional<BulkDeletion.Response>> askEntity(String id) {
+    Optional<RecipientRef<BulkDeletion.Command>> entity = entities.of(id);
+    if (entity.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return Stages.<BulkDeletion.Response>direct(
+            AskPattern.ask(entity.get(), BulkDeletion.GetProgress::new, LOOKUP_TIMEOUT, scheduler))
+        .handle((response, timeout) -> Optional.ofNullable(response));
+  }
+
+  private CompletionStage<NodeReply<Found>> askOrigin(NodeId origin, String id) {
+    return nodes
+        .ask(origin, TOPIC, id, (int) LOOKUP_TIMEOUT.toMillis())
+        .thenApply(
+            json ->
+                json == null
+                    ? new NodeReply.NotReady<>("no response")
+                    : new NodeReply.Given<>(
+                        json.equals(NOT_FOUND) ? null : Json.parse(json, Found.class)));
+  }
+
+  /** Serves a request under {@link #TOPIC}. */
+  public CompletionStage<String> serve(String id) {
+    return Stages.<Optional<Found>>direct(
+            AskPattern.ask(
+                dispatcher,
+                replyTo -> new DeletionDispatcher.Find(id, replyTo),
+                LOOKUP_TIMEOUT,
+                scheduler))
+        .thenApply(found -> found.map(Json::text).orElse(NOT_FOUND));
+  }
+}

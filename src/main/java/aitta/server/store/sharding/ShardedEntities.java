@@ -1,0 +1,99 @@
+package aitta.server.store.sharding;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.support.concurrent.Supervision;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers this node as a host of the two entity types, and finds entities anywhere in the
+ * cluster. Thread-safe.
+ */
+public final class ShardedEntities {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardedEntities.class);
+
+  /** The longest time that a steward stays stopped after its shard has moved. */
+  private static final Duration MAX_KEEP_ALIVE_INTERVAL = Duration.ofSeconds(30);
+
+  private final ActorSystem<?> system;
+  private final SharedContext shared;
+  private volatile ClusterSharding sharding; // null until both entity types are registered
+
+  public ShardedEntities(ActorSystem<?> system, SharedContext shared) {
+    this.system = system;
+    this.shared = shared;
+  }
+
+  /**
+   * Starts Cluster Sharding in the background, because its initialization blocks and the node must
+   * not wait for it. If it fails, the fallbacks do the work.
+   */
+  public void start(RangeSteward.Intervals intervals, DeletionRunner.Access store) {
+    system
+        .dispatchers()
+        .lookup(Supervision.STORAGE)
+        .execute(
+            () -> {
+              try {
+                init(intervals, store);
+              } catch (RuntimeException e) {
+                LOG.warn(
+                    "Cluster Sharding did not start; this node uses the fallbacks: {}",
+                    e.toString());
+              }
+            });
+  }
+
+  private void init(RangeSteward.Intervals intervals, DeletionRunner.Access store) {
+    ClusterSharding extension = ClusterSharding.get(system);
+    extension.init(
+        Entity.of(
+            RangeSteward.TYPE_KEY,
+            entity ->
+                Supervision.restarting(
+                    RangeSteward.create(
+                        shared, intervals, Integer.parseInt(entity.getEntityId())))));
+    extension.init(
+        Entity.of(BulkDeletion.TYPE_KEY, entity -> BulkDeletion.create(entity.getShard(), store))
+            .withAllocationStrategy(new StationaryShards(system)));
+    sharding = extension;
+
+    keepStewardsAlive();
+    Duration interval =
+        intervals.comparison().compareTo(MAX_KEEP_ALIVE_INTERVAL) < 0
+            ? intervals.comparison()
+            : MAX_KEEP_ALIVE_INTERVAL;
+    Supervision.every(system, interval, this::keepStewardsAlive);
+  }
+
+  /** Returns the entity of a bulk deletion, or nothing before Cluster Sharding has started. */
+  public Optional<RecipientRef<BulkDeletion.Command>> bulkDeletion(String id) {
+    return Optional.ofNullable(sharding)
+        .map(started -> started.entityRefFor(BulkDeletion.TYPE_KEY, id));
+  }
+
+  /**
+   * An entity starts with its first message, so the first reachable owner of each range sends one
+   * regularly.
+   */
+  private void keepStewardsAlive() {
+    Owners owners = shared.owners();
+    for (int range = 0; range < owners.ranges(); range++) {
+      Optional<NodeId> first = owners.of(range).stream().filter(owners::isReachable).findFirst();
+      if (first.equals(Optional.of(owners.self()))) {
+        EntityRef<RangeSteward.Command> steward =
+            sharding.entityRefFor(RangeSteward.TYPE_KEY, Integer.toString(range));
+        steward.tell(RangeSteward.KeepAlive.INSTANCE);
+      }
+    }
+  }
+}

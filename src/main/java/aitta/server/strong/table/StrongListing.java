@@ -1,0 +1,79 @@
+package aitta.server.strong.table;
+
+import static aitta.core.strong.RangeListing.bytes;
+import static aitta.core.strong.RangeListing.text;
+
+import aitta.core.quorum.ListEntry;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.ListRequest.Show;
+import aitta.core.strong.RangeListing;
+import aitta.server.cluster.engine.ListingScan;
+import aitta.server.cluster.engine.ListingSource;
+import aitta.server.cluster.peer.message.ListingMessage.ListRows;
+import aitta.server.persistence.state.table.RowScan;
+import java.util.Optional;
+
+/**
+ * Lists the objects of strong buckets. It reads snapshots of the tables and does not involve the
+ * Raft replicas.
+ */
+public record StrongListing(RaftTables tables) implements ListingSource {
+  @Override
+  public Optional<ListingScan> open(int range, ListRows request) {
+    if (request.show() == Show.CONFLICTS || tables.store().mark(tables.of(range)).isEmpty()) {
+      return Optional.of(ListingScan.EMPTY);
+    }
+    return tables.isWhole(range) ? Optional.of(new Scan(range, request)) : Optional.empty();
+  }
+
+  private final class Scan implements ListingScan {
+    private final int range;
+    private final Show show;
+    private final String index; // prefix of the scanned rows
+    private final RowScan rows;
+    private String name;
+    private long bytesRead;
+
+    Scan(int range, ListRows request) {
+      this.range = range;
+      this.show = request.show();
+      this.index = show == Show.SIZES ? RangeListing.SIZES : RangeListing.OBJECTS;
+      String to = request.to().isEmpty() ? ListRequest.behind(index) : index + request.to();
+      this.rows = tables.store().scan(tables.of(range), bytes(index + request.from()), bytes(to));
+    }
+
+    @Override
+    public String next() {
+      if (!rows.next()) {
+        return null;
+      }
+      name = text(rows.row()).substring(index.length());
+      if (show == Show.SIZES) {
+        name = name.substring(0, name.indexOf('\0') + 1);
+      }
+      return name;
+    }
+
+    @Override
+    public ListEntry entry() {
+      byte[] stored = rows.value();
+      bytesRead += stored.length;
+      return RangeListing.entry(name, stored, show, tables.millis(range));
+    }
+
+    @Override
+    public void seek(String next) {
+      rows.seek(bytes(index + next));
+    }
+
+    @Override
+    public long bytesRead() {
+      return bytesRead;
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package aitta.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Deletes by prefix across real nodes, with and without working Cluster Sharding. */
+@AcceptanceTest
+class BulkDeletionIT {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final String bucket = Paths.fresh("bulk");
+
+  @Test
+  @FaultyCluster(nodes = 3)
+  void deletionsRunAsEntitiesAndStillFinishWhileANodeIsDead(Faults faults) {
+    TestCluster cluster = faults.cluster();
+    for (TestNode origin : cluster.nodes()) {
+      await("a sharded deletion from " + origin.id())
+          .atMost(LIMIT)
+          .until(() -> delete(origin, cluster.nodes()).endsWith("-sharded"));
+    }
+
+    // In a new cluster this is the oldest node, which hosts the shard coordinator.
+    cluster.node(0).kill();
+    List<TestNode> survivors = cluster.nodes().subList(1, 3);
+    for (TestNode origin : survivors) {
+      TestCluster.awaitUnreachable(origin, List.of(cluster.node(0)));
+    }
+    survivors.forEach(origin -> delete(origin, survivors));
+  }
+
+  /**
+   * Writes a key, deletes it by its prefix, and waits until all observers report that. Returns the
+   * location of the report.
+   */
+  private String delete(TestNode origin, List<TestNode> observers) {
+    String key = Paths.key(bucket, "p-1");
+    origin.client().put(key + "?strict=true&timeout=30s", "x").expect(204);
+    String location =
+        origin
+            .client()
+            .delete(Paths.bucket(bucket) + "/keys?prefix=p-")
+            .expect(202)
+            .need("Location");
+    for (TestNode observer : observers) {
+      await("progress at " + observer.id())
+          .atMost(LIMIT)
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          observer.client().get(location).expect(200).json().path("state").asText())
+                      .isEqualTo("done"));
+    }
+    origin.client().get(key + "?strict=true&timeout=30s").expect(404);
+    return location;
+  }
+}
