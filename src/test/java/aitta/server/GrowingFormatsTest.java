@@ -35,22 +35,22 @@ class GrowingFormatsTest {
           Map.entry("core.strong.EntryEffects#decode", "0105010161010102"),
           Map.entry("core.strong.StoredValue#decode", "070903612f62000080000000000000010000"),
           Map.entry("core.version.SiblingsFormat#decode", "0300000000"),
-          Map.entry("server.hint.Hint#decode", "01050300000000"),
+          Map.entry("server.eventual.hint.Hint#decode", "01050300000000"),
           Map.entry("server.log.RaftFormat#decodeMessage", "030701020304000506"),
           Map.entry("server.log.ObjectRows#decode", "03010203000101010102"),
           Map.entry("server.peer.Bundle#decode", "010202050600"),
           Map.entry("server.peer.Chunk#decode", "01016eac020102020708"),
-          Map.entry("server.replica.RangeStatistics#decode", "03ac02"),
+          Map.entry("server.eventual.replica.table.RangeStatistics#decode", "03ac02"),
           Map.entry(
               "server.redis.command.CommandRequest#decode", "01020005060101016107010101620100"),
           Map.entry(
-              "server.replica.ReplicaMetadata#decode",
+              "server.eventual.replica.RangeReplicaSerializer#decodeState",
               "0103ac02fffffffffffffffb1104010161000000000000000b0501"),
-          Map.entry("server.replica.RowNames#hash", "0000000000000007"),
+          Map.entry("server.eventual.replica.table.RowNames#hash", "0000000000000007"),
           Map.entry("server.replica.RowsChanged#decode", "0101090301010102020301040001050100"),
-          Map.entry("server.replica.StoredSiblings#decode", "030000000007"),
+          Map.entry("server.eventual.replica.table.StoredSiblings#decode", "030000000007"),
           Map.entry(
-              "server.replica.TombstoneCollection#decode",
+              "server.eventual.replica.table.TombstoneCollection#decode",
               "9f19012c26819f4a046261726e03727965004400000000ffff"));
 
   /** Other readers, and why they are not here. */
@@ -73,7 +73,7 @@ class GrowingFormatsTest {
           Map.entry("server.log.TableObjects", "reads the beginning of a note"),
           Map.entry(
               "server.eventual.replica.table.EventualListing", "reads a time in a row's name"),
-          Map.entry("server.hint.HintState", "a note: HintFormatTest"),
+          Map.entry("server.eventual.hint.HintStoreSerializer", "HintFormatTest"),
           Map.entry(
               "server.membership.directory.AtomicFile", "has a checksum: GoldenDirectoryTest"),
           Map.entry("server.log.RaftReplica", "reads what RaftFormat writes"),
@@ -83,7 +83,9 @@ class GrowingFormatsTest {
           Map.entry("server.membership.directory.DirectoryFingerprint", "reads the beginning"),
           Map.entry("server.peer.Cbor", "GrowingMessagesTest"),
           Map.entry("server.peer.PeerFormat", "GrowingMessagesTest"),
-          Map.entry("server.replica.RecoverySources", "needs a directory id: KeptFormatsTest"));
+          Map.entry(
+              "server.eventual.replica.table.RecoverySources",
+              "needs a directory id: KeptFormatsTest"));
 
   static Stream<String> decoders() {
     return SAMPLES.keySet().stream().sorted();
@@ -101,7 +103,7 @@ class GrowingFormatsTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     Set<String> known = new TreeSet<>(OTHERS.keySet());
     SAMPLES.keySet().forEach(one -> known.add(one.substring(0, one.indexOf('#'))));
-    known.remove("server.replica.TombstoneCollection"); // written as CBOR
+    known.remove("server.eventual.replica.table.TombstoneCollection"); // written as CBOR
     assertThat(readers).as("a new reader needs a sample above").isEqualTo(known);
   }
 

@@ -25,12 +25,13 @@ import aitta.server.eventual.coordinator.ReadMemory;
 import aitta.server.eventual.hint.HintSetup;
 import aitta.server.eventual.hint.HintStatistics;
 import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.hint.HintedHandoff;
 import aitta.server.eventual.hint.RingTargets;
 import aitta.server.eventual.ownership.OwnershipAnswers;
 import aitta.server.eventual.ownership.ReplicaSupervisor;
 import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.eventual.replica.MemoryReads;
-import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaSetup;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RowCache;
@@ -94,7 +95,7 @@ final class NodeParts {
   private final ChangeSignals strongSignals = new ChangeSignals();
   private FeedParts feeds; // null in runs without connected readers
   private RaftRouter logs;
-  private ActorRef<HintStore.Command> hints;
+  private ActorRef<HintedHandoff.Command> hints;
   private Engines engines;
   private ActorRef<RepairScheduler.Command> repairs;
   private ActorRef<TombstoneCollector.Command> collector;
@@ -143,7 +144,7 @@ final class NodeParts {
     ReplicaSetup shared = sharedByReplicas();
     startReplicas(context, shared);
     startLogs(context);
-    hints = part(context, HintStore.create(hintSetup(), () -> List.of(HintStore.TABLE)));
+    hints = part(context, HintedHandoff.create(hintSetup(), () -> List.of(HintStore.TABLE)));
     engines =
         new Engines(
             spawner(context),
@@ -253,10 +254,8 @@ final class NodeParts {
             .replicas()
             .put(
                 range,
-                new Inbox<>(
-                    part(
-                        context, RangeReplica.create(kept.isEmpty() ? first : kept, fresh, shared)),
-                    RangeReplica.Arrived::new));
+                part(
+                    context, ReplicaGuardian.create(kept.isEmpty() ? first : kept, fresh, shared)));
       }
     }
   }
@@ -414,7 +413,7 @@ final class NodeParts {
                 new ReplicaSupervisor.Setup(
                     local.statistics(),
                     local.replicas(),
-                    table -> RangeReplica.create(List.of(table), false, shared),
+                    table -> ReplicaGuardian.create(List.of(table), false, shared),
                     repairs,
                     () -> false,
                     () -> 2,
@@ -461,9 +460,9 @@ final class NodeParts {
 
   /** Planted bug: drops a replica without asking whether the owners have its data. */
   private void drop(int range) {
-    Inbox<RangeReplica.Command> replica = local.replicas().remove(range);
+    ActorRef<ReplicaGuardian.Command> replica = local.replicas().remove(range);
     if (replica != null) {
-      replica.actor().tell(RangeReplica.End.INSTANCE);
+      replica.tell(ReplicaGuardian.End.INSTANCE);
     }
   }
 
@@ -475,7 +474,7 @@ final class NodeParts {
         || cluster.nodes().stream().anyMatch(one -> one.isUp() && one.process().runsLogs());
   }
 
-  Map<Integer, Inbox<RangeReplica.Command>> replicas() {
+  Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas() {
     return local.replicas();
   }
 
@@ -495,7 +494,7 @@ final class NodeParts {
     return local.statistics();
   }
 
-  ActorRef<HintStore.Command> hints() {
+  ActorRef<HintedHandoff.Command> hints() {
     return hints;
   }
 

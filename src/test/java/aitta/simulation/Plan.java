@@ -1,7 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.SiblingLimits;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -333,10 +333,8 @@ record Plan(
     return (seed & 15) == 5;
   }
 
-  ReplicaState.Limits limits() {
-    return has(Option.NARROW_LIMITS)
-        ? new ReplicaState.Limits(3, 8)
-        : new ReplicaState.Limits(100, 16L << 20);
+  SiblingLimits limits() {
+    return has(Option.NARROW_LIMITS) ? new SiblingLimits(3, 8) : new SiblingLimits(100, 16L << 20);
   }
 
   long maxHintBytes() {

@@ -14,7 +14,7 @@ import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.hint.HintDelivery;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.strong.table.RaftMessages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ final class SimulatedCluster {
   private int reads;
   private double slowDisk;
   private final long maxHintBytes;
-  private final ReplicaState.Limits limits;
+  private final SiblingLimits limits;
 
   private final boolean lists;
   private final boolean clocksAgree;
@@ -352,7 +352,7 @@ final class SimulatedCluster {
                     && nodes.stream().allMatch(other -> node.believesReachable(other.id)));
   }
 
-  ReplicaState.Limits limits() {
+  SiblingLimits limits() {
     return limits;
   }
 

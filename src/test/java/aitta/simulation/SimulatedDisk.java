@@ -5,10 +5,10 @@ import aitta.core.ring.Ring;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.table.RowNames;
-import aitta.server.persistence.RowsChanged;
-import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.util.ArrayList;
@@ -111,14 +111,26 @@ final class SimulatedDisk {
     return false;
   }
 
+  /** Applies the events of a range replica or a hint store to the rows of its keys or hints. */
   private static void replay(Events events, Map<byte[], byte[]> rows) {
-    for (PersistentRepr event : events.kept) {
-      for (RowChange change : ((RowsChanged) event.payload()).changes()) {
-        if (change.isDelete()) {
-          rows.remove(change.row());
-        } else {
-          rows.put(change.row(), change.value());
+    for (PersistentRepr persisted : events.kept) {
+      Object event = persisted.payload();
+      if (event instanceof RangeReplica.VersionsStored stored) {
+        stored
+            .keys()
+            .forEach(
+                key -> rows.put(RowNames.of(key.key()), SiblingsFormat.encode(key.siblings())));
+      } else if (event instanceof RangeReplica.TombstonesCollected collected) {
+        for (RangeMessage.DeadKey dead : collected.collection().keys()) {
+          rows.computeIfPresent(
+              RowNames.of(dead.key()),
+              (name, row) ->
+                  SiblingsFormat.decode(row).digest().equals(dead.digest()) ? null : row);
         }
+      } else if (event instanceof HintStore.HintsStored stored) {
+        stored.hints().forEach(hint -> rows.put(hint.id().row(), hint.hint().encode()));
+      } else if (event instanceof HintStore.HintsDeleted deleted) {
+        deleted.ids().forEach(id -> rows.remove(id.row()));
       }
     }
   }

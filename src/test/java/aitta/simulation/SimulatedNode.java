@@ -8,7 +8,7 @@ import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.support.clock.NodeClock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -287,7 +287,7 @@ final class SimulatedNode {
     return cluster.clocksAgree();
   }
 
-  ReplicaState.Limits limits() {
+  SiblingLimits limits() {
     return cluster.limits();
   }
 

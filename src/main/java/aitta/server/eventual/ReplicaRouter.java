@@ -3,26 +3,26 @@ package aitta.server.eventual;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
-import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.coordinator.VersionAssigner;
 import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.hint.HintedHandoff;
 import aitta.server.eventual.replica.MemoryReads;
 import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.RangeReplica.Verdict;
+import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Passes messages to this node's replicas, by range, and to its hint store. Safe for use by many
@@ -31,12 +31,13 @@ import java.util.function.Consumer;
 public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   private final Owners owners;
   private final MemoryReads reads;
-  private final Consumer<HintStore.Command> hints;
-  private final Map<Integer, Inbox<RangeReplica.Command>> replicas = new ConcurrentHashMap<>();
+  private final Consumer<HintedHandoff.Command> hints;
+  private final Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas =
+      new ConcurrentHashMap<>();
   private final ReplicaStatistics statistics = new ReplicaStatistics();
   private final PeerPositions peerPositions = new PeerPositions();
 
-  public ReplicaRouter(Owners owners, MemoryReads reads, Consumer<HintStore.Command> hints) {
+  public ReplicaRouter(Owners owners, MemoryReads reads, Consumer<HintedHandoff.Command> hints) {
     this.owners = owners;
     this.reads = reads;
     this.hints = hints;
@@ -49,7 +50,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   /**
    * Replicas by range. Once they are started, only the {@code ReplicaSupervisor} changes the map.
    */
-  public Map<Integer, Inbox<RangeReplica.Command>> replicas() {
+  public Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas() {
     return replicas;
   }
 
@@ -71,27 +72,19 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   // Questions
 
   /** Passes a question to the replica of the range. Refuses it if there is none. */
-  public void ask(int range, RangeReplica.Answer message) {
+  public void ask(int range, ReplicaGuardian.PeerRequest message) {
     PeerMessage.Reply answer = reads.to(range, message);
     if (answer != null) {
       message.replyTo().tell(answer);
-    } else if (!request(range, message)) {
+    } else if (!tell(range, message)) {
       message.replyTo().tell(noReplica(range, message.question()));
     }
   }
 
-  private boolean request(int range, RangeReplica.Command request) {
-    Inbox<RangeReplica.Command> replica = replicas.get(range);
+  private boolean tell(int range, ReplicaGuardian.Command command) {
+    ActorRef<ReplicaGuardian.Command> replica = replicas.get(range);
     if (replica != null) {
-      replica.tell(request);
-    }
-    return replica != null;
-  }
-
-  private boolean tell(int range, RangeReplica.Command command) {
-    Inbox<RangeReplica.Command> replica = replicas.get(range);
-    if (replica != null) {
-      replica.actor().tell(command);
+      replica.tell(command);
     }
     return replica != null;
   }
@@ -143,7 +136,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
 
   @Override
   public void assign(int range, RangeReplica.AssignVersion request) {
-    if (!request(range, request)) {
+    if (!tell(range, request)) {
       PeerMessage.Reason reason = PeerMessage.Reason.NOT_OWNER;
       request.waiting().refuse(reason, noReplicaOf(range));
     }
@@ -197,9 +190,10 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   @Override
-  public void deadKeys(int range, int max, Consumer<List<DeadKey>> due) {
-    if (!tell(range, new RangeReplica.FindDead(max, due))) {
-      due.accept(List.of());
+  public void deadKeys(int range, int max, ActorRef<RangeReplica.DeadKeys> replyTo) {
+    RangeReplica.FindDeadKeys request = new RangeReplica.FindDeadKeys(range, max, replyTo);
+    if (!tell(range, request)) {
+      request.refuse(PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
     }
   }
 }

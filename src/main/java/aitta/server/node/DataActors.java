@@ -44,6 +44,7 @@ import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.eventual.coordinator.Explanation;
 import aitta.server.eventual.coordinator.ReadMemory;
+import aitta.server.eventual.hint.HintedHandoff;
 import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.persistence.state.StateSettings;
@@ -195,7 +196,7 @@ final class DataActors {
             buckets,
             control,
             engines::settled,
-            local.hints()::tell,
+            bucket -> HintedHandoff.mayHaveLive(local.hints(), bucket, system.scheduler()),
             listings::list,
             ConsistencyChange.PATIENCE);
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());

@@ -8,8 +8,8 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.coordinator.CoordinatorActor;
-import aitta.server.eventual.hint.HintStore;
-import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.hint.HintedHandoff;
+import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.store.admin.RepairAnswers;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.support.throttle.ServedTransfers;
@@ -34,7 +34,7 @@ public final class LocalAnswers implements LocalHandlers {
       int ranges,
       ReplicaRouter replicas,
       RaftRouter logs,
-      ActorRef<HintStore.Command> hints,
+      ActorRef<HintedHandoff.Command> hints,
       Consumer<CoordinatorActor.Accept> coordinators,
       RepairAnswers repairs,
       BiPredicate<PeerMessage.Question, ActorRef<PeerMessage.Reply>> owners,
@@ -77,15 +77,16 @@ public final class LocalAnswers implements LocalHandlers {
       if (!from.equals(parts.replicas.self())) {
         parts.asked.run();
       }
-      parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, replyTo));
+      parts.replicas.ask(
+          range, new ReplicaGuardian.PeerRequest(from, question, deadlineNanos, replyTo));
     } else if (question instanceof PeerMessage.Forward forward) {
       parts.coordinators.accept(new CoordinatorActor.Accept(forward, deadlineNanos, replyTo));
     } else if (parts.logs.answer(from, question, deadlineNanos, replyTo::tell)) {
       return;
     } else if (question instanceof RangeMessage.HintsAbout about) {
-      parts.hints.tell(new HintStore.About(about, deadlineNanos, replyTo));
+      parts.hints.tell(new HintedHandoff.PeerRequest(about, deadlineNanos, replyTo));
     } else if (question instanceof PeerMessage.OfHints ofHints) {
-      parts.hints.tell(new HintStore.Answer(ofHints, deadlineNanos, replyTo));
+      parts.hints.tell(new HintedHandoff.PeerRequest(ofHints, deadlineNanos, replyTo));
     } else if (question instanceof RangeMessage.ApproveCollection approve
         && parts.saving.test(approve)) {
       replyTo.tell(
@@ -93,16 +94,18 @@ public final class LocalAnswers implements LocalHandlers {
               question.id(), PeerMessage.Reason.NOT_CAUGHT_UP, "a backup has not saved them"));
     } else if (question instanceof OwnerMessage.OfOwners ofOwners) {
       int range = ofOwners.range();
-      parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, replyTo));
+      parts.replicas.ask(
+          range, new ReplicaGuardian.PeerRequest(from, question, deadlineNanos, replyTo));
     } else if (isToBeFilledWith(question) && !from.equals(parts.replicas.self())) {
       parts.served.answer(
           () ->
               parts.replicas.ask(
                   ((RangeMessage.OfRange) question).range(),
-                  new RangeReplica.Answer(from, question, deadlineNanos, replyTo)));
+                  new ReplicaGuardian.PeerRequest(from, question, deadlineNanos, replyTo)));
     } else if (question instanceof RangeMessage.OfRange ofRange) {
       int range = ofRange.range();
-      parts.replicas.ask(range, new RangeReplica.Answer(from, question, deadlineNanos, replyTo));
+      parts.replicas.ask(
+          range, new ReplicaGuardian.PeerRequest(from, question, deadlineNanos, replyTo));
     } else {
       others.answer(from, question, deadlineNanos, replyTo);
     }

@@ -11,7 +11,6 @@ import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.RouteTable;
-import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.RangeTransfer;
@@ -23,14 +22,15 @@ import aitta.server.eventual.hint.HintDelivery;
 import aitta.server.eventual.hint.HintSetup;
 import aitta.server.eventual.hint.HintStatistics;
 import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.hint.HintedHandoff;
 import aitta.server.eventual.hint.RingTargets;
 import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.eventual.replica.MemoryReads;
 import aitta.server.eventual.replica.PeerPositionsFile;
-import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaSetup;
-import aitta.server.eventual.replica.ReplicaState;
 import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.persistence.ByteBudget;
@@ -61,7 +61,7 @@ final class LocalData {
   private final ReplicaSetup replicaSetup;
   private final ChangeSignals signals = new ChangeSignals();
   private final HintStatistics hintStatistics = new HintStatistics();
-  private final ActorRef<HintStore.Command> hints;
+  private final ActorRef<HintedHandoff.Command> hints;
 
   /* @param rate limit for the delivery of hints
    * @param mayVote see {@link ReplicaSetup.Ownership}
@@ -91,7 +91,7 @@ final class LocalData {
     hints =
         guardian.spawn(
             restarting(
-                HintStore.create(
+                HintedHandoff.create(
                     hintSetup(routes, () -> hintThrottling(node.runtimeSettings(), rate)),
                     () -> storage.tables().tablesLike(HintStore.TABLE))),
             "hints",
@@ -112,9 +112,8 @@ final class LocalData {
         new LogStarts(shared.self(), Dot.drawWriter(shared.random())));
   }
 
-  private ReplicaState.Limits limits() {
-    return new ReplicaState.Limits(
-        settings.limits().maxSiblings(), settings.limits().maxSiblingsBytes());
+  private SiblingLimits limits() {
+    return new SiblingLimits(settings.limits().maxSiblings(), settings.limits().maxSiblingsBytes());
   }
 
   /**
@@ -132,21 +131,17 @@ final class LocalData {
         boolean fresh = isFresh && replicaSet.epoch() == 1;
         router
             .replicas()
-            .put(
-                range,
-                new Inbox<>(
-                    guardian.spawn(replica(tables, fresh), "range-" + range, STORAGE),
-                    RangeReplica.Arrived::new));
+            .put(range, guardian.spawn(replica(tables, fresh), "range-" + range, STORAGE));
       }
     }
   }
 
-  private Behavior<RangeReplica.Command> replica(List<TableId> tables, boolean fresh) {
-    return restarting(RangeReplica.create(tables, fresh, replicaSetup));
+  private Behavior<ReplicaGuardian.Command> replica(List<TableId> tables, boolean fresh) {
+    return restarting(ReplicaGuardian.create(tables, fresh, replicaSetup));
   }
 
   /** Behavior of a new replica with its rows in this table. */
-  Behavior<RangeReplica.Command> replica(TableId table) {
+  Behavior<ReplicaGuardian.Command> replica(TableId table) {
     return replica(List.of(table), false);
   }
 
@@ -173,7 +168,7 @@ final class LocalData {
         rate);
   }
 
-  private void tellHints(HintStore.Command message) {
+  private void tellHints(HintedHandoff.Command message) {
     hints.tell(message);
   }
 
@@ -186,7 +181,7 @@ final class LocalData {
     return signals;
   }
 
-  ActorRef<HintStore.Command> hints() {
+  ActorRef<HintedHandoff.Command> hints() {
     return hints;
   }
 

@@ -1,6 +1,7 @@
 package aitta.server.persistence;
 
 import aitta.core.codec.MalformedException;
+import aitta.server.persistence.journal.ClosedJournal;
 import aitta.server.persistence.journal.segment.JournalCorruptException;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
@@ -10,6 +11,7 @@ import aitta.server.persistence.state.table.TableMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
@@ -141,6 +143,34 @@ public final class EventSourcedTable<S> {
     }
     requireNoGap(committedSeqNr, journalSeqNr);
     isReplaying = false;
+  }
+
+  /**
+   * Brings the table of an orphaned data directory up to date with its journal, without an actor.
+   * The replay ends at a gap, since the events after it belong to a table that was dropped.
+   */
+  public <E> void replay(
+      ClosedJournal journal, S restored, Class<E> type, EventHandler<S, E> handler)
+      throws InterruptedException {
+    AtomicReference<S> state = new AtomicReference<>(restored);
+    committedSeqNr = mark().seqNr();
+    journal.replay(
+        id.persistenceId(),
+        committedSeqNr + 1,
+        (seqNr, event) -> {
+          if (seqNr != committedSeqNr + 1) {
+            return false;
+          }
+          handledSeqNr = seqNr;
+          state.set(handler.apply(state.get(), type.cast(event)));
+          commit(state.get());
+          return true;
+        });
+  }
+
+  /** Returns the sequence number and the encoded state of the table's last commit. */
+  public TableMark mark() {
+    return store.mark(id).orElse(TableMark.NONE);
   }
 
   private void requireNoGap(long applied, long expected) {

@@ -9,8 +9,8 @@ import aitta.core.quorum.HistoryRound;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.ContextTokens.InvalidContextException;
-import aitta.server.eventual.replica.ReplicaState;
-import aitta.server.eventual.replica.table.RangeStatistics;
+import aitta.server.eventual.replica.ReplicaWriter;
+import aitta.server.eventual.replica.SiblingLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -123,15 +123,13 @@ class AbbreviatedContextTest {
     Siblings last = Siblings.EMPTY;
     for (int restart = 0; restart < RESTARTS; restart++) {
       int self = restart % OWNERS.size();
-      ReplicaState state =
-          new ReplicaState(
-              Dot.drawWriter(random), RangeStatistics.NONE, new ReplicaState.Limits(100, 1 << 20));
+      ReplicaWriter writer =
+          new ReplicaWriter(new SiblingLimits(100, 1 << 20), () -> Dot.drawWriter(random));
       Request.Write write = write(withHistory(tokens.decode(KEY, token), self, held));
       Siblings current = held.get(self);
       AssignedVersion version =
-          (AssignedVersion) state.prepare(current, current, write, ClientContext.NOTHING, 0, 1);
-      state.store(KEY, current, version);
-      last = state.pending(KEY);
+          (AssignedVersion) writer.prepare(current, current, write, ClientContext.NOTHING, 0, 1);
+      last = current.join(version.siblings());
       assertThat(last.versions()).as("after restart %d", restart).hasSize(1);
       written.add(version.dot());
 

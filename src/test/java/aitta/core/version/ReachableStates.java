@@ -6,9 +6,9 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.HistoryRound;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Supersedes;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.ReplicaWriter;
+import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.eventual.replica.VersionAssignment;
-import aitta.server.eventual.replica.table.RangeStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -44,7 +44,7 @@ final class ReachableStates {
   }
 
   private static final Key KEY = Key.of("bucket", "key");
-  private static final ReplicaState.Limits LIMITS = new ReplicaState.Limits(8, 1 << 20);
+  private static final SiblingLimits LIMITS = new SiblingLimits(8, 1 << 20);
   private static final long MAX_CLOCK_AHEAD_MILLIS = 50;
 
   /** A context token, and the way in which its client got it. */
@@ -55,7 +55,7 @@ final class ReachableStates {
 
   private final class Owner {
     final List<Prepared> prepared = new ArrayList<>();
-    ReplicaState state;
+    ReplicaWriter writer;
     Siblings held = Siblings.EMPTY;
     Siblings onDisk = Siblings.EMPTY;
     Siblings sent; // since the restart
@@ -69,7 +69,7 @@ final class ReachableStates {
 
     void restart() {
       note(Case.RESTART_THAT_LOSES_VERSIONS, !onDisk.includes(held));
-      state = new ReplicaState(Dot.drawWriter(random), RangeStatistics.NONE, LIMITS);
+      writer = new ReplicaWriter(LIMITS, () -> Dot.drawWriter(random));
       prepared.clear();
       held = onDisk;
       sent = Siblings.EMPTY;
@@ -89,8 +89,7 @@ final class ReachableStates {
     }
 
     void store(AssignedVersion version) {
-      state.store(KEY, held, version);
-      held = reached(state.pending(KEY));
+      held = reached(held.join(version.siblings()));
       sent = version.siblings();
       note(Case.WRITE_WHILE_CATCHING_UP, !isCaughtUp);
       replicate(version);
@@ -98,7 +97,7 @@ final class ReachableStates {
 
     void receive(Siblings incoming) {
       observe(incoming.highestTimestamp());
-      held = reached(state.join(KEY, held, incoming));
+      held = reached(held.includes(incoming) ? held : held.join(incoming));
     }
   }
 
@@ -143,11 +142,11 @@ final class ReachableStates {
     ClientContext read = readContext(write);
     long above = Math.max(read.timestamp(), owner.hybridTime);
     if (random.nextBoolean()) { // a write to another key leaves a gap in the counters
-      owner.state.prepare(
+      owner.writer.prepare(
           Siblings.EMPTY, Siblings.EMPTY, request(Supersedes.Nothing.INSTANCE), read, 0, now);
     }
     NextVersion next =
-        owner.state.prepare(owner.held, owner.base(), write, read, above, now + owner.skewMillis);
+        owner.writer.prepare(owner.held, owner.base(), write, read, above, now + owner.skewMillis);
     if (next instanceof AssignedVersion version) {
       owner.observe(version.timestamp());
       if (random.nextBoolean()) {
@@ -167,8 +166,8 @@ final class ReachableStates {
     if (late.write().replacesAll()) {
       cases.add(Case.PREPARED_OVERWRITE_SENT_LATE);
       replicate(late.version());
-    } else if (owner.state.isStorable(owner.held, late.version())
-        && owner.state.prepareAgain(owner.base(), late.write(), late.version())
+    } else if (owner.writer.isStorable(owner.held, late.version())
+        && owner.writer.prepareAgain(owner.base(), late.write(), late.version())
             instanceof AssignedVersion again) {
       note(Case.PREPARED_VERSION_STORED_LATE, !again.equals(late.version()));
       owner.store(again);

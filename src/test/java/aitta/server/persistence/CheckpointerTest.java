@@ -3,9 +3,7 @@ package aitta.server.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.server.eventual.replica.LogUnderTest;
 import aitta.server.eventual.replica.TestSystem;
-import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,14 +24,15 @@ class CheckpointerTest {
     system.close();
   }
 
-  private LogUnderTest start() {
+  private RowWriter start() {
     system = TestSystem.real(dir);
-    return new LogUnderTest(system, TABLE).ready();
+    return new RowWriter(system, TABLE).awaitReady();
   }
 
-  private static void append(LogUnderTest log, int first) {
+  private static void append(RowWriter log, int first) {
     for (int i = first; i < first + EVENTS; i++) {
-      log.append(RowChange.put(new byte[] {1, (byte) i}, new byte[20_000]));
+      log.send(new byte[20_000]);
+      log.awaitRows(i + 1);
     }
   }
 
@@ -49,7 +48,7 @@ class CheckpointerTest {
 
   @Test
   void aJournalAboveItsLimitIsShortenedWithoutLoss() throws Exception {
-    LogUnderTest log = start();
+    RowWriter log = start();
     append(log, 0);
     assertThat(system.journal().bytesInUse()).isGreaterThan(MAX_BYTES);
     Checkpointer checkpointer = new Checkpointer(system.store(), system.journal(), MAX_BYTES);
@@ -60,7 +59,7 @@ class CheckpointerTest {
     start();
     assertThat(system.store().mark(TABLE).orElseThrow().seqNr()).isEqualTo(2 * EVENTS);
     for (int i = 0; i < 2 * EVENTS; i++) {
-      assertThat(system.store().get(TABLE, new byte[] {1, (byte) i})).hasSize(20_000);
+      assertThat(system.store().get(TABLE, RowWriter.row(i + 1))).hasSize(20_000);
     }
   }
 }

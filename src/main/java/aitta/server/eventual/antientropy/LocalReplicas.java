@@ -1,11 +1,10 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Access to this node's replicas for recovery and repair. Safe for use by many threads; no call
@@ -37,10 +36,6 @@ public interface LocalReplicas {
    */
   void orphan(int range, long incarnation, long collections);
 
-  /**
-   * Finds keys that have been dead for the grace time.
-   *
-   * @param due called once, on another thread; with an empty list if the replica cannot tell now
-   */
-  void deadKeys(int range, int max, Consumer<List<DeadKey>> due);
+  /** Requests up to {@code max} keys that have been dead for the grace period. */
+  void deadKeys(int range, int max, ActorRef<RangeReplica.DeadKeys> replyTo);
 }

@@ -7,6 +7,7 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.support.config.TombstoneSettings;
@@ -87,6 +88,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private final LocalReplicas replicas;
   private final TombstoneSettings settings;
   private final TimerScheduler<Command> timers;
+  private final ActorRef<RangeReplica.DeadKeys> deadKeys;
   private final Map<Integer, Running> running = new HashMap<>();
   private final Map<Integer, Long> requestedNanos = new HashMap<>(); // by range
   private final long startNanos;
@@ -106,6 +108,9 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     this.replicas = replicas;
     this.settings = settings;
     this.timers = timers;
+    this.deadKeys =
+        context.messageAdapter(
+            RangeReplica.DeadKeys.class, found -> new Dead(found.range(), found.keys()));
     this.startNanos = shared.clock().nanos();
     timers.startTimerWithFixedDelay(CheckStewards.INSTANCE, interval(settings.grace()));
   }
@@ -180,8 +185,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     // A new owner that misses two collections while it is filled has to begin again.
     boolean isMoving = !owners.of(range).containsAll(owners.ring().target().get(range));
     if (first && caughtUp && !isMoving && !running.containsKey(range) && looking.add(range)) {
-      ActorRef<Command> self = getContext().getSelf();
-      replicas.deadKeys(range, MAX_KEYS, keys -> self.tell(new Dead(range, keys)));
+      replicas.deadKeys(range, MAX_KEYS, deadKeys);
     }
   }
 

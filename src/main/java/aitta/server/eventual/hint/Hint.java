@@ -13,7 +13,7 @@ import aitta.core.version.SiblingsFormat;
  * @param sinceMillis wall clock when the first version was stored, ms since 1970
  * @param siblings empty in {@link #DELETED}, which stands for a deletion that is not on disk yet
  */
-record Hint(long sinceMillis, Siblings siblings) {
+public record Hint(long sinceMillis, Siblings siblings) {
   static final Hint DELETED = new Hint(0, Siblings.EMPTY);
   private static final int FORMAT = 1;
 
@@ -25,7 +25,7 @@ record Hint(long sinceMillis, Siblings siblings) {
     return 16 + SiblingsFormat.sizeBound(siblings);
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     Output out = new Output(sizeBound()).putByte(FORMAT).putVarint(sinceMillis);
     SiblingsFormat.write(siblings, out);
     return out.toBytes();

@@ -2,7 +2,7 @@ package aitta.server.eventual.hint;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.model.NodeId;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.hint.HintedHandoff.DeliveryReplied;
 import aitta.server.persistence.state.table.StorageException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -10,35 +10,36 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 
 /**
  * A {@link HintDelivery} for each target that has hints. A <em>walk</em> is one pass over all hints
- * of a target, batch by batch. Used by the hint store's thread.
+ * of a target, batch by batch. Used by {@link HintedHandoff}.
  */
 final class HintDeliveries {
   private final HintSetup setup;
   private final HintRows rows;
   private final Logger log;
-  private final BiConsumer<NodeId, PeerMessage.Reply> onReply;
+  private final ActorRef<DeliveryReplied> replyTo;
   private final BiConsumer<NodeId, Duration> later;
   private final Map<NodeId, HintDelivery> deliveries = new HashMap<>();
   private final Set<NodeId> departed = new HashSet<>(); // reported targets that are no members
 
   /**
-   * @param onReply takes a target's replies; called on another thread
+   * @param replyTo receives the targets' responses
    * @param later schedules {@link #resume} for a target after a delay
    */
   HintDeliveries(
       HintSetup setup,
       HintRows rows,
       Logger log,
-      BiConsumer<NodeId, PeerMessage.Reply> onReply,
+      ActorRef<DeliveryReplied> replyTo,
       BiConsumer<NodeId, Duration> later) {
     this.setup = setup;
     this.rows = rows;
     this.log = log;
-    this.onReply = onReply;
+    this.replyTo = replyTo;
     this.later = later;
   }
 
@@ -82,7 +83,7 @@ final class HintDeliveries {
   }
 
   private HintDelivery delivery(NodeId target) {
-    return new HintDelivery(target, setup, rows, reply -> onReply.accept(target, reply));
+    return new HintDelivery(target, setup, rows, replyTo);
   }
 
   /**

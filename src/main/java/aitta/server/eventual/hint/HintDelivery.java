@@ -5,6 +5,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.hint.HintedHandoff.DeliveryReplied;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
 import java.time.Duration;
@@ -14,11 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Delivers the hints of one target in batches. The next batch waits until the last is answered or
- * given up, and for the byte rate. Used by the hint store's thread.
+ * given up, and for the byte rate. Used by {@link HintedHandoff}.
  */
 public final class HintDelivery {
   /**
@@ -39,7 +40,7 @@ public final class HintDelivery {
   private final HintSetup setup;
   private final HintRows rows;
   private final RateLimiter limiter;
-  private final Consumer<PeerMessage.Reply> replied;
+  private final ActorRef<DeliveryReplied> replyTo;
   private final Map<Long, Sent> open = new HashMap<>();
   private byte[] after = START; // last row of the last batch
   private long sentBytes; // in the last batch
@@ -49,14 +50,13 @@ public final class HintDelivery {
   private int turn; // chooses among recipients
 
   /**
-   * @param replied called with replies on another thread; passes them on to {@link #replied(long,
-   *     boolean)}
+   * @param replyTo receives the responses, and passes them on to {@link #replied(long, boolean)}
    */
-  HintDelivery(NodeId target, HintSetup setup, HintRows rows, Consumer<PeerMessage.Reply> replied) {
+  HintDelivery(NodeId target, HintSetup setup, HintRows rows, ActorRef<DeliveryReplied> replyTo) {
     this.target = target;
     this.setup = setup;
     this.rows = rows;
-    this.replied = replied;
+    this.replyTo = replyTo;
     this.limiter = new RateLimiter(setup.throttling().get().rate(), setup.clock().nanos());
   }
 
@@ -136,7 +136,8 @@ public final class HintDelivery {
   }
 
   private void send(HintId id, Hint hint) {
-    long question = setup.peers().open((from, reply) -> replied.accept(reply));
+    long question =
+        setup.peers().open(replyTo, (from, reply) -> new DeliveryReplied(target, reply));
     open.put(question, new Sent(id, hint.siblings()));
     ReplicaSet replicaSet = setup.targets().replicaSetOf(id.key());
     NodeId recipient = recipient(id.key(), replicaSet);

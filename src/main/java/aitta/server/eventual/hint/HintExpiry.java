@@ -5,15 +5,16 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.hint.HintedHandoff.ExpiryReplied;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Finds hints past their age and asks the owners of their range for the version. A hint is dropped
  * once a majority of the owners has it, or this node as an owner: anti-entropy brings it to the
- * others. Another owner alone is not enough, as the hint may have counted towards w. Used by the
- * hint store's thread.
+ * others. Another owner alone is not enough, as the hint may have counted towards w. Used by {@link
+ * HintedHandoff}.
  */
 final class HintExpiry {
   /**
@@ -33,18 +34,18 @@ final class HintExpiry {
 
   private final HintSetup setup;
   private final HintRows rows;
-  private final BiConsumer<NodeId, PeerMessage.Reply> onReply;
+  private final ActorRef<ExpiryReplied> replyTo;
   private final Map<Long, Expired> open = new HashMap<>();
   private byte[] after = START;
   private long readBytes;
 
   /**
-   * @param onReply takes the replies; called on another thread
+   * @param replyTo receives the owners' responses
    */
-  HintExpiry(HintSetup setup, HintRows rows, BiConsumer<NodeId, PeerMessage.Reply> onReply) {
+  HintExpiry(HintSetup setup, HintRows rows, ActorRef<ExpiryReplied> replyTo) {
     this.setup = setup;
     this.rows = rows;
-    this.onReply = onReply;
+    this.replyTo = replyTo;
   }
 
   /** Asks about the next few hints past their age, and gives up unanswered questions. */
@@ -77,7 +78,7 @@ final class HintExpiry {
   }
 
   private void ask(HintId id, Siblings siblings) {
-    long question = setup.peers().open(onReply::accept);
+    long question = setup.peers().open(replyTo, ExpiryReplied::new);
     ReplicaSet replicaSet = setup.targets().replicaSetOf(id.key());
     open.put(question, new Expired(id, siblings, replicaSet.majority()));
     PeerMessage.Fetch fetch = new PeerMessage.Fetch(question, id.key(), false, replicaSet.epoch());

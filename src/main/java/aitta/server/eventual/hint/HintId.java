@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Name of a hint's row: target node and key. Hints of one target are adjacent. */
-record HintId(NodeId target, Key key) {
+public record HintId(NodeId target, Key key) {
   /**
    * Encodes the row name: one byte for the length of the target's name, the name, the key's row.
    */
-  byte[] row() {
+  public byte[] row() {
     return joined(prefix(target), RowNames.of(key));
   }
 

@@ -1,10 +1,11 @@
 package aitta.server.eventual.hint;
 
+import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import java.util.Collection;
@@ -12,19 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
-/**
- * Looks up hints, written or not. Used by the hint store's thread.
- *
- * @param table the table in use
- */
-record HintLookup(RowStore store, TableId table, HintState state) {
-  /** Returns the newest hint, written or not; null for none. */
-  Hint newest(HintId id) {
-    Hint pending = state.pending(id);
-    return pending != null ? pending : stored(id);
-  }
+/** Looks up the committed hints of a table. */
+record HintLookup(RowStore store, TableId table) {
 
   /** Returns the hint on disk; null for none. */
   Hint stored(HintId id) {
@@ -55,30 +46,29 @@ record HintLookup(RowStore store, TableId table, HintState state) {
     return counts;
   }
 
-  /** Whether a hint on disk has a live version of a bucket. Others are not acknowledged yet. */
-  boolean hasLive(String bucket, HintRows rows, long nowMillis) {
+  /** Returns whether a hint for one of the targets has a live version of a bucket. */
+  static boolean hasLive(String bucket, Collection<NodeId> targets, HintRows rows, long nowMillis) {
     HintRows.Visitor untilLive = (id, hint, bytes) -> !hint.siblings().hasLive(nowMillis);
-    return state.targets().stream()
+    return targets.stream()
         .map(target -> HintId.ofBucket(target, bucket))
         .anyMatch(from -> rows.walk(from, RowNames.endOf(from), untilLive) != null);
   }
 
-  /** Finds which of the keys have a hint, for any target. */
-  RangeMessage.HeldHints about(RangeMessage.HintsAbout question) {
-    Collection<NodeId> targets = state.targets();
-    List<Key> keys = question.keys();
-    return new RangeMessage.HeldHints(
-        question.id(),
-        IntStream.range(0, keys.size()).filter(i -> isHeld(keys.get(i), targets)).toArray());
+  /** Returns whether a key has a hint for one of the targets. */
+  boolean hasHint(Key key, Collection<NodeId> targets) {
+    return targets.stream().anyMatch(target -> stored(new HintId(target, key)) != null);
   }
 
-  private boolean isHeld(Key key, Collection<NodeId> targets) {
-    return targets.stream().anyMatch(target -> isHeld(new HintId(target, key)));
-  }
-
-  /** A deleted hint counts until its deletion is on disk. */
-  private boolean isHeld(HintId id) {
-    Hint hint = newest(id);
-    return hint != null && !hint.isDeleted() || stored(id) != null;
+  /**
+   * Returns the size of a hint, or 0 if there is none. A damaged hint counts as none, so that it
+   * cannot keep later events from being replayed.
+   */
+  long sizeOf(HintId id) {
+    try {
+      Hint hint = stored(id);
+      return hint == null ? 0 : hint.sizeBound();
+    } catch (CorruptionException | MalformedException e) {
+      return 0;
+    }
   }
 }

@@ -2,7 +2,7 @@ package aitta.server.eventual.hint;
 
 import aitta.server.cluster.peer.Peers;
 import aitta.server.eventual.replica.LocalDisk;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.support.clock.NodeClock;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -30,15 +30,20 @@ public record HintSetup(
    * @param maxBytes of all hints
    * @param maxAge age past which a hint is dropped if enough owners have the version
    */
-  public record Limits(ReplicaState.Limits ofKey, long maxBytes, Duration maxAge) {}
+  public record Limits(SiblingLimits ofKey, long maxBytes, Duration maxAge) {}
 
   /**
-   * Says which hints are outdated, see {@link OutdatedHints}.
+   * Identifies hints that tombstone collection did not see, because they were in a copied directory
+   * or a damaged table. Suppose A is restored from a copy with a hint x = 1 for C, and x has been
+   * deleted and its tombstone collected since. Delivering the hint would bring x back.
    *
-   * @param isCopied whether the directory was copied or has lost data: then they are dropped at the
-   *     start
-   * @param beforeMillis wall clock, ms since 1970, read on each use; versions in older hints may
-   *     have been deleted since, and their tombstones collected
+   * @param isCopied whether the directory was copied or has lost data, so that outdated hints are
+   *     dropped at the start
+   * @param beforeMillis the start of the tombstones' grace period, in ms since 1970
    */
-  public record Outdated(boolean isCopied, LongSupplier beforeMillis) {}
+  public record Outdated(boolean isCopied, LongSupplier beforeMillis) {
+    boolean includes(Hint hint) {
+      return hint.sinceMillis() < beforeMillis.getAsLong();
+    }
+  }
 }

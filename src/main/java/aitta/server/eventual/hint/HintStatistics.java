@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counters of a node's hints. Written by its hint store, read by any thread. */
@@ -14,7 +15,7 @@ public final class HintStatistics {
   private final LongAdder expired = new LongAdder();
   private volatile Map<NodeId, Long> counts;
   private volatile long bytes;
-  private volatile int damagedPlaces;
+  private final AtomicInteger damagedPlaces = new AtomicInteger();
   private volatile boolean hasReplayed;
   private volatile boolean hasAllEvents;
 
@@ -51,10 +52,13 @@ public final class HintStatistics {
     expired.increment();
   }
 
-  void hold(Map<NodeId, Long> countsNow, long bytesNow, int damagedNow) {
+  void hold(Map<NodeId, Long> countsNow, long bytesNow) {
     bytes = bytesNow;
-    damagedPlaces = damagedNow;
     counts = countsNow;
+  }
+
+  void damaged(int places) {
+    damagedPlaces.accumulateAndGet(places, Math::max);
   }
 
   /**
@@ -92,6 +96,6 @@ public final class HintStatistics {
 
   /** Returns the number of places in the table that could not be read. */
   public int damagedPlaces() {
-    return damagedPlaces;
+    return damagedPlaces.get();
   }
 }

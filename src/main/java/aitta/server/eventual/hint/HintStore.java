@@ -1,317 +1,524 @@
 package aitta.server.eventual.hint;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
+import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
+import aitta.core.version.Digest;
+import aitta.core.version.Dot;
+import aitta.core.version.NextVersion;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.RangeMessage;
-import aitta.server.eventual.replica.Refusals;
+import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.eventual.replica.LocalDisk;
+import aitta.server.eventual.replica.VersionAssignment;
 import aitta.server.eventual.replica.WaitingWrite;
-import aitta.server.persistence.RowLog;
+import aitta.server.persistence.Damage;
+import aitta.server.persistence.EventSourcedTable;
+import aitta.server.persistence.journal.ClosedJournal;
+import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.persistence.RecoveryTimedOut;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.RecoveryCompleted;
+import org.apache.pekko.persistence.typed.RecoveryFailed;
+import org.apache.pekko.persistence.typed.SnapshotAdapter;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.Effect;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventHandlerBuilder;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * Actor that stores a node's hints. Assigns versions as a fallback node, answers lookups, and
- * delivers hints when their targets are reachable again. Runs on the storage dispatcher, whose
- * threads may wait for the disk.
+ * The hints that a node holds for unreachable owners. Dynamo, SOSP 2007, section 4.6.
+ *
+ * <p>The actor works like {@link aitta.server.eventual.replica.RangeReplica}. Commands add to the
+ * {@link PendingHints}, {@link Flush} persists them together, and the event handler derives one row
+ * for each target and key. All commands come from the parent, {@link HintedHandoff}, which reads
+ * and delivers the hints. After a {@code Flush}, it sends nothing until it receives {@link Ready}.
  */
-public final class HintStore extends AbstractBehavior<HintStore.Command> implements RowLog.Owner {
-  public sealed interface Command {}
-
-  /**
-   * Request of a coordinator, here or on another node.
-   *
-   * @param reply called once, from this actor's thread
-   */
-  public record Answer(
-      PeerMessage.OfHints question, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
-      implements Command {}
-
-  /**
-   * Request to assign a version while no owner is reachable, and to store a hint for each owner.
-   *
-   * @param replaced what the version supersedes and is newer than, beside what the hints here know
-   */
-  public record AssignVersion(
-      List<NodeId> owners, Request.Write write, ClientContext replaced, WaitingWrite waiting)
-      implements Command {
-    public AssignVersion {
-      owners = List.copyOf(owners);
-    }
-  }
-
-  public record About(
-      RangeMessage.HintsAbout question, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
-      implements Command {}
-
-  /**
-   * Asks whether hints have live versions of a bucket.
-   *
-   * @param mayHave called once, from this actor's thread; also true while that is not known
-   */
-  public record FindLive(String bucket, Consumer<Boolean> mayHave) implements Command {}
-
-  private record DeliveryReplied(NodeId target, PeerMessage.Reply reply) implements Command {}
-
-  private record ExpiryReplied(NodeId from, PeerMessage.Reply reply) implements Command {}
-
-  private enum StartLog implements Command {
-    INSTANCE
-  }
-
-  private enum Deliver implements Command {
-    INTERVAL,
-    LOOK
-  }
-
-  private enum Salvage implements Command {
-    INSTANCE
-  }
-
-  private record Continue(NodeId target) implements Command {}
+public final class HintStore
+    extends EventSourcedBehavior<HintStore.Command, HintStore.Event, HintStore.State> {
 
   /** The first table of hints on a node. */
   public static final TableId TABLE = TableId.hints(0);
 
-  private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
-  private static final Duration SALVAGE_PAUSE = Duration.ofMillis(5);
+  // Commands
 
-  private final HintSetup setup;
+  public sealed interface Command extends HintedHandoff.Command {}
+
+  /** A command that adds hints for a key, and whose sender waits for a response. */
+  sealed interface Write extends Command {
+    Key key();
+
+    /** Returns the approximate size of the command in memory. */
+    long bytes();
+
+    /** Returns whether the sender has stopped waiting, by this node's monotonic clock. */
+    boolean isLate(long nowNanos);
+
+    void refuse(Reason reason, String detail);
+  }
+
+  /**
+   * Merges siblings into the hints for some owners. Responds with {@link PeerMessage.HintStored}.
+   */
+  record Put(PeerMessage.StoreHint request, long deadlineNanos, ActorRef<Reply> replyTo)
+      implements Write {
+    @Override
+    public Key key() {
+      return request.key();
+    }
+
+    @Override
+    public long bytes() {
+      return SiblingsFormat.sizeBound(request.siblings());
+    }
+
+    @Override
+    public boolean isLate(long nowNanos) {
+      return deadlineNanos - nowNanos < 0;
+    }
+
+    @Override
+    public void refuse(Reason reason, String detail) {
+      replyTo.tell(new PeerMessage.Refused(request.id(), reason, detail));
+    }
+  }
+
+  /**
+   * Creates the next version of a key while no owner is reachable, and stores a hint for each
+   * owner. Responds with {@link WaitingWrite.Assigned} at once, and with {@link
+   * WaitingWrite.Stored} when the hints are durable.
+   *
+   * @param replaced what the version supersedes, in addition to what the hints here contain
+   */
+  public record AssignVersion(
+      List<NodeId> owners, Request.Write write, ClientContext replaced, WaitingWrite waiting)
+      implements Write {
+    public AssignVersion {
+      owners = List.copyOf(owners);
+    }
+
+    @Override
+    public Key key() {
+      return write.key();
+    }
+
+    @Override
+    public long bytes() {
+      return VersionAssignment.sizeOf(write);
+    }
+
+    @Override
+    public boolean isLate(long nowNanos) {
+      return !waiting.isWanted(nowNanos);
+    }
+
+    @Override
+    public void refuse(Reason reason, String detail) {
+      waiting.refuse(reason, detail);
+    }
+  }
+
+  /**
+   * Deletes a hint, unless it has gained versions beyond those that other nodes have on disk.
+   *
+   * @param isExpired whether the hint is deleted for its age, rather than after a delivery
+   */
+  record Delete(HintId id, Digest acknowledged, boolean isExpired) implements Command {}
+
+  /** Persists the pending changes, sends their responses, and reports {@link Ready}. */
+  enum Flush implements Command {
+    INSTANCE
+  }
+
+  /** Merges hints that were rescued from a damaged table, and then acts as a {@link Flush}. */
+  record SalvageAndFlush(List<StoredHint> hints) implements Command {}
+
+  // Reports to the parent
+
+  sealed interface Report extends HintedHandoff.Command {}
+
+  /** The store has started or finished a flush, and accepts commands. */
+  enum Ready implements Report {
+    INSTANCE
+  }
+
+  /** The journal or the table has failed, and Pekko will restart the store. */
+  record Restarting(boolean hasReplayTimedOut) implements Report {}
+
+  /** The table or its events are damaged, so the table has to be replaced. */
+  record Damaged(String why) implements Report {}
+
+  // Events
+
+  public sealed interface Event {}
+
+  /** Hints were created or gained versions. Each is given in full. */
+  public record HintsStored(List<StoredHint> hints) implements Event {}
+
+  /** Hints were delivered, or dropped because they were too old. */
+  public record HintsDeleted(List<HintId> ids) implements Event {}
+
+  public record StoredHint(HintId id, Hint hint) {}
+
+  // State
+
+  /**
+   * The part of the state that is kept in memory. The hints themselves are in the table.
+   *
+   * @param bytes the approximate size of all hints
+   */
+  public record State(long bytes) {
+    static final State EMPTY = new State(0);
+
+    State grownBy(long growth) {
+      return new State(Math.max(0, bytes + growth));
+    }
+  }
+
+  private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
-  private final HintTables tables;
-  private final HintRows rows;
-  private final HintDeliveries deliveries;
-  private final HintExpiry expiry;
-  private final RowLog log;
-  private OpenHints hints; // null while the log is replaying
+  private final ActorRef<Report> parent;
+  private final HintSetup setup;
+  private final EventSourcedTable<State> rows;
+  private final HintLookup lookup;
+  private PendingHints pending; // Each recovery creates it from scratch.
+
+  static Behavior<Command> create(TableId table, HintSetup setup, ActorRef<Report> parent) {
+    return EventSourcedTable.supervise(
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> new HintStore(context, timers, table, setup, parent))));
+  }
 
   private HintStore(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
+      TableId table,
       HintSetup setup,
-      List<TableId> tables,
-      RowLog log) {
-    super(context);
+      ActorRef<Report> parent) {
+    super(PersistenceId.ofUniqueId(table.persistenceId()), EventSourcedTable.RESTART);
     context.setLoggerName(HintStore.class);
-    this.setup = setup;
+    this.context = context;
     this.timers = timers;
-    this.log = log;
-    ActorRef<Command> self = context.getSelf();
-    Consumer<String> onUnreadable =
-        place -> context.getLog().error("a hint cannot be read and is skipped: {}", place);
-    this.tables =
-        new HintTables(setup.disk().store(), tables, onUnreadable, setup.disk().discard());
-    this.rows = new HintRows(setup.disk().store(), this.tables::inUse, onUnreadable);
-    this.deliveries =
-        new HintDeliveries(
-            setup,
-            rows,
-            context.getLog(),
-            (target, reply) -> self.tell(new DeliveryReplied(target, reply)),
-            (target, wait) -> timers.startSingleTimer(target, new Continue(target), wait));
-    this.expiry =
-        new HintExpiry(setup, rows, (from, reply) -> self.tell(new ExpiryReplied(from, reply)));
-    timers.startTimerWithFixedDelay(Deliver.INTERVAL, setup.throttling().get().interval());
-    timers.startTimerWithFixedDelay(Deliver.LOOK, LOOK_INTERVAL);
-    startLog();
-  }
-
-  /**
-   * @param tables tables of hints, in order; the last one is in use, the others were damaged
-   */
-  public static Behavior<Command> create(HintSetup setup, Supplier<List<TableId>> tables) {
-    return RowLog.of(
-        Command.class,
-        setup.disk().store(),
-        (context, timers, log) -> new HintStore(context, timers, setup, tables.get(), log));
+    this.parent = parent;
+    this.setup = setup;
+    this.rows =
+        new EventSourcedTable<>(table, setup.disk().store(), HintStoreSerializer::encodeState);
+    this.lookup = new HintLookup(setup.disk().store(), table);
+    this.pending = new PendingHints(Map.of(), setup.disk().budget());
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(Answer.class, this::onAnswer)
-        .onMessage(AssignVersion.class, this::onAssignVersion)
-        .onMessage(About.class, this::onAbout)
-        .onMessage(FindLive.class, this::onFindLive)
-        .onMessage(DeliveryReplied.class, this::onDeliveryReplied)
-        .onMessage(ExpiryReplied.class, this::onExpiryReplied)
-        .onMessageEquals(Deliver.INTERVAL, this::onDeliver)
-        .onMessageEquals(Deliver.LOOK, this::onLook)
-        .onMessage(Continue.class, message -> onContinue(message.target()))
-        .onMessage(StartLog.class, message -> startLog())
-        .onMessage(Salvage.class, message -> onSalvage())
-        .onSignal(PreRestart.class, signal -> onEnding())
-        .onSignal(PostStop.class, signal -> onEnding())
+  public State emptyState() {
+    return State.EMPTY;
+  }
+
+  @Override
+  public String snapshotPluginId() {
+    return EventSourcedTable.SNAPSHOT_PLUGIN;
+  }
+
+  @Override
+  public SnapshotAdapter<State> snapshotAdapter() {
+    return rows.snapshotAdapter(HintStoreSerializer::decodeState, State.EMPTY);
+  }
+
+  @Override
+  public CommandHandler<Command, Event, State> commandHandler() {
+    return newCommandHandlerBuilder()
+        .forAnyState()
+        .onCommand(Flush.class, (state, flush) -> flush(state))
+        .onCommand(Put.class, (state, put) -> ifAdmitted(state, put, () -> onPut(put)))
+        .onCommand(
+            AssignVersion.class,
+            (state, assign) -> ifAdmitted(state, assign, () -> onAssignVersion(assign)))
+        .onCommand(Delete.class, this::onDelete)
+        .onCommand(SalvageAndFlush.class, this::onSalvage)
         .build();
   }
 
-  private Behavior<Command> startLog() {
-    log.start(tables.inUse(), this);
-    return this;
+  @Override
+  public EventHandler<State, Event> eventHandler() {
+    return rows.wrap(eventHandler(rows), () -> lastSequenceNumber(context));
   }
 
-  private Behavior<Command> onAnswer(Answer message) {
-    if (hints == null) {
-      message.replyTo().tell(isStarting(message.question().id()));
-    } else {
-      hints.answer(message.question(), message.deadlineNanos(), message.replyTo()::tell);
+  private static EventHandler<State, Event> eventHandler(EventSourcedTable<State> rows) {
+    HintLookup committed = new HintLookup(rows.store(), rows.id());
+    return EventHandlerBuilder.<State, Event>builder()
+        .forAnyState()
+        .onEvent(
+            HintsStored.class,
+            (state, event) -> {
+              long growth = 0;
+              for (StoredHint stored : event.hints()) {
+                growth += stored.hint().sizeBound() - committed.sizeOf(stored.id());
+                rows.stage(RowChange.put(stored.id().row(), stored.hint().encode()));
+              }
+              return state.grownBy(growth);
+            })
+        .onEvent(
+            HintsDeleted.class,
+            (state, event) -> {
+              long growth = 0;
+              for (HintId id : event.ids()) {
+                growth -= committed.sizeOf(id);
+                rows.stage(RowChange.delete(id.row()));
+              }
+              return state.grownBy(growth);
+            })
+        .build();
+  }
+
+  @Override
+  public SignalHandler<State> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), state -> onRecoveryCompleted())
+        .onSignal(RecoveryFailed.class, (state, signal) -> onFailure(signal.getFailure()))
+        .onSignal(PreRestart.instance(), state -> onFailure(rows.failure()))
+        .onSignal(PostStop.instance(), state -> pending.fail())
+        .build();
+  }
+
+  // Starting and failing
+
+  private void onRecoveryCompleted() {
+    rows.finishReplay(lastSequenceNumber(context));
+    setup.statistics().replayed(true); // Counting many hints takes long, and need not be awaited.
+    HintRows all =
+        new HintRows(
+            setup.disk().store(),
+            rows::id,
+            place -> context.getLog().error("a hint cannot be read and is skipped: {}", place));
+    pending = new PendingHints(HintLookup.count(all), setup.disk().budget());
+    if (setup.outdated().isCopied()) {
+      dropOutdated(all);
     }
-    return this;
+    setup.statistics().damaged(all.damagedPlaces());
+    context.getSelf().tell(Flush.INSTANCE);
   }
 
-  private static PeerMessage.Refused isStarting(long question) {
-    return new PeerMessage.Refused(question, Reason.STARTING, "hints");
-  }
-
-  private Behavior<Command> onAbout(About message) {
-    message
-        .replyTo()
-        .tell(
-            hints == null
-                ? isStarting(message.question().id())
-                : hints.about(message.question(), message.deadlineNanos()));
-    return this;
-  }
-
-  private Behavior<Command> onFindLive(FindLive message) {
-    message.mayHave().accept(hints == null || hints.mayHaveLive(message.bucket()));
-    return this;
-  }
-
-  private Behavior<Command> onAssignVersion(AssignVersion message) {
-    if (hints == null) {
-      message.waiting().refuse(Reason.STARTING, "hints");
-    } else {
-      hints.assign(message);
-    }
-    return this;
-  }
-
-  // The log
-
-  @Override
-  public void onReady(TableMark mark) {
-    setup.statistics().replayed(true); // before the hints are counted, which takes long if many
-    hints = new OpenHints(setup, tables, rows, mark, getContext().getLog(), log::append);
-    tables.restartSalvage();
-    onSalvage();
-  }
-
-  @Override
-  public void onWritten(long seqNr) {
-    hints.written();
-  }
-
-  @Override
-  public void onLogFailed(Throwable why) {
-    closeHints();
-    if (Refusals.isDamage(why)) {
-      TableId damaged = tables.inUse();
-      tables.replace();
-      getContext()
+  /**
+   * Drops the hints of a copied directory that could undo a delete; see {@link HintSetup.Outdated}.
+   */
+  private void dropOutdated(HintRows all) {
+    long before = pending.hintCount();
+    all.walk(
+        new byte[0],
+        null,
+        (id, hint, bytes) -> {
+          if (setup.outdated().includes(hint)) {
+            pending.delete(id, hint, hint.siblings().digest());
+          }
+          return true;
+        });
+    if (pending.hintCount() < before) {
+      context
           .getLog()
-          .error(
-              "the table of hints {} is damaged; readable hints move to a new one: {}",
-              damaged,
-              why.getMessage());
-      startLog();
+          .warn(
+              "{} old hints are dropped: this data directory is a copy, and their versions may have been deleted since",
+              before - pending.hintCount());
+    }
+  }
+
+  private void onFailure(@Nullable Throwable cause) {
+    pending.fail();
+    rows.reset();
+    if (Damage.isDamage(cause)) {
+      parent.tell(new Damaged(cause.getMessage()));
     } else {
-      setup.statistics().replayed(false); // the node serves without hints
-      getContext().getLog().error("the log of hints has stopped; starting it again", why);
-      timers.startSingleTimer(StartLog.INSTANCE, RESTART_DELAY);
+      setup.statistics().replayed(false); // The node serves requests without hints meanwhile.
+    }
+    parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
+  }
+
+  // Handling commands
+
+  /** Runs a handler, or refuses the write if it is late, finds no room or cannot read the table. */
+  private Effect<Event, State> ifAdmitted(State state, Write write, Runnable handler) {
+    long held = state.bytes() + pending.growth();
+    // A node that may stop has already checked that it has no hints left.
+    Reason refusal = setup.targets().mayStop() ? Reason.LEAVING : setup.disk().refusal();
+    if (refusal == null && held >= setup.limits().maxBytes()) {
+      refusal = Reason.OVERLOADED;
+    }
+    if (write instanceof Put && write.isLate(setup.clock().nanos())) {
+      write.refuse(Reason.LATE, "hints");
+    } else if (refusal != null) {
+      refuseAndCount(write, refusal, held, setup.statistics(), context.getLog());
+    } else {
+      try {
+        handler.run();
+      } catch (StorageException | MalformedException e) {
+        context.getLog().error("hints of key {}: {}", write.key(), e.getMessage());
+        write.refuse(LocalDisk.reasonOf(e), e.getMessage());
+      }
+    }
+    return Effect().none();
+  }
+
+  /** Refuses a write, and logs the first, second, fourth, eighth refusal and so on. */
+  static void refuseAndCount(
+      Write write, Reason reason, long heldBytes, HintStatistics statistics, Logger log) {
+    statistics.refused();
+    long count = statistics.refusedCount();
+    if (Long.bitCount(count) == 1) {
+      log.warn(
+          "{} hints refused so far, the last one because {}; {} bytes held",
+          count,
+          reason,
+          heldBytes);
+    }
+    write.refuse(
+        reason,
+        reason == Reason.OVERLOADED
+            ? "the hints of this node take " + heldBytes + " bytes"
+            : "hints");
+  }
+
+  private void onPut(Put put) {
+    PeerMessage.StoreHint request = put.request();
+    setup.clock().observe(request.siblings().highestTimestamp());
+    PeerMessage.HintStored response = new PeerMessage.HintStored(request.id(), request.targets());
+    store(request.key(), request.siblings(), response, put.replyTo()::tell);
+  }
+
+  private void onAssignVersion(AssignVersion command) {
+    Key key = command.key();
+    // The clocks and the hints are read before the client is checked, so that a write whose client
+    // has given up cannot replace anything that was written afterwards.
+    long above = Math.max(command.replaced().timestamp(), setup.clock().hybrid());
+    long now = setup.clock().millis();
+    Siblings current = HintLookup.joined(key, command.owners(), this::newest);
+    if (command.isLate(setup.clock().nanos())) {
+      command.refuse(Reason.LATE, "hints");
+      return;
+    }
+    long writer = pending.writers().of(key, current, Dot.drawWriter(setup.random()));
+    NextVersion outcome =
+        VersionAssignment.onFallback(
+            writer,
+            current,
+            command.write(),
+            command.replaced(),
+            above,
+            now,
+            setup.limits().ofKey());
+    command.waiting().assigned(outcome);
+    if (outcome instanceof AssignedVersion version) {
+      pending.writers().assigned(key, version.dot());
+      setup.clock().observe(version.timestamp());
+      PeerMessage.HintStored response = new PeerMessage.HintStored(0, Set.copyOf(command.owners()));
+      store(key, version.siblings(), response, command.waiting()::stored);
     }
   }
 
-  private void closeHints() {
-    if (hints != null) {
-      hints.close();
-      hints = null;
+  private void store(
+      Key key, Siblings siblings, PeerMessage.HintStored response, Consumer<Reply> send) {
+    setup.statistics().stored();
+    long now = setup.clock().millis();
+    for (NodeId target : response.targets()) {
+      HintId id = new HintId(target, key);
+      Hint current = newest(id);
+      if (current != null && !setup.limits().ofKey().canJoin(current.siblings(), siblings)) {
+        send.accept(new PeerMessage.Refused(response.id(), Reason.TOO_LARGE, "hints of " + key));
+        return;
+      }
+      pending.store(id, current, siblings, now);
     }
+    pending.respondWhenDurable(response, send);
   }
 
-  private Behavior<Command> onEnding() {
-    closeHints();
-    deliveries.giveUp();
-    expiry.giveUp();
-    return this;
-  }
-
-  private Behavior<Command> onSalvage() {
-    if (hints != null && tables.isSalvaging()) {
-      hints.salvage();
-      timers.startSingleTimer(Salvage.INSTANCE, SALVAGE_PAUSE);
-    }
-    return this;
-  }
-
-  // Delivery
-
-  private Behavior<Command> onDeliver() {
-    if (hints == null) {
-      return this;
-    }
-    deliveries.tick(hints.counts());
+  private Effect<Event, State> onDelete(Delete command) {
     try {
-      expiry.advance();
+      boolean isDeleted =
+          pending.delete(command.id(), newest(command.id()), command.acknowledged());
+      if (isDeleted && command.isExpired()) {
+        setup.statistics().expired();
+      }
     } catch (StorageException | MalformedException e) {
-      getContext().getLog().error("hints past their age: {}", e.getMessage());
+      context.getLog().error("hint {}: {}", command.id(), e.getMessage());
     }
-    hints.publish();
-    return this;
+    return Effect().none();
   }
 
-  private Behavior<Command> onLook() {
-    if (hints != null) {
-      deliveries.startWalks(hints.counts().keySet());
+  private Effect<Event, State> onSalvage(State state, SalvageAndFlush command) {
+    try {
+      for (StoredHint old : command.hints()) {
+        pending.store(old.id(), newest(old.id()), old.hint().siblings(), old.hint().sinceMillis());
+      }
+    } catch (StorageException | MalformedException e) {
+      if (Damage.isDamage(e)) {
+        parent.tell(new Damaged(e.getMessage()));
+      }
+      throw new StorageException("cannot move salvaged hints into " + rows.id(), e);
     }
-    return this;
+    return flush(state);
   }
 
-  /** Deletes a hint once its target has acknowledged it, or whoever took it in its place. */
-  private Behavior<Command> onDeliveryReplied(DeliveryReplied message) {
-    boolean taken =
-        message.reply() instanceof PeerMessage.Stored
-            || message.reply()
-                instanceof PeerMessage.HintStored; // by another node, as this one is leaving
-    HintDelivery.Sent sent = deliveries.replied(message.target(), message.reply().id(), taken);
-    if (hints != null && sent != null && taken) {
-      setup.statistics().delivered(message.target());
-      hints.delete(sent.id(), sent.siblings());
-    }
-    return onContinue(message.target());
+  /** Returns the newest hint, pending or committed, or null if there is none. */
+  private @Nullable Hint newest(HintId id) {
+    Hint hint = pending.get(id);
+    return hint != null ? hint : lookup.stored(id);
   }
 
-  /** Deletes a hint past its age, once enough owners have its siblings. */
-  private Behavior<Command> onExpiryReplied(ExpiryReplied message) {
-    HintExpiry.Expired asked = expiry.replied(message.from(), message.reply());
-    // The owners may be asked again before the deletion is on disk.
-    if (hints != null && asked != null && hints.delete(asked.id(), asked.siblings())) {
-      setup.statistics().expired();
-    }
-    return this;
+  // Group commit
+
+  private Effect<Event, State> flush(State state) {
+    // The counts include pending hints, so that a node does not leave while it is accepting one.
+    setup.statistics().hold(pending.counts(), Math.max(0, state.bytes() + pending.growth()));
+    List<Event> events = rows.hasUncommittedEvents() ? List.of() : pending.takeEvents();
+    return Effect().persist(events).thenRun(this::onPersisted);
   }
 
-  private Behavior<Command> onContinue(NodeId target) {
-    if (hints != null) {
-      deliveries.resume(target);
+  private void onPersisted(State state) {
+    try {
+      if (rows.hasUncommittedEvents()) {
+        rows.commit(state);
+      }
+    } catch (DiskFullException e) {
+      // The events are safe in the journal, and the parent keeps serving reads.
+      timers.startSingleTimer(Flush.INSTANCE, EventSourcedTable.RETRY_DELAY);
+      return;
     }
-    return this;
+    if (pending.hasChanges()) {
+      context.getSelf().tell(Flush.INSTANCE);
+    } else {
+      parent.tell(Ready.INSTANCE);
+      pending.complete();
+    }
+  }
+
+  /** Applies the events in an orphaned journal to a table of hints, without starting the actor. */
+  public static void replay(ClosedJournal journal, TableId id, RowStore store)
+      throws InterruptedException {
+    EventSourcedTable<State> rows =
+        new EventSourcedTable<>(id, store, HintStoreSerializer::encodeState);
+    State restored = HintStoreSerializer.decodeState(rows.mark().note());
+    rows.replay(journal, restored, Event.class, eventHandler(rows));
   }
 }

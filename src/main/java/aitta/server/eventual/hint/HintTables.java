@@ -65,19 +65,16 @@ final class HintTables {
   }
 
   /**
-   * Reads the next few hints from a damaged table.
-   *
-   * @param written whether all hints read so far are on disk
+   * Reads the next few hints from a damaged table, or deletes that table once all are read. The
+   * hints of earlier calls must be committed.
    */
-  void salvage(boolean written, BiConsumer<HintId, Hint> keep) {
+  void salvage(BiConsumer<HintId, Hint> keep) {
     TableId table = damaged.get(0);
     if (isReadOut) {
-      if (written) {
-        store.flush(); // the hints must be on disk before this table is deleted
-        damaged.remove(0);
-        restartSalvage();
-        discard.accept(table);
-      }
+      store.flush(); // The hints must be in the new table on disk before the old one is deleted.
+      damaged.remove(0);
+      restartSalvage();
+      discard.accept(table);
       return;
     }
     count = 0;

@@ -2,9 +2,9 @@
  * Hinted handoff: writes for unreachable replicas are stored elsewhere until the replicas have
  * them. Dynamo, SOSP 2007, section 4.6.
  *
- * <p>Each node has one persistent actor, {@link aitta.server.eventual.hint.HintStore}, with the
- * event log inside. {@link aitta.server.eventual.hint.HintState} decides. Writes for one target and
- * key are merged into one hint.
+ * <p>Each node has one event-sourced {@link aitta.server.eventual.hint.HintStore}. Its parent,
+ * {@link aitta.server.eventual.hint.HintedHandoff}, reads and delivers the hints. Writes for one
+ * target and key are merged into one hint.
  *
  * <p>Invariants:
  *

@@ -1,11 +1,10 @@
 package aitta.server.eventual.ownership;
 
 import aitta.core.ring.Owners;
-import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.antientropy.ComparedEpochs;
-import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import java.util.Map;
@@ -23,7 +22,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 public record OwnershipAnswers(
     Owners owners,
     ReplicaStatistics statistics,
-    Map<Integer, Inbox<RangeReplica.Command>> replicas,
+    Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas,
     ComparedEpochs epochs,
     ActorRef<ReplicaSupervisor.Command> supervisor,
     IntPredicate isLogSettled) {

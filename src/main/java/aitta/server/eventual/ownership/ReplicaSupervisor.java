@@ -4,7 +4,6 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
-import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -16,6 +15,7 @@ import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RangeExchanger.Task;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.persistence.state.table.TableId;
 import java.time.Duration;
@@ -73,8 +73,8 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
    */
   public record Setup(
       ReplicaStatistics statistics,
-      Map<Integer, Inbox<RangeReplica.Command>> replicas,
-      Function<TableId, Behavior<RangeReplica.Command>> replica,
+      Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas,
+      Function<TableId, Behavior<ReplicaGuardian.Command>> replica,
       ActorRef<RepairScheduler.Command> repairs,
       BooleanSupplier diskFull,
       IntSupplier concurrency,
@@ -173,9 +173,9 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
 
   private void follow(ReplicaSet replicaSet) {
     int range = replicaSet.range();
-    Inbox<RangeReplica.Command> replica = setup.replicas().get(range);
+    ActorRef<ReplicaGuardian.Command> replica = setup.replicas().get(range);
     if (replica != null) {
-      replica.actor().tell(new RangeReplica.Learn(replicaSet));
+      replica.tell(new RangeReplica.Learn(replicaSet));
     }
     if (!replicaSet.isOwner(owners.self())) {
       if (replica != null) {
@@ -228,13 +228,11 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
         .replicas()
         .put(
             range,
-            new Inbox<>(
-                getContext()
-                    .spawn(
-                        setup.replica().apply(table),
-                        table.persistenceId(),
-                        DispatcherSelector.sameAsParent()),
-                RangeReplica.Arrived::new));
+            getContext()
+                .spawn(
+                    setup.replica().apply(table),
+                    table.persistenceId(),
+                    DispatcherSelector.sameAsParent()));
   }
 
   private Behavior<Command> onFill(Fill message) {
@@ -315,7 +313,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
             nonOwner.isPending() ? "it is not needed any more" : "the owners have all of it");
     nonOwnerReplicas.remove(range);
     progress.remove(range);
-    setup.replicas().remove(range).actor().tell(RangeReplica.End.INSTANCE);
+    setup.replicas().remove(range).tell(ReplicaGuardian.End.INSTANCE);
   }
 
   private Behavior<Command> onEnded(Ended ended) {

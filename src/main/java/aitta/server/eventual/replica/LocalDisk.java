@@ -2,6 +2,7 @@ package aitta.server.eventual.replica;
 
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.persistence.ByteBudget;
+import aitta.server.persistence.Damage;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import java.util.function.BooleanSupplier;
@@ -21,5 +22,10 @@ public record LocalDisk(
       return Reason.DISK;
     }
     return budget.isExhausted() ? Reason.OVERLOADED : null;
+  }
+
+  /** Returns the reason with which to refuse a request that has failed to read a table. */
+  public static Reason reasonOf(RuntimeException failure) {
+    return Damage.isDamage(failure) ? Reason.DAMAGED : Reason.DISK;
   }
 }

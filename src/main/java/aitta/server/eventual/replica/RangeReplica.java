@@ -1,66 +1,148 @@
 package aitta.server.eventual.replica;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.feed.KnownPlaces;
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
+import aitta.core.ring.Acceptor;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
-import aitta.server.cluster.peer.Inbox;
+import aitta.core.version.Dot;
+import aitta.core.version.NextVersion;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import aitta.server.persistence.RowLog;
+import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.table.Completeness;
+import aitta.server.eventual.replica.table.RangeStatistics;
+import aitta.server.eventual.replica.table.RecoverySources;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.eventual.replica.table.ReplicaTable;
+import aitta.server.eventual.replica.table.RowCache;
+import aitta.server.eventual.replica.table.TombstoneCollection;
+import aitta.server.persistence.Damage;
+import aitta.server.persistence.EventSourcedTable;
+import aitta.server.persistence.journal.ClosedJournal;
+import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.persistence.RecoveryTimedOut;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.RecoveryCompleted;
+import org.apache.pekko.persistence.typed.RecoveryFailed;
+import org.apache.pekko.persistence.typed.SnapshotAdapter;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.Effect;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventHandlerBuilder;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Persistent actor of one owner's replica of one range, with its event log ({@link RowLog}) inside.
- * Passes requests to {@link OpenReplica}, which answers them while the log writes, and replaces a
- * damaged table. Runs on the storage dispatcher, whose threads may wait for the disk.
+ * One owner's replica of one key range. Dynamo, SOSP 2007, section 4.3.
+ *
+ * <p>Commands do not persist one by one. Each adds its changes and its response to a {@link
+ * PendingBatch}, and {@link Flush} persists the batch, so that one fsync serves many writes (group
+ * commit). The event handler derives rows, indexes and Merkle leaves from the events ({@link
+ * ReplicaTable}). These rows reach RocksDB once the journal has confirmed the events, and the
+ * flushed table is the actor's snapshot.
+ *
+ * <p>All commands come from the parent, {@link ReplicaGuardian}, which also serves the reads of
+ * single keys. After a {@code Flush}, the parent sends nothing until it receives {@link Ready}.
  */
-public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
-    implements RowLog.Owner {
-  public sealed interface Command {}
+public final class RangeReplica
+    extends EventSourcedBehavior<RangeReplica.Command, RangeReplica.Event, RangeReplica.State> {
+
+  // Commands
+
+  public sealed interface Command extends ReplicaGuardian.Command {}
+
+  /** A command whose sender waits for a response. */
+  sealed interface Refusable extends Command {
+    void refuse(Reason reason, String detail);
+
+    /** Returns whether the sender has stopped waiting, by this node's monotonic clock. */
+    boolean isLate(long nowNanos);
+
+    /** Returns the approximate size of the data that the command adds, or 0 if it adds none. */
+    default long addedBytes() {
+      return 0;
+    }
+  }
+
+  /** A request in the protocol between nodes. Its response has the id of the request. */
+  sealed interface PeerCommand extends Refusable {
+    PeerMessage.Question request();
+
+    long deadlineNanos();
+
+    ActorRef<Reply> replyTo();
+
+    @Override
+    default void refuse(Reason reason, String detail) {
+      replyTo().tell(new PeerMessage.Refused(request().id(), reason, detail));
+    }
+
+    @Override
+    default boolean isLate(long nowNanos) {
+      return deadlineNanos() - nowNanos < 0;
+    }
+  }
+
+  /** Merges a key's siblings into the replica. Responds with {@link PeerMessage.Stored}. */
+  record Put(NodeId from, PeerMessage.Store request, long deadlineNanos, ActorRef<Reply> replyTo)
+      implements PeerCommand {
+    @Override
+    public long addedBytes() {
+      return SiblingsFormat.sizeBound(request.siblings());
+    }
+  }
 
   /**
-   * Request of a coordinator or another owner, here or on another node.
+   * Creates the next version of a key, for the write that this node coordinates. Responds with
+   * {@link WaitingWrite.Assigned} at once, and with {@link WaitingWrite.Stored} when it is durable.
    *
-   * @param question an {@link PeerMessage.OfReplica}, {@link RangeMessage.OfRange}, {@link
-   *     OwnerMessage.Prepare} or {@link OwnerMessage.Accept}
-   * @param deadlineNanos on the monotonic clock of this node; after it nobody waits for the reply
-   * @param reply called once, from this actor's thread
-   */
-  public record Answer(
-      NodeId from,
-      PeerMessage.Question question,
-      long deadlineNanos,
-      ActorRef<PeerMessage.Reply> replyTo)
-      implements Command {}
-
-  /**
-   * Request to assign the next version of a key, as the owner that coordinates the write.
-   *
-   * @param replaced what the version supersedes and is newer than, in addition to the client's
-   *     context
+   * @param replaced what the version supersedes, in addition to the client's context
    */
   public record AssignVersion(
       int epoch, Request.Write write, ClientContext replaced, Mode mode, WaitingWrite waiting)
-      implements Command {}
+      implements Refusable {
+    @Override
+    public void refuse(Reason reason, String detail) {
+      waiting.refuse(reason, detail);
+    }
+
+    @Override
+    public boolean isLate(long nowNanos) {
+      return !waiting.isWanted(nowNanos);
+    }
+
+    @Override
+    public long addedBytes() {
+      return VersionAssignment.sizeOf(write);
+    }
+  }
 
   /** What the replica does with the version that it assigns. */
   public sealed interface Mode {
@@ -69,7 +151,7 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
       INSTANCE
     }
 
-    /** Only prepares the version, because the node of the client has to approve it first. */
+    /** Only prepares the version, because the client's node has to approve it first. */
     enum Prepare implements Mode {
       INSTANCE
     }
@@ -82,326 +164,650 @@ public final class RangeReplica extends AbstractBehavior<RangeReplica.Command>
   }
 
   /**
-   * Requests have arrived. What they change is written as one event.
-   *
-   * @param inbox has an {@link Answer} or an {@link AssignVersion} of each
+   * Votes on the next replica set, as a Paxos acceptor. Responds with {@link OwnerMessage.Voted}.
    */
-  public record Arrived(Inbox<Command> inbox) implements Command {}
+  record Vote(OwnerMessage.OfOwners request, long deadlineNanos, ActorRef<Reply> replyTo)
+      implements PeerCommand {}
 
-  /** Finding about a replica that is not caught up. */
+  /** A step of anti-entropy, tombstone collection or a change feed; see {@link RangeRequests}. */
+  record RangeRequest(
+      NodeId from, RangeMessage.OfRange request, long deadlineNanos, ActorRef<Reply> replyTo)
+      implements PeerCommand {
+    @Override
+    public long addedBytes() {
+      return request instanceof RangeMessage.StoreSiblings store
+          ? 1
+              + store.siblings().stream()
+                  .mapToLong(k -> SiblingsFormat.sizeBound(k.siblings()))
+                  .sum()
+          : 0;
+    }
+  }
+
+  /** Lists up to {@code max} keys whose tombstones are older than the grace period. */
+  public record FindDeadKeys(int range, int max, ActorRef<DeadKeys> replyTo) implements Refusable {
+    @Override
+    public void refuse(Reason reason, String detail) {
+      replyTo.tell(new DeadKeys(range, List.of()));
+    }
+
+    @Override
+    public boolean isLate(long nowNanos) {
+      return false;
+    }
+  }
+
+  /** The response to {@link FindDeadKeys}. It is empty if the replica cannot tell right now. */
+  public record DeadKeys(int range, List<DeadKey> keys) {}
+
+  /** Adopts a replica set that was decided or forced. */
+  public record Learn(ReplicaSet replicaSet) implements Command {}
+
+  /** Changes the {@link RecoveryState}, unless the replica has another incarnation by now. */
+  public record ApplyVerdict(Verdict verdict, long incarnation) implements Command {}
+
+  /** The result of verifying or repairing a replica that is not caught up. */
   public enum Verdict {
-    /** No other owner has seen it in a later state. */
+    /** No other owner has seen the replica in a later state. */
     CONFIRMED,
-    /** Another owner has seen it in a later state. */
+    /** Another owner has seen the replica in a later state. */
     DENIED,
-    /** Has the data of enough caught-up owners. */
+    /** The replica has received the data of enough caught-up owners. */
     CAUGHT_UP,
     /** An operator accepts that writes may be lost. */
     LOSS_ACCEPTED
   }
 
   /**
-   * @param incarnation of the replica that was judged; ignored if the replica has another one by
-   *     now
-   */
-  public record ApplyVerdict(Verdict verdict, long incarnation) implements Command {}
-
-  /**
-   * Request to replace an outdated replica, which missed a tombstone collection, with an empty one.
+   * Discards the data of a replica that has missed a tombstone collection.
    *
-   * @param collections number of collections that the empty one counts as applied
+   * @param collections the number of collections that the empty replica counts as applied
    */
   public record Rebuild(long incarnation, long collections) implements Command {}
 
-  /**
-   * @param reply called with keys that have been dead for the grace period; with none if the
-   *     replica cannot tell
-   */
-  public record FindDead(int max, Consumer<List<DeadKey>> reply) implements Command {}
-
-  /** Request to save new incarnations of other replicas without waiting for a write. */
+  /** Persists new incarnations of the other owners' replicas without waiting for a write. */
   public enum SaveIncarnations implements Command {
     INSTANCE
   }
 
-  /** Reports that a replica set was decided or forced. */
-  public record Learn(ReplicaSet replicaSet) implements Command {}
-
-  /** Request to stop, and to delete the replica's tables. */
-  public enum End implements Command {
+  /** Persists the pending batch, sends its responses, and reports {@link Ready}. */
+  enum Flush implements Command {
     INSTANCE
   }
 
-  private enum Due implements Command {
-    LOG_START,
-    SALVAGE
+  /** Merges keys that were rescued from a damaged table, and then acts as a {@link Flush}. */
+  record SalvageAndFlush(List<KeySiblings> keys) implements Command {}
+
+  // Reports to the parent
+
+  sealed interface Report extends ReplicaGuardian.Command {}
+
+  /** The replica has started or finished a flush, and accepts commands. */
+  record Ready(boolean isCaughtUp) implements Report {}
+
+  /** The journal or the table has failed, and Pekko will restart the replica. */
+  record Restarting(boolean hasReplayTimedOut) implements Report {}
+
+  /** The table has to be replaced. */
+  sealed interface Unusable extends Report {}
+
+  /** The table or its events are damaged. Its readable keys can be salvaged. */
+  record Damaged(String why) implements Unusable {}
+
+  /** The table has missed a tombstone collection, so its keys could bring deleted data back. */
+  record Outdated(long collections) implements Unusable {}
+
+  // Events
+
+  public sealed interface Event {}
+
+  /**
+   * @param keys all siblings of each changed key, after the change
+   * @param peerPositions see {@link PeerPositionsRecorded}; included to save an event per write
+   */
+  public record VersionsStored(List<KeySiblings> keys, Map<NodeId, PeerPosition> peerPositions)
+      implements Event {}
+
+  /** The listed keys were deleted with their causal history, unless they had newer versions. */
+  public record TombstonesCollected(TombstoneCollection collection) implements Event {}
+
+  /** Collections up to {@code number} count as applied, because the replica is newer than them. */
+  public record CollectionsSkipped(long number) implements Event {}
+
+  /** The replica promised to ignore lower proposals for the next replica set (Paxos phase 1). */
+  public record ReplicaSetPromised(Acceptor acceptor) implements Event {}
+
+  /** The replica accepted the next replica set, and serves the present one no more (phase 2). */
+  public record ReplicaSetAccepted(Acceptor acceptor) implements Event {}
+
+  /** The replica was created, fell behind, or caught up; see {@link RecoveryTracker}. */
+  public record RecoveryStateChanged(
+      long incarnation,
+      long unverifiedSeqNr,
+      Completeness completeness,
+      RecoverySources sources,
+      String directoryId)
+      implements Event {}
+
+  /** The replica learned how far the other owners' replicas are; see {@link PeerPositions}. */
+  public record PeerPositionsRecorded(Map<NodeId, PeerPosition> peerPositions) implements Event {}
+
+  /** The replica learned where change feeds can resume; see {@link ChangeFeed}. */
+  public record FeedPositionsRecorded(KnownPlaces places) implements Event {}
+
+  // State
+
+  /**
+   * The part of the state that is kept in memory. The keys and their indexes are in the {@link
+   * ReplicaTable}.
+   *
+   * @param incarnation a random number that changes whenever the replica may have lost data, or 0
+   *     before the first event
+   * @param unverifiedSeqNr the position that the other owners have yet to confirm, or 0 for none
+   * @param collections the number of the last tombstone collection that was applied
+   */
+  public record State(
+      RangeStatistics statistics,
+      long incarnation,
+      long unverifiedSeqNr,
+      long collections,
+      Map<NodeId, PeerPosition> peerPositions) {
+    static final State EMPTY = new State(RangeStatistics.NONE, 0, 0, 0, Map.of());
+
+    public State {
+      peerPositions = Map.copyOf(peerPositions);
+    }
+
+    boolean isEmpty() {
+      return incarnation == 0;
+    }
+
+    State grownBy(RangeStatistics growth) {
+      return new State(
+          statistics.plus(growth), incarnation, unverifiedSeqNr, collections, peerPositions);
+    }
+
+    State withRecovery(long newIncarnation, long newUnverifiedSeqNr) {
+      return new State(statistics, newIncarnation, newUnverifiedSeqNr, collections, peerPositions);
+    }
+
+    State withCollectionsUpTo(long number) {
+      return new State(
+          statistics, incarnation, unverifiedSeqNr, Math.max(collections, number), peerPositions);
+    }
+
+    State withPeerPositions(Map<NodeId, PeerPosition> positions) {
+      return new State(statistics, incarnation, unverifiedSeqNr, collections, positions);
+    }
   }
 
-  private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
-  private static final Duration SALVAGE_PAUSE = Duration.ofMillis(5);
-
-  private final int range;
-  private final ReplicaSetup shared;
+  private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
-  private final ReplicaTables tables;
-  private final Refusals refusals;
-  private final RowLog log;
-  private OpenReplica replica; // null while the log is replaying
+  private final ActorRef<Report> parent;
+  private final ReplicaSetup setup;
+  private final ReplicaTables.Origin origin;
+  private final int range;
+  private final RowCache.OfReplica cache;
+  private final EventSourcedTable<State> rows;
+  private final ReplicaTable table;
+  private final PendingBatch pending;
+
+  // These collaborators decide what to persist, so they are ahead of the state by the pending
+  // batch.
+  // Each recovery creates them from scratch.
+  private ReplicaWriter writer;
+  private ReplicaEpoch epoch;
+  private RecoveryTracker tracker;
+  private ChangeFeed feed;
+  private RangeRequests rangeRequests;
+  private boolean isStarting;
+
+  /**
+   * @param origin how the table came to be; only matters while it has no event
+   */
+  static Behavior<Command> create(
+      TableId table,
+      ReplicaTables.Origin origin,
+      RowCache.OfReplica cache,
+      ReplicaSetup setup,
+      ActorRef<Report> parent) {
+    return EventSourcedTable.supervise(
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers ->
+                        new RangeReplica(context, timers, table, origin, cache, setup, parent))));
+  }
 
   private RangeReplica(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      ReplicaTables tables,
-      ReplicaSetup shared,
-      RowLog log) {
-    super(context);
+      TableId id,
+      ReplicaTables.Origin origin,
+      RowCache.OfReplica cache,
+      ReplicaSetup setup,
+      ActorRef<Report> parent) {
+    super(PersistenceId.ofUniqueId(id.persistenceId()), EventSourcedTable.RESTART);
     context.setLoggerName(RangeReplica.class);
-    this.tables = tables;
-    this.refusals = new Refusals(shared);
-    this.range = tables.inUse().range();
-    this.shared = shared;
+    this.context = context;
     this.timers = timers;
-    this.log = log;
-    startLog();
-  }
-
-  /**
-   * @param tables tables of this range, in order; the last one is in use, the others were replaced
-   * @param fresh whether the range never had data, if the last table has no event yet
-   */
-  public static Behavior<Command> create(List<TableId> tables, boolean fresh, ReplicaSetup shared) {
-    // Outlasts restarts of the actor: a table that was replaced must not come back into use.
-    ReplicaTables kept = new ReplicaTables(tables, fresh, shared);
-    return RowLog.of(
-        Command.class,
-        shared.store(),
-        (context, timers, log) -> new RangeReplica(context, timers, kept, shared, log));
+    this.parent = parent;
+    this.setup = setup;
+    this.origin = origin;
+    this.range = id.range();
+    this.cache = cache;
+    this.rows = new EventSourcedTable<>(id, setup.store(), RangeReplicaSerializer::encodeState);
+    this.table = new ReplicaTable(rows, setup.ranges(), cache);
+    this.pending = new PendingBatch(table, setup.disk().budget());
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(Answer.class, this::onAnswer)
-        .onMessage(AssignVersion.class, this::onAssignVersion)
-        .onMessage(Arrived.class, this::onArrived)
-        .onMessage(ApplyVerdict.class, this::onVerdict)
-        .onMessage(Learn.class, this::onLearn)
-        .onMessageEquals(SaveIncarnations.INSTANCE, this::onSaveIncarnations)
-        .onMessage(End.class, message -> onEnd())
-        .onMessage(Rebuild.class, this::onRebuild)
-        .onMessage(FindDead.class, this::onFindDead)
-        .onMessageEquals(Due.LOG_START, this::startLog)
-        .onMessageEquals(Due.SALVAGE, this::onSalvage)
-        .onSignal(PreRestart.class, signal -> onRestart())
+  public State emptyState() {
+    return State.EMPTY;
+  }
+
+  @Override
+  public String snapshotPluginId() {
+    return EventSourcedTable.SNAPSHOT_PLUGIN;
+  }
+
+  @Override
+  public SnapshotAdapter<State> snapshotAdapter() {
+    return rows.snapshotAdapter(RangeReplicaSerializer::decodeState, State.EMPTY);
+  }
+
+  @Override
+  public CommandHandler<Command, Event, State> commandHandler() {
+    return newCommandHandlerBuilder()
+        .forAnyState()
+        .onCommand(Flush.class, (state, flush) -> flush(state))
+        .onCommand(Put.class, (state, put) -> ifAdmitted(put, () -> onPut(state, put)))
+        .onCommand(AssignVersion.class, assign -> ifAdmitted(assign, () -> onAssignVersion(assign)))
+        .onCommand(Vote.class, (state, vote) -> ifAdmitted(vote, () -> onVote(state, vote)))
+        .onCommand(
+            RangeRequest.class,
+            (state, request) -> ifAdmitted(request, () -> onRangeRequest(state, request)))
+        .onCommand(FindDeadKeys.class, find -> ifAdmitted(find, () -> onFindDeadKeys(find)))
+        .onCommand(Learn.class, this::onLearn)
+        .onCommand(ApplyVerdict.class, this::onVerdict)
+        .onCommand(Rebuild.class, this::onRebuild)
+        .onCommand(SaveIncarnations.class, (state, save) -> onSaveIncarnations(state))
+        .onCommand(SalvageAndFlush.class, this::onSalvage)
         .build();
   }
 
-  private Behavior<Command> onRestart() {
-    closeReplica("a defect, which the log tells");
-    return this;
-  }
-
-  private Behavior<Command> startLog() {
-    log.start(tables.inUse(), this);
-    return this;
-  }
-
-  private Behavior<Command> onAnswer(Answer message) {
-    PeerMessage.Question question = message.question();
-    Reason reason =
-        replica == null ? Reason.STARTING : refusals.of(question, message.deadlineNanos());
-    if (reason != null) {
-      refuse(message, reason, "range " + range);
-      return this;
-    }
-    try {
-      if (question instanceof PeerMessage.OfReplica ofKey) {
-        replica.answer(message.from(), ofKey, message.replyTo()::tell);
-      } else if (question instanceof OwnerMessage.OfOwners ofOwners) {
-        replica.vote(ofOwners, message.replyTo()::tell);
-      } else {
-        replica.answer(message.from(), (RangeMessage.OfRange) question, message.replyTo()::tell);
-        if (replica.outdatedBy() > 0) {
-          replaceOutdated(replica.outdatedBy());
-        }
-      }
-    } catch (StorageException | MalformedException e) {
-      refuse(message, Refusals.of(e), e.getMessage());
-      onStorageError(e);
-    }
-    return this;
-  }
-
-  private void refuse(Answer message, Reason reason, String detail) {
-    message.replyTo().tell(new PeerMessage.Refused(message.question().id(), reason, detail));
-  }
-
-  private Behavior<Command> onAssignVersion(AssignVersion message) {
-    Reason reason = replica == null ? Reason.STARTING : shared.disk().refusal();
-    if (reason != null) {
-      message.waiting().refuse(reason, "range " + range);
-      return this;
-    }
-    try {
-      replica.assign(message);
-    } catch (StorageException | MalformedException e) {
-      message.waiting().refuse(Refusals.of(e), e.getMessage());
-      onStorageError(e);
-    }
-    return this;
-  }
-
-  private Behavior<Command> onArrived(Arrived message) {
-    if (replica != null) {
-      replica.holdEvents();
-    }
-    message.inbox().take().forEach(this::handle);
-    if (replica != null) {
-      replica.releaseEvents();
-    }
-    return this;
-  }
-
-  private Behavior<Command> handle(Command request) {
-    return request instanceof Answer answer
-        ? onAnswer(answer)
-        : onAssignVersion((AssignVersion) request);
-  }
-
-  private Behavior<Command> onVerdict(ApplyVerdict message) {
-    if (replica != null && replica.incarnation() == message.incarnation()) {
-      replica.judge(message.verdict());
-      dropReplaced();
-    }
-    return this;
-  }
-
-  private Behavior<Command> onLearn(Learn message) {
-    if (replica != null) {
-      replica.learn(message.replicaSet()); // else read when the log has started
-    }
-    return this;
-  }
-
-  private Behavior<Command> onSaveIncarnations() {
-    if (replica != null) {
-      replica.saveIncarnations(); // else done when the log has started
-    }
-    return this;
-  }
-
-  private Behavior<Command> onEnd() {
-    closeReplica("this node does not own the range any more");
-    tables.discardAll();
-    return Behaviors.stopped();
-  }
-
-  private Behavior<Command> onFindDead(FindDead message) {
-    List<DeadKey> dead = List.of();
-    try {
-      // After a collection, a table that is being salvaged would count as outdated.
-      dead = replica == null || tables.salvage() != null ? dead : replica.deadKeys(message.max());
-    } catch (StorageException | MalformedException e) {
-      onStorageError(e);
-    }
-    message.reply().accept(dead);
-    return this;
-  }
-
-  // The log
-
   @Override
-  public void onReady(TableMark mark) {
-    ReplicaSet newest = shared.ownership().replicaSets().apply(range);
-    replica = new OpenReplica(tables.inUse(), shared, mark, tables.origin(), newest, log::append);
-    tables.begun();
-    dropReplaced();
-    if (tables.salvage() != null) {
-      timers.startSingleTimer(Due.SALVAGE, SALVAGE_PAUSE);
-    }
+  public EventHandler<State, Event> eventHandler() {
+    return rows.wrap(eventHandler(table), () -> lastSequenceNumber(context));
+  }
+
+  private static EventHandler<State, Event> eventHandler(ReplicaTable table) {
+    return EventHandlerBuilder.<State, Event>builder()
+        .forAnyState()
+        .onEvent(
+            VersionsStored.class,
+            (state, event) ->
+                state
+                    .grownBy(table.storeVersions(event.keys()))
+                    .withPeerPositions(event.peerPositions()))
+        .onEvent(
+            TombstonesCollected.class,
+            (state, event) ->
+                state
+                    .grownBy(table.collectTombstones(event.collection()))
+                    .withCollectionsUpTo(event.collection().number()))
+        .onEvent(
+            CollectionsSkipped.class, (state, event) -> state.withCollectionsUpTo(event.number()))
+        .onEvent(
+            ReplicaSetPromised.class,
+            (state, event) -> {
+              table.storeAcceptor(event.acceptor());
+              return state;
+            })
+        .onEvent(
+            ReplicaSetAccepted.class,
+            (state, event) -> {
+              table.storeAcceptor(event.acceptor());
+              return state;
+            })
+        .onEvent(
+            RecoveryStateChanged.class,
+            (state, event) -> {
+              table.storeRecovery(event.completeness(), event.sources(), event.directoryId());
+              return state.withRecovery(event.incarnation(), event.unverifiedSeqNr());
+            })
+        .onEvent(
+            PeerPositionsRecorded.class,
+            (state, event) -> state.withPeerPositions(event.peerPositions()))
+        .onEvent(
+            FeedPositionsRecorded.class,
+            (state, event) -> {
+              table.storePlaces(event.places());
+              return state;
+            })
+        .build();
   }
 
   @Override
-  public void onWritten(long seqNr) {
-    boolean wasCaughtUp = replica.isCaughtUp();
-    replica.written(seqNr);
-    if (!wasCaughtUp) {
-      dropReplaced();
+  public SignalHandler<State> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), this::onRecoveryCompleted)
+        .onSignal(RecoveryFailed.class, (state, signal) -> onFailure(signal.getFailure()))
+        .onSignal(PreRestart.instance(), state -> onFailure(rows.failure()))
+        .onSignal(PostStop.instance(), state -> close("the replica has stopped"))
+        .build();
+  }
+
+  // Starting and failing
+
+  private void onRecoveryCompleted(State state) {
+    rows.finishReplay(lastSequenceNumber(context));
+    table.tree(); // Reading the tree now detects damage before the replica serves requests.
+    // Peers may have dots that this replica has lost, so each start needs a fresh writer id.
+    writer = new ReplicaWriter(setup.limits(), () -> Dot.drawWriter(setup.random()));
+    ReplicaSet newest = setup.ownership().replicaSets().apply(range);
+    epoch = new ReplicaEpoch(setup.self(), table.acceptor(), newest);
+    tracker = new RecoveryTracker(setup, table, pending, state, origin, epoch.replicaSet());
+    feed = new ChangeFeed(setup, table, pending, epoch, state.isEmpty() ? origin : null);
+    long collections = state.isEmpty() ? origin.collections() : state.collections();
+    rangeRequests =
+        new RangeRequests(setup, table, pending, epoch, tracker, feed, collections, parent);
+    state.peerPositions().forEach((peer, known) -> peerPositions().restore(range, peer, known));
+    onSaveIncarnations(state);
+    isStarting = true;
+    context.getSelf().tell(Flush.INSTANCE);
+  }
+
+  private void onFailure(@Nullable Throwable cause) {
+    close("its journal or table has failed");
+    if (Damage.isDamage(cause)) {
+      parent.tell(new Damaged(cause.getMessage()));
     }
+    parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
   }
 
   /**
-   * Fails waiting requests and restarts the log. Whether the last event is in the journal is
-   * unknown, so the new start has a new writer id.
+   * Refuses the pending writes. Whether they are in the journal is unknown until the next replay.
    */
-  @Override
-  public void onLogFailed(Throwable why) {
-    closeReplica("its log failed");
-    if (Refusals.isDamage(why)) {
-      replaceTable(why.getMessage(), tables.collectionsOnDisk(), true);
+  private void close(String why) {
+    cache.publish(0);
+    setup.published().statistics().remove(rows.id());
+    pending.fail("range " + range + ": " + why);
+    table.reset();
+    rows.reset();
+  }
+
+  // Handling commands
+
+  /**
+   * Runs a handler, or refuses the command if it is late, finds no room or cannot read the table.
+   */
+  private Effect<Event, State> ifAdmitted(Refusable command, Runnable handler) {
+    Reason refusal = command.addedBytes() > 0 ? setup.disk().refusal() : null;
+    if (command instanceof PeerCommand && command.isLate(setup.clock().nanos())) {
+      refusal = Reason.LATE;
+    }
+    if (refusal != null) {
+      command.refuse(refusal, "range " + range);
+      return Effect().none();
+    }
+    try {
+      handler.run();
+    } catch (StorageException | MalformedException e) {
+      reportReadFailure(e);
+      command.refuse(LocalDisk.reasonOf(e), e.getMessage());
+    }
+    return Effect().none();
+  }
+
+  private void reportReadFailure(RuntimeException e) {
+    context.getLog().error("range {}, table {}: {}", range, rows.id(), e.getMessage());
+    if (Damage.isDamage(e)) {
+      parent.tell(new Damaged(e.getMessage()));
+    }
+  }
+
+  private void onPut(State state, Put put) {
+    PeerMessage.Store store = put.request();
+    Reply refusal = epoch.refusal(store.id(), store.epoch());
+    if (refusal != null) {
+      put.replyTo().tell(refusal);
+      return;
+    }
+    recordPeerPosition(state, put.from(), store.incarnation(), store.seqNr());
+    Siblings merged = pending.merge(store.key(), store.siblings(), setup.limits());
+    if (merged == null) {
+      put.refuse(Reason.TOO_LARGE, "the siblings of " + store.key());
+      return;
+    }
+    setup.clock().observe(store.siblings().highestTimestamp());
+    long newest = merged.timestampToExceed(store.siblings());
+    boolean isConcurrent = merged.versions().size() > 1;
+    pending.respondWhenDurable(
+        new PeerMessage.Stored(store.id(), newest, tracker.isCaughtUp(), isConcurrent, 0, 0),
+        put.replyTo()::tell);
+  }
+
+  private void onAssignVersion(AssignVersion command) {
+    Reply refusal = epoch.refusal(0, command.epoch());
+    if (refusal != null) {
+      Reason reason = refusal instanceof PeerMessage.Refused no ? no.reason() : Reason.NOT_OWNER;
+      command.refuse(reason, refusal.toString());
+      return;
+    }
+    // The clocks are read before the client is checked. If the process pauses after that check, the
+    // version is still older than whatever the client writes once it has given up.
+    long above = Math.max(command.replaced().timestamp(), setup.clock().hybrid());
+    long now = setup.clock().millis();
+    if (command.isLate(setup.clock().nanos())) {
+      command.refuse(Reason.LATE, "range " + range);
+      return;
+    }
+    Request.Write write = command.write();
+    Siblings current = pending.newest(write.key());
+    Siblings base = tracker.isCaughtUp() ? current : writer.sent(write.key());
+    NextVersion outcome;
+    boolean isStored;
+    if (command.mode() instanceof Mode.StorePrepared approved
+        && writer.isStorable(current, approved.version())) {
+      outcome = writer.prepareAgain(base, write, approved.version());
+      isStored = true;
     } else {
-      getContext().getLog().error("range {}: its log has stopped; starting it again", range, why);
-      timers.startSingleTimer(Due.LOG_START, RESTART_DELAY);
+      outcome = writer.prepare(current, base, write, command.replaced(), above, now);
+      isStored = command.mode() == Mode.Store.INSTANCE;
+    }
+    if (outcome instanceof AssignedVersion version) {
+      setup.clock().observe(version.timestamp());
+      if (isStored) {
+        store(write.key(), current, version, command.waiting());
+      }
+    }
+    command.waiting().assigned(outcome);
+  }
+
+  private void store(Key key, Siblings current, AssignedVersion version, WaitingWrite waiting) {
+    pending.put(key, current.join(version.siblings()));
+    if (!tracker.isCaughtUp()) {
+      writer.rememberSent(key, version.siblings());
+    }
+    pending.respondWhenDurable(
+        new PeerMessage.Stored(0, version.timestamp(), tracker.isCaughtUp(), false, 0, 0),
+        waiting::stored);
+  }
+
+  private void onVote(State state, Vote vote) {
+    boolean mayVote = tracker.isCaughtUp() && setup.ownership().mayVote().test(range);
+    Acceptor.Reply decision = epoch.vote(vote.request(), mayVote);
+    Reply response = new OwnerMessage.Voted(vote.request().id(), decision);
+    if (decision instanceof Acceptor.Promised || decision instanceof Acceptor.Sealed) {
+      publish(state); // A seal ends reads before the proposer can learn of it.
+      pending.putAcceptor(epoch.acceptor());
+      pending.respondWhenDurable(response, vote.replyTo()::tell);
+    } else {
+      vote.replyTo().tell(response);
     }
   }
 
-  private void closeReplica(String why) {
-    if (replica != null) {
-      replica.close(why);
-      replica = null;
+  private void onRangeRequest(State state, RangeRequest command) {
+    ReplicaStatus peer = RangeRequests.senderStatus(command.request());
+    if (peer != null) {
+      recordPeerPosition(state, command.from(), peer.incarnation(), peer.seqNr());
     }
-    shared.published().statistics().restarting(range);
+    rangeRequests.handle(command, state.statistics());
   }
 
-  // Replaced tables
+  private void onFindDeadKeys(FindDeadKeys command) {
+    command.replyTo().tell(new DeadKeys(range, rangeRequests.deadKeys(command.max())));
+  }
 
-  private void onStorageError(RuntimeException e) {
-    getContext().getLog().error("range {}, table {}: {}", range, tables.inUse(), e.getMessage());
-    if (Refusals.isDamage(e)) {
-      closeReplica("its table is replaced");
-      replaceTable(e.getMessage(), tables.collectionsOnDisk(), true);
+  private Effect<Event, State> onLearn(State state, Learn command) {
+    ReplicaSet before = epoch.replicaSet();
+    if (epoch.learn(command.replicaSet())) {
+      ReplicaSet next = epoch.replicaSet();
+      long incarnation = tracker.incarnation();
+      tracker.learn(next, next.mayBeForcedAfter(before) || setup.ownership().isForced().test(next));
+      if (tracker.incarnation() != incarnation) {
+        writer.renew();
+      }
+      publish(state);
+    }
+    return Effect().none();
+  }
+
+  private Effect<Event, State> onVerdict(State state, ApplyVerdict command) {
+    if (command.incarnation() == tracker.incarnation()) {
+      tracker.apply(command.verdict());
+      publish(state);
+    }
+    return Effect().none();
+  }
+
+  private Effect<Event, State> onRebuild(Rebuild command) {
+    if (command.incarnation() == tracker.incarnation()) {
+      rangeRequests.missedCollections(command.collections());
+    }
+    return Effect().none();
+  }
+
+  private Effect<Event, State> onSaveIncarnations(State state) {
+    peerPositions().of(range).forEach((peer, known) -> saveIfNew(state, peer, known.incarnation()));
+    return Effect().none();
+  }
+
+  private void recordPeerPosition(State state, NodeId peer, long incarnation, long seqNr) {
+    if (!peer.equals(setup.self())) {
+      peerPositions().record(range, peer, incarnation, seqNr);
+      saveIfNew(state, peer, incarnation);
     }
   }
 
-  private Behavior<Command> onRebuild(Rebuild message) {
-    if (replica != null && replica.incarnation() == message.incarnation()) {
-      replaceOutdated(message.collections());
-    }
-    return this;
-  }
-
-  private void replaceOutdated(long collections) {
-    if (!replica.adoptCollections(collections)) {
-      closeReplica("its table is replaced");
-      replaceTable("it missed a tombstone collection", collections, false);
+  /** With outdated incarnations on disk, replicas that crash together cannot confirm each other. */
+  private void saveIfNew(State state, NodeId peer, long incarnation) {
+    PeerPosition saved = state.peerPositions().get(peer);
+    if (incarnation != 0 && (saved == null || saved.incarnation() != incarnation)) {
+      pending.markChanged();
     }
   }
 
-  private void replaceTable(String why, long collections, boolean isSalvaged) {
-    tables.replace(why, collections, isSalvaged);
-    startLog();
+  private Effect<Event, State> onSalvage(State state, SalvageAndFlush command) {
+    try {
+      command.keys().forEach(key -> pending.merge(key.key(), key.siblings(), SiblingLimits.NONE));
+    } catch (StorageException | MalformedException e) {
+      reportReadFailure(e);
+      throw new StorageException("cannot move salvaged keys into " + rows.id(), e);
+    }
+    return flush(state);
   }
 
-  private Behavior<Command> onSalvage() {
-    TableSalvage salvage = tables.salvage();
-    if (replica == null || salvage == null) {
-      return this;
-    }
-    if (salvage.isOver()) {
-      getContext().getLog().info("range {}: {}", range, salvage);
-      tables.endSalvage();
-      dropReplaced();
-    } else if (shared.disk().refusal() == null) {
-      replica.salvage(salvage.next());
-    }
-    timers.startSingleTimer(Due.SALVAGE, SALVAGE_PAUSE);
-    return this;
+  // Group commit
+
+  private Effect<Event, State> flush(State state) {
+    boolean hasEvents = pending.hasChanges() && !rows.hasUncommittedEvents();
+    return Effect().persist(hasEvents ? takeEvents(state) : List.of()).thenRun(this::onPersisted);
   }
 
-  /** Deletes replaced tables once the replica is caught up. */
-  private void dropReplaced() {
-    if (replica != null && replica.isCaughtUp()) {
-      tables.dropReplaced();
+  /** Takes the events of one atomic write from the pending batch. A large batch needs several. */
+  private List<Event> takeEvents(State state) {
+    List<Event> events = new ArrayList<>();
+    tracker.takeChange().ifPresent(events::add);
+    if (rangeRequests.skippedCollections() > state.collections()) {
+      events.add(new CollectionsSkipped(rangeRequests.skippedCollections()));
     }
+    feed.unsavedPlaces().map(FeedPositionsRecorded::new).ifPresent(events::add);
+    Map<NodeId, PeerPosition> positions = peerPositions().of(range);
+    if (!pending.startsWithVersions() && !positions.equals(state.peerPositions())) {
+      events.add(new PeerPositionsRecorded(positions));
+    }
+    events.addAll(pending.takeEvents(positions));
+    return events;
+  }
+
+  private void onPersisted(State state) {
+    try {
+      if (rows.hasUncommittedEvents()) {
+        rows.commit(state);
+        List<Key> changed = table.committed();
+        feed.committed(!changed.isEmpty());
+        changed.forEach(key -> setup.published().signals().changed(range, key));
+      }
+      if (pending.hasChanges()) {
+        context.getSelf().tell(Flush.INSTANCE);
+        return;
+      }
+      if (isStarting && tracker.recovery() == RecoveryState.CATCHING_UP) {
+        // The table may be new. Unless it is on disk, the next start would use an older one.
+        setup.store().flush();
+      }
+    } catch (DiskFullException e) {
+      // The events are safe in the journal, and the parent keeps serving reads.
+      timers.startSingleTimer(Flush.INSTANCE, EventSourcedTable.RETRY_DELAY);
+      return;
+    }
+    isStarting = false;
+    tracker.persisted();
+    // The parent comes first, so that it admits whoever sees the published state.
+    parent.tell(new Ready(tracker.isCaughtUp()));
+    publish(state);
+    pending.complete(tracker.incarnationForPeers(), rows.seqNr());
+  }
+
+  /** Publishes what other threads need to read the replica without asking this actor. */
+  private void publish(State state) {
+    if (tracker.isCaughtUp()) {
+      writer.forgetSent();
+    }
+    ReplicaSet replicaSet = epoch.replicaSet();
+    boolean serves = tracker.isCaughtUp() && !epoch.isSealed() && replicaSet.isOwner(setup.self());
+    cache.publish(serves ? replicaSet.epoch() : 0);
+    ReplicaStatistics.ReplicaSummary summary =
+        new ReplicaStatistics.ReplicaSummary(
+            rows.id(),
+            state.statistics(),
+            rangeRequests.status(tracker.incarnation()),
+            tracker.recovery(),
+            tracker.seqNrToVerify(),
+            replicaSet,
+            epoch.isSealed(),
+            tracker.canVerifyPeer(),
+            tracker.predecessor());
+    setup.published().statistics().put(range, summary);
+  }
+
+  private PeerPositions peerPositions() {
+    return setup.published().peerPositions();
+  }
+
+  /**
+   * Applies the events in an orphaned journal to a replica's table, without starting the actor.
+   *
+   * @param ranges the number of ranges in the ring
+   */
+  public static void replay(ClosedJournal journal, TableId id, RowStore store, int ranges)
+      throws InterruptedException {
+    EventSourcedTable<State> rows =
+        new EventSourcedTable<>(id, store, RangeReplicaSerializer::encodeState);
+    ReplicaTable table = new ReplicaTable(rows, ranges, new RowCache(0).ofReplica(id.range()));
+    State restored = RangeReplicaSerializer.decodeState(rows.mark().note());
+    rows.replay(journal, restored, Event.class, eventHandler(table));
   }
 }

@@ -1,136 +1,247 @@
 package aitta.server.eventual.replica;
 
-import aitta.core.feed.Place;
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.cluster.peer.message.ReplicaStatus;
-import aitta.server.eventual.replica.table.ChangeIndex;
-import aitta.server.persistence.state.table.RowChange;
-import java.util.function.Consumer;
+import aitta.server.eventual.replica.RangeReplica.RangeRequest;
+import aitta.server.eventual.replica.table.RangeStatistics;
+import aitta.server.eventual.replica.table.ReplicaTable;
+import aitta.server.eventual.replica.table.TombstoneCollection;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out requests about the whole range that change the replica: exchanges with other owners,
- * and tombstone collections. Used by the replica's thread.
+ * Handles the requests about a whole range for a {@link RangeReplica}: anti-entropy, tombstone
+ * collection and change feeds. Only that actor uses this object.
+ *
+ * <p>The owners of a range number their tombstone collections and apply them in order. If A and B
+ * have applied number 7, and C only 5, then C may still have values whose tombstones are gone
+ * everywhere else. C is outdated, and its table is replaced.
  */
-record RangeRequests(
-    ReplicaEpoch epoch,
-    RecoveryTracker tracker,
-    MetadataWriter metadata,
-    AppliedCollections collections,
-    KeyWrites writes,
-    RangeAnswers answers,
-    ChangeIndex changes,
-    EventWriter events) {
+final class RangeRequests {
+  private final ReplicaSetup setup;
+  private final ReplicaTable table;
+  private final PendingBatch pending;
+  private final ReplicaEpoch epoch;
+  private final RecoveryTracker tracker;
+  private final ChangeFeed feed;
+  private final ActorRef<RangeReplica.Report> parent;
+  private final RangeReads reads;
+  private long collections;
+  private long skippedCollections;
 
-  /** Returns the status of the replica, with this incarnation. */
+  /**
+   * @param collections the number of the last tombstone collection that counts as applied
+   */
+  RangeRequests(
+      ReplicaSetup setup,
+      ReplicaTable table,
+      PendingBatch pending,
+      ReplicaEpoch epoch,
+      RecoveryTracker tracker,
+      ChangeFeed feed,
+      long collections,
+      ActorRef<RangeReplica.Report> parent) {
+    this.setup = setup;
+    this.table = table;
+    this.pending = pending;
+    this.epoch = epoch;
+    this.tracker = tracker;
+    this.feed = feed;
+    this.parent = parent;
+    this.reads = new RangeReads(table.id(), setup.store(), table.tree());
+    this.collections = collections;
+    this.skippedCollections = collections;
+  }
+
+  /** Returns what a request says about its sender's replica, or null if it says nothing. */
+  static @Nullable ReplicaStatus senderStatus(RangeMessage.OfRange request) {
+    if (request instanceof RangeMessage.Compare compare) {
+      return compare.mine();
+    }
+    return request instanceof RangeMessage.StoreSiblings store ? store.mine() : null;
+  }
+
+  /** Returns the status of this replica under the given incarnation. */
   ReplicaStatus status(long incarnation) {
     return new ReplicaStatus(
         incarnation,
-        events.pending().seqNr(),
-        collections.number(),
+        table.seqNr(),
+        collections,
         tracker.isCaughtUp(),
         epoch.replicaSet().epoch(),
-        epoch.state());
+        epoch.acceptor().state());
   }
 
-  void answer(NodeId from, RangeMessage.OfRange question, Consumer<PeerMessage.Reply> reply) {
-    if (question instanceof RangeMessage.Compare compare) {
-      learn(from, compare.mine());
-      collections.compared(compare.mine().collections());
-      compare(compare, reply);
-    } else if (question instanceof RangeMessage.StoreSiblings store) {
-      learn(from, store.mine());
-      storeSiblings(from, store, reply);
-    } else if (question instanceof RangeMessage.FetchCollection fetch) {
-      reply.accept(collections.last(fetch.id()));
-    } else if (question instanceof RangeMessage.ApproveCollection approve) {
-      reply.accept(approve(approve));
-    } else if (question instanceof RangeMessage.ApplyCollection apply) {
-      applyCollection(from, apply, reply);
+  void handle(RangeRequest command, RangeStatistics statistics) {
+    RangeMessage.OfRange request = command.request();
+    ActorRef<Reply> replyTo = command.replyTo();
+    if (request instanceof RangeMessage.Compare compare) {
+      compare(compare, statistics, replyTo);
+    } else if (request instanceof RangeMessage.StoreSiblings store) {
+      storeSiblings(command.from(), store, replyTo);
+    } else if (request instanceof RangeMessage.ApproveCollection approve) {
+      replyTo.tell(approve(approve));
+    } else if (request instanceof RangeMessage.ApplyCollection apply) {
+      applyCollection(command.from(), apply, replyTo);
+    } else if (request instanceof RangeMessage.FetchCollection fetch) {
+      TombstoneCollection last = table.lastCollection();
+      replyTo.tell(
+          new RangeMessage.LastCollection(fetch.id(), last.number(), last.proposal(), last.keys()));
+    } else if (request instanceof RangeMessage.FetchChanges fetch) {
+      replyTo.tell(feed.changes(fetch, tracker.isCaughtUp()));
     } else {
-      reply.accept(answers.answer(question));
+      replyTo.tell(reads.answer(request));
     }
   }
 
-  private void learn(NodeId from, ReplicaStatus other) {
-    metadata.record(from, other.incarnation(), other.seqNr());
-    RowChange accepted =
-        tracker.isCaughtUp() ? null : epoch.adopt(other.epoch(), other.acceptorState());
-    if (accepted != null) {
-      events.state().alsoWrite(accepted);
-    }
-    events.next();
-  }
+  // Anti-entropy
 
-  private void compare(RangeMessage.Compare compare, Consumer<PeerMessage.Reply> reply) {
-    RangeMessage.Compared compared =
-        answers.compare(
-            compare,
-            status(tracker.incarnationForPeers()),
-            events.state().statistics().keys(),
-            changes.end());
-    if (collections.outdatedBy() > 0) {
-      reply.accept(compared); // this table is about to be replaced
+  private void compare(
+      RangeMessage.Compare compare, RangeStatistics statistics, ActorRef<Reply> replyTo) {
+    adoptVotes(compare.mine());
+    ReplicaStatus status = status(tracker.incarnationForPeers());
+    RangeMessage.Compared compared = reads.compare(compare, status, statistics.keys(), feed.end());
+    long theirs = compare.mine().collections();
+    if (theirs > collections + 1) { // The last collection can still be fetched.
+      missedCollections(theirs);
+      replyTo.tell(compared);
       return;
     }
-    // The reported data must be on disk, as others may drop hints because of this reply. So must
-    // the other replica's incarnation, before that replica counts.
-    events
-        .pending()
-        .waitForMetadata(
-            new PendingAcknowledgements.Waiter(
-                compare.id(),
-                stored -> reply.accept(stored instanceof PeerMessage.Stored ? compared : stored)));
-    boolean isSame =
-        compared.branches().length == 0 && compare.mine().collections() == collections.number();
-    Place own = isSame ? changes.end() : compare.had();
-    if (changes.matched(compare.at(), own, compare.mine().caughtUp())) {
-      events.state().alsoWriteEvent(); // for which nobody has to wait
-      events.next();
+    boolean isSame = compared.branches().length == 0 && theirs == collections;
+    feed.matched(compare.at(), isSame ? feed.end() : compare.had(), compare.mine().caughtUp());
+    // The other replica must not count until its incarnation is durable here.
+    pending.respondWhenDurable(compared, replyTo::tell);
+  }
+
+  /** A replica that is not caught up may have lost its votes, so it takes over those of others. */
+  private void adoptVotes(ReplicaStatus other) {
+    if (!tracker.isCaughtUp() && epoch.adopt(other.epoch(), other.acceptorState())) {
+      pending.putAcceptor(epoch.acceptor());
     }
   }
 
   private void storeSiblings(
-      NodeId from, RangeMessage.StoreSiblings store, Consumer<PeerMessage.Reply> reply) {
-    if (!from.equals(epoch.self()) && store.mine().collections() != collections.number()) {
-      reply.accept(collections.otherCollections(store.id())); // may bring back collected keys
+      NodeId from, RangeMessage.StoreSiblings store, ActorRef<Reply> replyTo) {
+    adoptVotes(store.mine());
+    if (!from.equals(setup.self()) && store.mine().collections() != collections) {
+      replyTo.tell(otherCollections(store.id())); // The siblings could bring collected keys back.
       return;
     }
-    if (store.siblings().isEmpty()) {
-      events.pending().waitForThisBatch(new PendingAcknowledgements.Waiter(store.id(), reply));
-      return;
+    if (!store.siblings().isEmpty()) {
+      tracker.beforeRepair();
     }
-    tracker.beforeRepair();
-    Consumer<PeerMessage.Reply> all = PendingAcknowledgements.last(store.siblings().size(), reply);
-    for (RangeMessage.KeySiblings one : store.siblings()) {
-      writes.join(one.key(), one.siblings(), store.id(), all);
+    Key tooLarge = null;
+    for (KeySiblings key : store.siblings()) {
+      if (pending.merge(key.key(), key.siblings(), setup.limits()) == null) {
+        tooLarge = key.key();
+      } else {
+        setup.clock().observe(key.siblings().highestTimestamp());
+      }
     }
-    events.next();
+    if (tooLarge == null) {
+      acknowledgeWhenDurable(store.id(), replyTo);
+    } else {
+      replyTo.tell(
+          new PeerMessage.Refused(store.id(), Reason.TOO_LARGE, "the siblings of " + tooLarge));
+    }
   }
 
-  private PeerMessage.Reply approve(RangeMessage.ApproveCollection approve) {
+  private void acknowledgeWhenDurable(long id, ActorRef<Reply> replyTo) {
+    pending.respondWhenDurable(
+        new PeerMessage.Stored(id, 0, tracker.isCaughtUp(), false, 0, 0), replyTo::tell);
+  }
+
+  // Tombstone collection
+
+  /** Lists keys that have been dead for the grace period; see {@link RangeReads#deadKeys}. */
+  List<DeadKey> deadKeys(int max) {
+    return reads.deadKeys(deadBefore(), max);
+  }
+
+  private long deadBefore() {
+    return setup.clock().millis() - setup.grace().toMillis();
+  }
+
+  private Reply approve(RangeMessage.ApproveCollection approve) {
     if (!tracker.isCaughtUp()) {
       return epoch.notCaughtUp(approve.id(), "caught up");
     }
-    // A pending replica may have its data already, and is not asked.
-    PeerMessage.Reply refusal = epoch.refusal(approve.id(), epoch.replicaSet().epoch());
+    // A pending replica may already have this one's data, and takes no part in the approval.
+    Reply refusal = epoch.refusal(approve.id(), epoch.replicaSet().epoch());
     if (refusal != null) {
       return refusal;
     }
-    return collections.approve(approve);
+    return approve.number() == collections + 1
+        ? reads.approve(approve, deadBefore(), pending::contains)
+        : otherCollections(approve.id());
   }
 
   private void applyCollection(
-      NodeId from, RangeMessage.ApplyCollection apply, Consumer<PeerMessage.Reply> reply) {
-    switch (collections.apply(from, apply)) {
-      case ALREADY_APPLIED ->
-          events.pending().waitForThisBatch(new PendingAcknowledgements.Waiter(apply.id(), reply));
-      case MISSED_EARLIER -> reply.accept(collections.otherCollections(apply.id()));
-      case APPLIED -> {
-        events.pending().waitForNextBatch(new PendingAcknowledgements.Waiter(apply.id(), reply));
-        events.next();
+      NodeId from, RangeMessage.ApplyCollection apply, ActorRef<Reply> replyTo) {
+    if (apply.number() <= collections || apply.number() == collections + 1 && collect(apply)) {
+      acknowledgeWhenDurable(apply.id(), replyTo);
+      return;
+    }
+    replyTo.tell(otherCollections(apply.id()));
+    if (!from.equals(setup.self())) { // This node's collector requests the rebuild itself.
+      missedCollections(apply.number());
+    }
+  }
+
+  /** Returns false, and changes nothing, if the replica has missed a write to one of the keys. */
+  private boolean collect(RangeMessage.ApplyCollection apply) {
+    List<Key> deleted = new ArrayList<>();
+    boolean lacksKeys = false;
+    for (DeadKey dead : apply.keys()) {
+      Siblings held = pending.newest(dead.key());
+      if (held.isEmpty()) {
+        lacksKeys = true;
+      } else if (!held.digest().includes(dead.digest())) {
+        return false;
+      } else if (held.digest().equals(dead.digest())) {
+        deleted.add(dead.key());
       }
     }
+    if (lacksKeys) {
+      feed.missedDeletes();
+    }
+    collections = apply.number();
+    pending.collect(new TombstoneCollection(collections, apply.proposal(), apply.keys()), deleted);
+    return true;
+  }
+
+  /**
+   * Handles the news that other owners have applied collections up to {@code theirs}. A replica
+   * that has only writes from after its creation skips them. Any other replica is outdated.
+   */
+  void missedCollections(long theirs) {
+    if (tracker.hasOnlyNewWrites()) {
+      collections = Math.max(collections, theirs);
+      skippedCollections = Math.max(skippedCollections, theirs);
+      feed.missedDeletes();
+      pending.markChanged();
+    } else {
+      parent.tell(new RangeReplica.Outdated(theirs));
+    }
+  }
+
+  /** Returns the number up to which collections count as applied without an event of their own. */
+  long skippedCollections() {
+    return skippedCollections;
+  }
+
+  private Reply otherCollections(long id) {
+    String detail = "range " + table.id().range() + " has applied tombstone collection ";
+    return new PeerMessage.Refused(id, Reason.OTHER_COLLECTIONS, detail + collections + " last");
   }
 }

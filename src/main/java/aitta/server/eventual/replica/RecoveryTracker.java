@@ -1,114 +1,102 @@
 package aitta.server.eventual.replica;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
+import aitta.server.eventual.replica.RangeReplica.RecoveryStateChanged;
+import aitta.server.eventual.replica.table.Completeness;
+import aitta.server.eventual.replica.table.Completeness.Partial;
 import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.RecoveryState;
-import aitta.server.eventual.replica.table.ReplicaMetadata;
-import aitta.server.eventual.replica.table.RowNames;
-import aitta.server.persistence.state.table.RowChange;
-import aitta.server.persistence.state.table.TableId;
+import aitta.server.eventual.replica.table.ReplicaTable;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks a replica's {@link RecoveryState}, incarnation and {@link RecoverySources}. Changes are
- * written with the replica's next event. Used by one thread.
+ * persisted by the next flush. Only the {@link RangeReplica} uses this object.
  *
- * <p>The <em>caught-up row</em> says in which data directory, and under which epoch, the replica
- * was caught up. A restarted replica with that row is unverified; one without it is catching up.
+ * <p>A replica that was caught up before a restart is unverified until the other owners confirm
+ * that they never saw it at a higher sequence number. It takes writes meanwhile. Suppose B saw A at
+ * event 90, but A restarts at 80, writes up to 95, and restarts again. A must still present 80, or
+ * B would confirm it. An unverified replica therefore persists the 80 with its first new event.
  */
 final class RecoveryTracker {
-  /** Caught-up row while {@link #hasOnlyNewWrites}: an empty id, which no directory has. */
-  private static final byte[] ONLY_NEW_WRITES = new byte[0];
+  private static final long VERIFIED = 0;
 
-  private static final String BEFORE_EPOCH = "@";
-
-  private final ReplicaSetup shared;
-  private final ReplicaState state;
+  private final ReplicaSetup setup;
+  private final PendingBatch pending;
+  private final long seqNrToVerify;
+  private ReplicaSet replicaSet;
   private RecoveryState recovery;
   private long incarnation;
+  private Completeness completeness;
   private RecoverySources sources;
-  private boolean isCaughtUpOnceWritten; // once the caught-up row is on disk
-  private long caughtUpAfterBatch; // number of a batch
-  private boolean hasOnlyNewWrites; // made empty, and has taken only new writes since
-  private final UnverifiedPosition unverified;
-  private ReplicaSet replicaSet; // the newest that is known
+  private boolean awaitsVerdict;
+  private boolean isCaughtUpOnceDurable;
+  private RecoveryStateChanged saved;
 
   /**
-   * @param saved metadata from the replica's last event
-   * @param last number of that event; 0 for none
-   * @param origin origin of the table, if it has no event yet
-   * @param replicaSet newest known replica set of the range
+   * @param origin how the table came to be; only matters if {@code state} is empty
+   * @param replicaSet the newest known replica set of the range
    */
   RecoveryTracker(
-      TableId table,
-      ReplicaSetup shared,
-      ReplicaState state,
-      ReplicaMetadata saved,
-      long last,
+      ReplicaSetup setup,
+      ReplicaTable table,
+      PendingBatch pending,
+      RangeReplica.State state,
       ReplicaTables.Origin origin,
       ReplicaSet replicaSet) {
-    this.shared = shared;
-    this.state = state;
+    this.setup = setup;
+    this.pending = pending;
     this.replicaSet = replicaSet;
-    unverified = new UnverifiedPosition(saved.unverifiedSeqNr(), last);
-    boolean isNew = saved.incarnation() == 0;
-    incarnation = isNew ? Dot.drawWriter(shared.random()) : saved.incarnation();
-    if (isNew) {
-      recovery = origin.fresh() ? RecoveryState.CAUGHT_UP : RecoveryState.CATCHING_UP;
-      hasOnlyNewWrites = !origin.fresh() && !origin.salvaged();
-      writeCaughtUpRow(origin.fresh() ? caughtUpRow() : hasOnlyNewWrites ? ONLY_NEW_WRITES : null);
-    } else {
+    seqNrToVerify = state.unverifiedSeqNr() == VERIFIED ? table.seqNr() : state.unverifiedSeqNr();
+    incarnation = state.incarnation();
+    completeness = table.completeness();
+    sources = table.recoverySources(setup.directory().id());
+    saved = event(state.unverifiedSeqNr());
+    if (state.isEmpty() && origin.fresh()) {
+      recovery = RecoveryState.CAUGHT_UP;
+      incarnation = Dot.drawWriter(setup.random());
+      recordCaughtUp();
+    } else if (state.isEmpty()) {
+      completeness = origin.salvaged() ? Partial.MAY_HAVE_OLD_DATA : Partial.ONLY_NEW_WRITES;
+      startCatchingUp();
+    } else if (wasCaughtUpHere()) {
       recovery = RecoveryState.UNVERIFIED;
-      byte[] row = shared.store().get(table, RowNames.CAUGHT_UP_IN);
-      hasOnlyNewWrites = row != null && row.length == 0;
-      if (!wasCaughtUpHere(row)) {
-        startCatchingUp();
-      }
+      awaitsVerdict = true;
+    } else {
+      startCatchingUp();
     }
-    if (recovery != RecoveryState.UNVERIFIED) {
-      unverified.close();
-    }
-    sources =
-        RecoverySources.decode(
-            shared.store().get(table, RowNames.RECOVERY_SOURCES), shared.directory().id());
     updateSources();
   }
 
-  /** Encodes the directory id and the current epoch. */
-  private byte[] caughtUpRow() {
-    return (shared.directory().id() + BEFORE_EPOCH + replicaSet.epoch()).getBytes(UTF_8);
-  }
-
   /**
-   * Whether the replica was caught up when it was last used, in this directory or in the one that
-   * this is a copy of. What was before a forced reconfiguration does not count.
+   * Returns whether the replica was caught up when it was last used, in this directory or in the
+   * one that this is a copy of. A forced reconfiguration since then voids that.
    */
-  private boolean wasCaughtUpHere(byte[] row) {
-    String[] idAndEpoch =
-        new String(row == null ? ONLY_NEW_WRITES : row, UTF_8).split(BEFORE_EPOCH);
-    int since = idAndEpoch.length == 1 ? 0 : Integer.parseInt(idAndEpoch[1]);
-    boolean isCopy = shared.directory().isCopied().getAsBoolean() && !idAndEpoch[0].isEmpty();
-    return (idAndEpoch[0].equals(shared.directory().id()) || isCopy)
-        && (since >= replicaSet.epoch() || !shared.ownership().isForced().test(replicaSet));
+  private boolean wasCaughtUpHere() {
+    return completeness instanceof Completeness.CaughtUp was
+        && (was.directoryId().equals(setup.directory().id())
+            || setup.directory().isCopied().getAsBoolean())
+        && (was.epoch() >= replicaSet.epoch() || !setup.ownership().isForced().test(replicaSet));
   }
 
-  private void writeCaughtUpRow(byte[] row) {
-    state.alsoWrite(new RowChange(RowNames.CAUGHT_UP_IN, row));
+  private void recordCaughtUp() {
+    completeness = new Completeness.CaughtUp(setup.directory().id(), replicaSet.epoch());
+    pending.markChanged();
   }
 
   /**
-   * Starts catching up, under a new incarnation: positions that others know of the old one no
-   * longer count.
+   * Draws a new incarnation, so that the positions that others know of the old one do not count.
    */
   private void startCatchingUp() {
     recovery = RecoveryState.CATCHING_UP;
-    isCaughtUpOnceWritten = false;
-    unverified.close();
-    incarnation = Dot.drawWriter(shared.random());
-    writeCaughtUpRow(hasOnlyNewWrites ? ONLY_NEW_WRITES : null);
+    isCaughtUpOnceDurable = false;
+    awaitsVerdict = false;
+    incarnation = Dot.drawWriter(setup.random());
+    completeness = hasOnlyNewWrites() ? Partial.ONLY_NEW_WRITES : Partial.MAY_HAVE_OLD_DATA;
+    pending.markChanged();
   }
 
   long incarnation() {
@@ -116,12 +104,16 @@ final class RecoveryTracker {
   }
 
   /**
-   * Returns the incarnation for messages to peers; 0 while unverified, so that they record no
-   * position. Say A has lost events 81 to 90 and writes new ones up to 95: B must remember 90 to
-   * find that out, not 95.
+   * Returns the incarnation for messages to peers, or 0 while the replica is unverified, so that
+   * they record no position. In the example above, B must remember 90 and not 95.
    */
   long incarnationForPeers() {
     return recovery == RecoveryState.UNVERIFIED ? 0 : incarnation;
+  }
+
+  /** Returns the sequence number that the other owners are asked to confirm. */
+  long seqNrToVerify() {
+    return seqNrToVerify;
   }
 
   RecoveryState recovery() {
@@ -132,130 +124,108 @@ final class RecoveryTracker {
     return recovery == RecoveryState.CAUGHT_UP;
   }
 
-  /** Applies a verdict of the other owners or of an operator. */
-  void judge(RangeReplica.Verdict verdict) {
+  void apply(RangeReplica.Verdict verdict) {
     switch (verdict) {
-      case CONFIRMED:
-        if (recovery == RecoveryState.UNVERIFIED) {
-          confirm();
+      case CONFIRMED -> {
+        if (awaitsVerdict && saved.unverifiedSeqNr() != VERIFIED) {
+          recordCaughtUp();
         }
-        break;
-      case DENIED:
-        if (recovery == RecoveryState.UNVERIFIED && !isCaughtUpOnceWritten) {
+        awaitsVerdict = false;
+        finishVerification();
+      }
+      case DENIED -> {
+        if (recovery == RecoveryState.UNVERIFIED && !isCaughtUpOnceDurable) {
           startCatchingUp();
         }
-        break;
-      default: // caught up, or a loss was accepted
-        if (recovery != RecoveryState.CAUGHT_UP && !isCaughtUpOnceWritten) {
-          isCaughtUpOnceWritten = true;
-          caughtUpAfterBatch = state.lastBatch();
-          unverified.close();
-          hasOnlyNewWrites = false;
-          state.alsoWrite(new RowChange(RowNames.CAUGHT_UP_IN, caughtUpRow()));
+      }
+      case CAUGHT_UP, LOSS_ACCEPTED -> {
+        if (!isCaughtUp() && !isCaughtUpOnceDurable) {
+          isCaughtUpOnceDurable = true;
+          awaitsVerdict = false;
           sources = RecoverySources.NONE;
-          state.alsoWrite(sources.row(shared.directory().id()));
+          recordCaughtUp();
         }
-    }
-  }
-
-  private void setSources(RecoverySources next) {
-    if (!next.equals(sources)) {
-      sources = next;
-      state.alsoWrite(sources.row(shared.directory().id()));
+      }
     }
   }
 
   /**
-   * Takes the confirmation of the other owners. The replica is caught up only once an event without
-   * the {@link UnverifiedPosition} is on disk. Else a restart would present the old position again,
-   * and be denied though nothing is lost.
+   * A confirmed replica is caught up once its old position is gone from the disk. Otherwise it
+   * would present that position after a restart, and be denied although it has lost nothing.
    */
-  private void confirm() {
-    if (unverified.awaitsVerdict() && unverified.isInLastEvent()) {
-      writeCaughtUpRow(caughtUpRow()); // unchanged; causes an event without the position
-    }
-    unverified.close();
-    finishConfirmation();
-  }
-
-  private void finishConfirmation() {
+  private void finishVerification() {
     if (recovery == RecoveryState.UNVERIFIED
-        && !unverified.awaitsVerdict()
-        && !unverified.isInLastEvent()) {
+        && !awaitsVerdict
+        && saved.unverifiedSeqNr() == VERIFIED) {
       recovery = RecoveryState.CAUGHT_UP;
     }
   }
 
-  /** Returns the event number that others are to confirm. */
-  long seqNrToVerify() {
-    return unverified.seqNr();
+  /** Returns the event for what has changed since the last call. The caller must persist it. */
+  Optional<RecoveryStateChanged> takeChange() {
+    RecoveryStateChanged current = event(awaitsVerdict ? seqNrToVerify : VERIFIED);
+    boolean hasChanged = !current.equals(saved);
+    saved = current;
+    return hasChanged ? Optional.of(current) : Optional.empty();
   }
 
-  /** Returns what the next event stores of the {@link UnverifiedPosition}. */
-  long unverifiedSeqNrToWrite() {
-    return unverified.toWrite();
+  private RecoveryStateChanged event(long unverifiedSeqNr) {
+    return new RecoveryStateChanged(
+        incarnation, unverifiedSeqNr, completeness, sources, setup.directory().id());
   }
 
-  /** Reports that the event with this position and batch is on disk. */
-  void written(long unverifiedSeqNr, ReplicaState.Batch batch) {
-    unverified.written(unverifiedSeqNr);
-    finishConfirmation();
-    if (isCaughtUpOnceWritten && batch.number() > caughtUpAfterBatch && batch.recordsCaughtUp()) {
-      isCaughtUpOnceWritten = false;
+  /** Completes the transitions that were waiting for the pending batch to become durable. */
+  void persisted() {
+    finishVerification();
+    if (isCaughtUpOnceDurable) {
+      isCaughtUpOnceDurable = false;
       recovery = RecoveryState.CAUGHT_UP;
     }
   }
 
   /**
-   * Takes a new replica set. A forced one means that a quorum of the earlier owners is gone for
-   * good, perhaps with acknowledged writes. Then this replica does not count until an operator
+   * Adopts a new replica set. A forced one means that a quorum of the earlier owners is gone for
+   * good, perhaps with acknowledged writes. This replica then does not count until an operator
    * accepts the loss.
    */
   void learn(ReplicaSet next, boolean isForced) {
     replicaSet = next;
-    if (isForced && (recovery != RecoveryState.CATCHING_UP || isCaughtUpOnceWritten)) {
+    if (isForced && (recovery != RecoveryState.CATCHING_UP || isCaughtUpOnceDurable)) {
       startCatchingUp();
-      state.renewWriter(Dot.drawWriter(shared.random())); // SentSiblings are forgotten
     }
     updateSources();
   }
 
   private void updateSources() {
-    boolean isCatchingUp = recovery == RecoveryState.CATCHING_UP && !isCaughtUpOnceWritten;
-    setSources(isCatchingUp ? sources.under(replicaSet, shared.self()) : RecoverySources.NONE);
+    boolean isCatchingUp = recovery == RecoveryState.CATCHING_UP && !isCaughtUpOnceDurable;
+    RecoverySources next =
+        isCatchingUp ? sources.under(replicaSet, setup.self()) : RecoverySources.NONE;
+    if (!next.equals(sources)) {
+      sources = next;
+      pending.markChanged();
+    }
   }
 
-  /** Whether this replica can confirm the other owner although it is catching up. */
+  /** Returns whether this replica can confirm the other owner although it is catching up. */
   boolean canVerifyPeer() {
     return sources.canVerifyPeer(replicaSet);
   }
 
   /** See {@link RecoverySources#predecessor}. */
-  NodeId predecessor() {
-    return sources.predecessor(replicaSet, shared.self());
+  @Nullable NodeId predecessor() {
+    return sources.predecessor(replicaSet, setup.self());
   }
 
-  /**
-   * To be called before siblings from an exchange or a handoff are stored. They may be older than
-   * this replica, so {@link #hasOnlyNewWrites} ends.
-   */
+  /** Must be called before siblings from an exchange or a handoff are stored, which may be old. */
   void beforeRepair() {
-    if (hasOnlyNewWrites) {
-      hasOnlyNewWrites = false;
-      writeCaughtUpRow(null); // in the event that has the first of these data
+    if (hasOnlyNewWrites()) {
+      completeness = Partial.MAY_HAVE_OLD_DATA;
+      pending.markChanged();
     }
   }
 
-  /**
-   * Whether the replica has only writes from after its creation. Then it has nothing that an
-   * earlier tombstone collection deleted.
-   */
+  /** See {@link Partial#ONLY_NEW_WRITES}. */
   boolean hasOnlyNewWrites() {
-    return hasOnlyNewWrites;
-  }
-
-  /** Stores with the next event that the replica still has only new writes. */
-  void recordOnlyNewWrites() {
-    writeCaughtUpRow(ONLY_NEW_WRITES);
+    return completeness == Partial.ONLY_NEW_WRITES;
   }
 }

@@ -27,7 +27,7 @@ public record ReplicaSetup(
     Directory directory,
     NodeClock clock,
     RandomGenerator random,
-    ReplicaState.Limits limits,
+    SiblingLimits limits,
     Duration grace,
     Ownership ownership,
     Published published,

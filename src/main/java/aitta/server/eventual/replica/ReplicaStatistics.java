@@ -16,7 +16,7 @@ public final class ReplicaStatistics {
    * State of one replica after its last write or verdict.
    *
    * @param table table of its rows
-   * @param seqNrToVerify event number to confirm, see {@link UnverifiedPosition}
+   * @param seqNrToVerify event number to confirm, see {@link RecoveryTracker}
    * @param replicaSet newest replica set that it knows
    * @param sealed whether it has accepted a successor of that replica set
    * @param canVerifyPeer whether it can confirm the other owner although it is catching up
@@ -44,8 +44,10 @@ public final class ReplicaStatistics {
     ready.put(range, replica);
   }
 
-  void restarting(int range) {
-    ready.remove(range);
+  /** Withdraws the state of a table's replica, unless another table has taken its place. */
+  void remove(TableId table) {
+    ready.computeIfPresent(
+        table.range(), (range, known) -> known.table().equals(table) ? null : known);
   }
 
   /** Returns the number of replicas that have read their data and answer. */

@@ -2,7 +2,6 @@ package aitta.server.eventual.replica;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.model.NodeId;
-import aitta.server.eventual.replica.table.SavedReplicas;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ final class ReplicaTables {
    */
   record Origin(boolean fresh, boolean salvaged, long collections) {}
 
-  private static final Logger LOG = LoggerFactory.getLogger(RangeReplica.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaGuardian.class);
 
   private final ReplicaSetup shared;
   private final List<TableId> replaced;
@@ -63,55 +62,46 @@ final class ReplicaTables {
     return origin;
   }
 
-  /** Reports that the log has started: the table in use has, or may have, its first event. */
-  void begun() {
-    origin = new Origin(false, false, 0);
-    startSalvage(); // from its beginning: the log before may not have written the last keys
+  /** Replaces the table in use with an empty one, which will receive its readable keys. */
+  void replaceDamaged(String why) {
+    toSalvage.add(inUse);
+    replace(why, new Origin(false, true, collectionsOnDisk(inUse)));
+  }
+
+  /** Replaces the table in use with an empty one that counts this many collections as applied. */
+  void replaceOutdated(long collections) {
+    toSalvage.clear();
+    replace("it missed a tombstone collection", new Origin(false, false, collections));
+  }
+
+  private void replace(String why, Origin next) {
+    LOG.error(
+        "range {}: this node's replica, table {}, is dropped and rebuilt from the other owners: {}",
+        inUse.range(),
+        inUse,
+        why);
+    replaced.add(inUse);
+    inUse = inUse.next();
+    origin = next;
   }
 
   /**
-   * Replaces the table in use with an empty one.
-   *
-   * @param isSalvaged whether to take over readable data
+   * Starts the salvage from its beginning, because a failed replica may have lost the last keys.
    */
-  void replace(String why, long collections, boolean isSalvaged) {
-    TableId old = inUse;
-    LOG.error(
-        "range {}: this node's replica, table {}, is dropped and rebuilt from the other owners: {}",
-        old.range(),
-        old,
-        why);
-    replaced.add(old);
-    inUse = old.next();
-    origin = new Origin(false, isSalvaged, collections);
-    if (isSalvaged) {
-      toSalvage.add(old);
-    } else {
-      toSalvage.clear();
-    }
-  }
-
-  private void startSalvage() {
+  void restartSalvage() {
     salvage =
         toSalvage.isEmpty()
             ? null
             : new TableSalvage(toSalvage.get(0), shared.store(), shared.ranges());
   }
 
-  /**
-   * Returns the number of applied tombstone collections in the store, without events that only the
-   * journal has.
-   */
-  long collectionsOnDisk() {
-    return collectionsOnDisk(inUse);
-  }
-
+  /** Returns the number of a table's last collection, ignoring events that only the journal has. */
   private long collectionsOnDisk(TableId table) {
     try {
       return shared
           .store()
           .mark(table)
-          .map(mark -> SavedReplicas.collectionsOf(mark.note()))
+          .map(mark -> RangeReplicaSerializer.decodeState(mark.note()).collections())
           .orElse(0L);
     } catch (StorageException | MalformedException e) {
       return 0; // salvaged data is dropped if the others have collected tombstones
@@ -126,7 +116,7 @@ final class ReplicaTables {
   /** Ends the running salvage, and starts the next one, if any. */
   void endSalvage() {
     toSalvage.remove(0);
-    startSalvage();
+    restartSalvage();
   }
 
   /**
@@ -134,7 +124,7 @@ final class ReplicaTables {
    * caught up.
    */
   void dropReplaced() {
-    if (toSalvage.isEmpty()) {
+    if (!replaced.isEmpty() && toSalvage.isEmpty()) {
       List<TableId> old = List.copyOf(replaced);
       replaced.clear();
       old.forEach(shared.disk().discard());

@@ -1,36 +1,42 @@
 package aitta.server.eventual.replica;
 
+import aitta.core.model.Key;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
+import java.util.function.LongSupplier;
 
 /**
- * Issues the dots of the versions that a replica assigns. Used by one thread.
+ * Creates the versions that a replica assigns, and issues their dots. Used by one thread.
  *
  * <p>A replica has two writer ids, which share one counter. A context entry covers all earlier dots
  * of its writer, including those of versions that were only prepared and may be stored later. That
  * is correct for plain overwrites, each of which supersedes the earlier ones. A write with a
  * client's context must not supersede them, so these writes use the other id.
  */
-final class ReplicaWriter {
-  private final ReplicaState.Limits limits;
+public final class ReplicaWriter {
+  private final SiblingLimits limits;
+  private final LongSupplier freshWriterId;
+  private final SentSiblings sent = new SentSiblings();
   private long ofContextWrites;
   private long ofOverwrites;
   private long counter;
 
-  ReplicaWriter(ReplicaState.Limits limits) {
+  /**
+   * @param freshWriterId draws a random id of at least {@link Dot#FIRST_RANDOM}, unsigned
+   */
+  public ReplicaWriter(SiblingLimits limits, LongSupplier freshWriterId) {
     this.limits = limits;
+    this.freshWriterId = freshWriterId;
+    renew();
   }
 
-  /**
-   * Uses fresh writer ids from now on.
-   *
-   * @param fresh random, at least {@link Dot#FIRST_RANDOM} unsigned
-   */
-  void renew(long fresh) {
+  /** Switches to fresh writer ids. */
+  void renew() {
+    long fresh = freshWriterId.getAsLong();
     if (Long.compareUnsigned(fresh, Dot.FIRST_RANDOM) < 0) {
       throw new IllegalArgumentException("writer id " + fresh + " is reserved");
     }
@@ -39,15 +45,19 @@ final class ReplicaWriter {
     counter = 0;
   }
 
-  /** Writer id of the writes that are not plain overwrites. */
-  long ofContextWrites() {
-    return ofContextWrites;
-  }
-
-  /** Makes the next version of a key; see {@link ReplicaState#prepare}. */
-  NextVersion next(
+  /**
+   * Creates the next version of a key, without storing it.
+   *
+   * @param current the newest siblings of the key, pending or committed
+   * @param base the part of them that may be sent to other nodes, which includes at least what was
+   *     sent with this writer's last version
+   * @param read the context that was read from other owners, which a plain overwrite supersedes
+   * @param above the version's timestamp will be higher than this
+   * @param nowMillis the wall clock
+   */
+  public NextVersion prepare(
       Siblings current,
-      Siblings sent,
+      Siblings base,
       Request.Write write,
       ClientContext read,
       long above,
@@ -62,8 +72,47 @@ final class ReplicaWriter {
       return new NextVersion.NeverAssigned(named, counter);
     }
     Dot dot = new Dot(write.replacesAll() ? ofOverwrites : ofContextWrites, counter + 1);
-    NextVersion next = VersionAssignment.of(dot, replaced, sent, write, floor, nowMillis, limits);
+    NextVersion next = VersionAssignment.of(dot, replaced, base, write, floor, nowMillis, limits);
     counter += next instanceof AssignedVersion ? 1 : 0;
     return next;
+  }
+
+  /**
+   * Returns whether the prepared version of a write with a client's context can still be stored
+   * under its dot. It cannot if the key has received a later version, whose context would cover
+   * that dot or whose timestamp would not be lower.
+   */
+  public boolean isStorable(Siblings current, AssignedVersion prepared) {
+    Dot dot = prepared.dot();
+    return dot.writer() == ofContextWrites
+        && dot.counter() > current.context().highestOf(dot.writer())
+        && prepared.timestamp() > current.highestTimestamp();
+  }
+
+  /**
+   * Rebuilds a {@linkplain #isStorable storable} version on the present siblings, with the dot and
+   * timestamp that it was prepared with.
+   */
+  public NextVersion prepareAgain(Siblings base, Request.Write write, AssignedVersion prepared) {
+    ClientContext superseded = write.seen().join(ClientContext.of(prepared.superseded()));
+    return VersionAssignment.of(
+        prepared.dot(), superseded, base, write, prepared.timestamp() - 1, 0, limits);
+  }
+
+  /**
+   * Returns the base for new versions while the replica is not caught up; see {@link SentSiblings}.
+   */
+  Siblings sent(Key key) {
+    return sent.of(key);
+  }
+
+  void rememberSent(Key key, Siblings siblings) {
+    if (!sent.keep(key, siblings)) {
+      renew();
+    }
+  }
+
+  void forgetSent() {
+    sent.clear();
   }
 }

@@ -9,11 +9,17 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
-import aitta.server.eventual.replica.ReplicaState.Limits;
 
 /** Makes the version of a write: what it replaces, its timestamp, its content. */
 public final class VersionAssignment {
   private VersionAssignment() {}
+
+  /** Returns the approximate number of bytes that a write holds in memory while it waits. */
+  public static long sizeOf(Request.Write write) {
+    return 256L
+        + write.key().name().length
+        + (write.content() == null ? 0 : write.content().value().length);
+  }
 
   /**
    * Assigns a version on a fallback node, under a writer id that is used for this key alone.
@@ -28,7 +34,7 @@ public final class VersionAssignment {
       ClientContext read,
       long above,
       long nowMillis,
-      Limits limits) {
+      SiblingLimits limits) {
     ClientContext superseded = superseded(current, write, read);
     long last = current.context().join(superseded.context()).highestOf(writer);
     return of(new Dot(writer, last + 1), superseded, current, write, above, nowMillis, limits);
@@ -46,7 +52,7 @@ public final class VersionAssignment {
       Request.Write write,
       long above,
       long nowMillis,
-      Limits limits) {
+      SiblingLimits limits) {
     long floor = Math.max(Math.max(above, superseded.timestamp()), current.highestTimestamp());
     Version version = version(dot, HybridTime.next(floor, nowMillis), write);
     Siblings result = current.write(superseded.context(), version);

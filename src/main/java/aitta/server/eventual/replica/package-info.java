@@ -1,31 +1,29 @@
 /**
- * Replicas of key ranges: one owner's data of a range, its reads, writes and votes. Dynamo, SOSP
- * 2007, section 4.3.
+ * Replicas of key ranges: one owner's data of a range, with its reads, writes and votes. Dynamo,
+ * SOSP 2007, section 4.3.
  *
- * <p>Each replica is one persistent actor, {@link aitta.server.eventual.replica.RangeReplica}, with
- * its event log {@link aitta.server.persistence.RowLog} inside. {@link
- * aitta.server.eventual.replica.ReplicaState} decides. The actor keeps answering while an event is
- * written, and all writes that come meanwhile become the next event. So one fsync serves them all,
- * without a delay to form groups.
+ * <p>Start with {@link aitta.server.eventual.replica.RangeReplica}, the event-sourced actor. Its
+ * parent, {@link aitta.server.eventual.replica.ReplicaGuardian}, serves reads and queues commands
+ * while the replica persists. The queued commands are then persisted together, so one fsync serves
+ * them all and no write is delayed to form a group.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>Reads return only what is on disk. {@link aitta.server.eventual.replica.MemoryReads} serves
- *       cached siblings without the actor, and only from caught-up replicas under their current
- *       epoch.
- *   <li>An event has the resulting siblings, so replay only puts rows. It is applied once the
- *       journal has confirmed it.
- *   <li>Each start of the log assigns versions under fresh writer ids: peers may have dots that
- *       this replica has lost. Plain overwrites have one of their own, so that each supersedes
- *       those that were prepared for other nodes and may be stored later.
- *   <li>A new version is sent with all siblings, written or not, since a context entry {@code i:n}
+ *   <li>Reads return only what the journal has confirmed. {@link
+ *       aitta.server.eventual.replica.MemoryReads} serves cached siblings without any actor, and
+ *       only from caught-up replicas under their current epoch.
+ *   <li>Rows are derived from the events and the earlier rows only, so a replay derives the same
+ *       rows.
+ *   <li>Each start of a replica assigns versions under fresh writer ids, because peers may have
+ *       dots that this replica has lost.
+ *   <li>A new version is sent with all siblings, durable or not, since a context entry {@code i:n}
  *       covers every earlier dot of writer i on that key. A replica that is not caught up sends
- *       only siblings from after its start ({@link aitta.server.eventual.replica.SentSiblings}):
- *       older ones may have been deleted, and their tombstones collected.
+ *       only siblings from after its start ({@link aitta.server.eventual.replica.SentSiblings}),
+ *       because older ones may have been deleted and their tombstones collected.
  * </ul>
  *
- * <p>Departure from the paper: replicas exchange all siblings of a key instead of single versions,
- * since only these can be joined without gaps.
+ * <p>Unlike in the paper, replicas exchange all siblings of a key instead of single versions, since
+ * only whole sets can be merged without gaps.
  */
 package aitta.server.eventual.replica;

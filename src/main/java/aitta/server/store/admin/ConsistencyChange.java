@@ -13,7 +13,6 @@ import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.cluster.settings.SettingsTable;
-import aitta.server.eventual.hint.HintStore;
 import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -82,7 +80,7 @@ public final class ConsistencyChange {
 
   /**
    * @param settled completes once all requests are answered that are under way here
-   * @param hints the hint store of this node
+   * @param hints tells whether the hints on this node may have live versions of a bucket
    * @param patience {@link #PATIENCE}, but for tests
    */
   public ConsistencyChange(
@@ -90,7 +88,7 @@ public final class ConsistencyChange {
       BucketRegistry buckets,
       ControlPlane control,
       Supplier<CompletionStage<Void>> settled,
-      Consumer<HintStore.FindLive> hints,
+      Function<String, CompletionStage<Boolean>> hints,
       Function<ListRequest, CompletionStage<ListOutcome>> list,
       Duration patience) {
     this.self = self;
@@ -102,13 +100,7 @@ public final class ConsistencyChange {
     control.on(
         CLOSE,
         document -> take(document).thenCompose(spread -> settled.get().thenApply(all -> spread)));
-    control.on(
-        HINTS,
-        bucket -> {
-          CompletableFuture<Boolean> mayHave = new CompletableFuture<>();
-          hints.accept(new HintStore.FindLive(bucket, mayHave::complete));
-          return mayHave.thenApply(may -> may ? HINTED : DONE);
-        });
+    control.on(HINTS, bucket -> hints.apply(bucket).thenApply(may -> may ? HINTED : DONE));
   }
 
   /** Whether a change needs all nodes. */

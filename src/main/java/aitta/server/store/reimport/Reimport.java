@@ -10,6 +10,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.hint.SavedHints;
+import aitta.server.eventual.replica.RangeReplicaSerializer;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.SavedReplicas;
 import aitta.server.persistence.state.SavedState;
@@ -87,7 +88,8 @@ final class Reimport {
     for (Map.Entry<TableId, TableMark> replica : state.newest(TableId.RANGE).entrySet()) {
       int range = replica.getKey().range();
       replicas.put(range, replica.getKey());
-      collections.put(range, SavedReplicas.collectionsOf(replica.getValue().note()));
+      collections.put(
+          range, RangeReplicaSerializer.decodeState(replica.getValue().note()).collections());
     }
     SavedHints.<InterruptedException>read(state, this::take);
     settle();

@@ -3,13 +3,13 @@ package aitta.server.store.reimport;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.directory.OrphanedFolders;
 import aitta.server.cluster.peer.SharedContext;
-import aitta.server.persistence.RowsChanged;
+import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.persistence.journal.ClosedJournal;
 import aitta.server.persistence.state.SavedState;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.support.throttle.RateLimiter;
 import java.io.IOException;
@@ -108,7 +108,7 @@ public final class Reimporter {
       while (!shared.owners().members().contains(shared.self())) {
         TimeUnit.MILLISECONDS.sleep(Reimport.RETRY_MILLIS);
       }
-      try (SavedState state = open(folder)) {
+      try (SavedState state = open(folder, old.get().ranges())) {
         UnclaimedData unclaimed = UnclaimedData.begin(OrphanedFolders.list(folder));
         Reimport reimport =
             new Reimport(shared, setup, limiter, state, unclaimed, old.get().ranges());
@@ -128,23 +128,17 @@ public final class Reimporter {
   }
 
   /** Opens the state of an orphaned directory, after applying to it what only its journal has. */
-  private SavedState open(Path folder) throws InterruptedException {
+  private SavedState open(Path folder, int ranges) throws InterruptedException {
     Path path = folder.resolve("state");
     ClosedJournal journal = ClosedJournal.open(folder.resolve("journal"), setup.system());
     try (StateStore store = StateStore.open(path, setup.state())) {
       for (String id : journal.ids()) {
         TableId table = TableId.parse(id);
-        long[] next = {store.mark(table).map(TableMark::seqNr).orElse(0L) + 1};
-        journal.replay(
-            id,
-            next[0],
-            (seqNr, event) -> {
-              if (seqNr != next[0] || !(event instanceof RowsChanged rows)) {
-                return false; // from a dropped table
-              }
-              store.apply(table, next[0]++, rows.changes(), rows.note());
-              return true;
-            });
+        if (table.kind() == TableId.RANGE) {
+          RangeReplica.replay(journal, table, store, ranges);
+        } else if (table.kind() == TableId.HINTS) {
+          HintStore.replay(journal, table, store);
+        }
       }
     }
     return SavedState.open(path);

@@ -10,7 +10,7 @@ import aitta.core.raft.PersistentState;
 import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
-import aitta.server.eventual.replica.Refusals;
+import aitta.server.persistence.Damage;
 import aitta.server.persistence.RowLog;
 import aitta.server.persistence.RowsChanged;
 import aitta.server.persistence.state.table.CorruptionException;
@@ -334,7 +334,7 @@ public final class RaftReplica extends AbstractBehavior<RaftReplica.Command>
   public void onLogFailed(Throwable why) {
     boolean isReplaced = replaces(why);
     stop();
-    if (isDamaged() && Refusals.isDamageOfDisk(why)) {
+    if (isDamaged() && Damage.isDamageOfDisk(why)) {
       return; // it would meet the same again
     } else if (!isReplaced) {
       getContext().getLog().error("{}: its events have stopped; starting again", table, why);
@@ -347,7 +347,7 @@ public final class RaftReplica extends AbstractBehavior<RaftReplica.Command>
    * copy keeps what it can still read; a single owner then waits for an operator's word.
    */
   private boolean replaces(Throwable why) {
-    if (!Refusals.isDamageOfDisk(why)) {
+    if (!Damage.isDamageOfDisk(why)) {
       return false;
     } else if (log == null ? hasOnlyCopy() : !log.isReplicated()) {
       if (hasOnlyCopy() && !isDamaged()) {

@@ -14,6 +14,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.KnownReplicas;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.support.clock.NodeClock;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -86,8 +86,8 @@ final class ExchangingNode implements LocalHandlers {
         }
 
         @Override
-        public void deadKeys(int range, int max, Consumer<List<DeadKey>> due) {
-          due.accept(dead);
+        public void deadKeys(int range, int max, ActorRef<RangeReplica.DeadKeys> replyTo) {
+          replyTo.tell(new RangeReplica.DeadKeys(range, dead));
         }
       };
   final SimulatedReplica replica = new SimulatedReplica();

@@ -10,7 +10,7 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.eventual.hint.HintStore;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.eventual.replica.VersionAssignment;
 import aitta.server.eventual.replica.WaitingWrite;
 import aitta.server.support.clock.NodeClock;
@@ -85,7 +85,7 @@ final class FakeHints {
             message.replaced(),
             Math.max(message.replaced().timestamp(), clock.hybrid()),
             clock.millis(),
-            new ReplicaState.Limits(100, 16L << 20));
+            new SiblingLimits(100, 16L << 20));
     waiting.assigned(outcome);
     if (outcome instanceof AssignedVersion version) {
       owners.forEach(owner -> store(owner, write.key(), version.siblings()));

@@ -10,9 +10,9 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.eventual.replica.RangeReplica;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.ReplicaWriter;
+import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.eventual.replica.WaitingWrite;
-import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.util.ArrayList;
@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Replica of one owner: assigns and batches versions as in production, with a map as its disk that
- * is slow on request.
+ * Replica of one owner: assigns versions as in production, with a map as its disk that is slow on
+ * request.
  */
 final class FakeReplica {
   static final int MAX_SIBLINGS = 100;
@@ -36,7 +36,9 @@ final class FakeReplica {
   private final Consumer<Runnable> disk; // runs a callback once the disk is written
   private final RandomGenerator random;
   private final Map<Key, Siblings> stored = new HashMap<>();
-  private ReplicaState state;
+  private ReplicaWriter writer;
+  private Map<Key, Siblings> nextBatch;
+  private Map<Key, Siblings> batch; // being written; empty if the disk is idle
   private List<Acknowledgement> waiting = new ArrayList<>();
   private List<Acknowledgement> writing = new ArrayList<>();
   private int starts;
@@ -55,8 +57,10 @@ final class FakeReplica {
     starts++;
     waiting = new ArrayList<>();
     writing = new ArrayList<>();
-    ReplicaState.Limits limits = new ReplicaState.Limits(MAX_SIBLINGS, 16L << 20);
-    state = new ReplicaState(Dot.drawWriter(random), RangeStatistics.NONE, limits);
+    SiblingLimits limits = new SiblingLimits(MAX_SIBLINGS, 16L << 20);
+    writer = new ReplicaWriter(limits, () -> Dot.drawWriter(random));
+    nextBatch = new HashMap<>();
+    batch = Map.of();
   }
 
   synchronized void refuse(Reason reason) {
@@ -115,16 +119,16 @@ final class FakeReplica {
     NextVersion outcome;
     boolean stores;
     if (message.mode() instanceof RangeReplica.Mode.StorePrepared again
-        && state.isStorable(current, again.version())) {
-      outcome = state.prepareAgain(current, write, again.version());
+        && writer.isStorable(current, again.version())) {
+      outcome = writer.prepareAgain(current, write, again.version());
       stores = true;
     } else {
-      outcome = state.prepare(current, current, write, context, floor, clock.millis());
+      outcome = writer.prepare(current, current, write, context, floor, clock.millis());
       stores = message.mode() == RangeReplica.Mode.Store.INSTANCE;
     }
     waiting.assigned(outcome);
     if (stores && outcome instanceof AssignedVersion version) {
-      state.store(write.key(), current, version);
+      nextBatch.put(write.key(), current.join(version.siblings()));
       clock.observe(version.timestamp());
       PeerMessage.Stored stored =
           new PeerMessage.Stored(0, version.timestamp(), caughtUp, false, 0, 0);
@@ -134,7 +138,10 @@ final class FakeReplica {
 
   private void join(Key key, Siblings incoming, long id, ActorRef<PeerMessage.Reply> reply) {
     clock.observe(incoming.highestTimestamp());
-    Siblings joined = state.join(key, newest(key), incoming);
+    if (!newest(key).includes(incoming)) {
+      nextBatch.put(key, newest(key).join(incoming));
+    }
+    Siblings joined = newest(key);
     PeerMessage.Stored stored =
         new PeerMessage.Stored(
             id, joined.timestampToExceed(incoming), caughtUp, joined.versions().size() > 1, 0, 0);
@@ -142,8 +149,7 @@ final class FakeReplica {
   }
 
   private Siblings newest(Key key) {
-    Siblings pending = state.pending(key);
-    return pending != null ? pending : stored(key);
+    return nextBatch.getOrDefault(key, batch.getOrDefault(key, stored(key)));
   }
 
   /** Calls back once the present state is on disk. */
@@ -153,27 +159,28 @@ final class FakeReplica {
   }
 
   private void writeNext() {
-    if (state.isBusy()) {
+    if (!batch.isEmpty()) {
       return;
     }
-    ReplicaState.Batch batch = state.nextBatch(Long.MAX_VALUE);
+    batch = nextBatch;
+    nextBatch = new HashMap<>();
     List<Acknowledgement> pending = waiting;
     waiting = new ArrayList<>();
-    if (batch == null) {
+    if (batch.isEmpty()) {
       pending.forEach(waiter -> waiter.stored().run());
       return;
     }
     writing = pending;
     int start = starts;
-    disk.accept(() -> written(batch, start));
+    disk.accept(() -> written(start));
   }
 
-  private synchronized void written(ReplicaState.Batch batch, int start) {
+  private synchronized void written(int start) {
     if (start != starts) {
       return;
     }
-    stored.putAll(batch.after());
-    state.written();
+    stored.putAll(batch);
+    batch = Map.of();
     List<Acknowledgement> done = writing;
     writing = new ArrayList<>();
     done.forEach(waiter -> waiter.stored().run());

@@ -91,7 +91,8 @@ class HintDeliveryTest {
             targets,
             new HintStatistics());
     HintRows walk = new HintRows(store, () -> HintStore.TABLE, unreadable::add);
-    return new HintDelivery(TARGET, setup, walk, reply -> replied.add(reply.id()));
+    return new HintDelivery(
+        TARGET, setup, walk, DirectRef.of(message -> replied.add(message.reply().id())));
   }
 
   private void takeReplies(HintDelivery delivery) {

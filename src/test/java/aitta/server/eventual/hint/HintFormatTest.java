@@ -7,13 +7,13 @@ import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.server.eventual.replica.Writes;
+import aitta.testing.EventSamples;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 
@@ -37,9 +37,20 @@ class HintFormatTest {
     byte[] note = HEX.parseHex(file.getProperty("note"));
     assertThat(HintId.ofRow(row)).isEqualTo(ID);
     assertThat(Hint.decode(hint)).isEqualTo(HINT);
-    assertThat(new HintState(note, Map.of(), 1).bytes()).isEqualTo(300);
+    assertThat(HintStoreSerializer.decodeState(note).bytes()).isEqualTo(300);
     assertThat(ID.row()).isEqualTo(row);
     assertThat(HINT.encode()).isEqualTo(hint);
+  }
+
+  @Test
+  void eventsKeepTheirManifestsAndFormats() throws IOException {
+    EventSamples.check(
+        new HintStoreSerializer(),
+        "events-1.properties",
+        HintStore.Event.class,
+        List.of(
+            new HintStore.HintsStored(List.of(new HintStore.StoredHint(ID, HINT))),
+            new HintStore.HintsDeleted(List.of(ID))));
   }
 
   @Test

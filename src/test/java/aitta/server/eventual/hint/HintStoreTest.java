@@ -106,7 +106,7 @@ class HintStoreTest {
     assertThat(((PeerMessage.HintStored) get(again)).targets()).isEqualTo(Set.of(A));
     assertThat(hints.fetch(KEY, A)).isEqualTo(siblings);
     assertThat(hints.fetch(KEY, B)).isEqualTo(siblings);
-    assertThat(journal.events()).hasSize(1);
+    assertThat(journal.events(HintStore.Event.class)).hasSize(1);
   }
 
   @Test

@@ -37,7 +37,7 @@ final class HintsUnderTest {
 
   final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
   final AtomicBoolean diskFull = new AtomicBoolean();
-  final ActorRef<HintStore.Command> actor;
+  final ActorRef<HintedHandoff.Command> actor;
   final Peers peers;
   private final AtomicLong ids = new AtomicLong();
 
@@ -65,7 +65,7 @@ final class HintsUnderTest {
     targets.answerTo(peers);
     actor =
         system.spawn(
-            HintStore.create(
+            HintedHandoff.create(
                 new HintSetup(
                     new LocalDisk(
                         system.store(),
@@ -160,20 +160,21 @@ final class HintsUnderTest {
     RangeMessage.HintsAbout about =
         new RangeMessage.HintsAbout(ids.incrementAndGet(), 0, List.of(keys));
     actor.tell(
-        new HintStore.About(
+        new HintedHandoff.PeerRequest(
             about, clock.nanos() + PATIENCE.toNanos(), DirectRef.of(reply::complete)));
     return ((RangeMessage.HeldHints) get(reply)).held();
   }
 
   boolean mayHaveLive(String bucket) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    actor.tell(new HintStore.FindLive(bucket, answer::complete));
+    actor.tell(new HintedHandoff.FindLive(bucket, DirectRef.of(answer::complete)));
     return get(answer);
   }
 
   CompletableFuture<PeerMessage.Reply> ask(PeerMessage.OfHints question, long deadlineNanos) {
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
-    actor.tell(new HintStore.Answer(question, deadlineNanos, DirectRef.of(reply::complete)));
+    actor.tell(
+        new HintedHandoff.PeerRequest(question, deadlineNanos, DirectRef.of(reply::complete)));
     return reply;
   }
 

@@ -8,7 +8,6 @@ import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -16,7 +15,7 @@ import aitta.server.eventual.antientropy.ExchangeStep;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.replica.KnownReplicas;
-import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.clock.NodeClock;
@@ -45,7 +44,8 @@ class ReplicaSupervisorTest {
   private final ActorTestKit kit = ActorTestKit.create();
   private volatile Ring ring =
       Ring.create("ring", List.of(new RingMember(SELF, "z", 1)), RANGES, 1);
-  private final Map<Integer, Inbox<RangeReplica.Command>> replicas = new ConcurrentHashMap<>();
+  private final Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas =
+      new ConcurrentHashMap<>();
   private final ReplicaStatistics statistics = new ReplicaStatistics();
   private final TestProbe<RepairScheduler.Command> repairs = kit.createTestProbe();
   private final AtomicLong wallMillis = new AtomicLong(System.currentTimeMillis());
@@ -70,9 +70,7 @@ class ReplicaSupervisorTest {
     ReplicaSet notOwned = new ReplicaSet(3, 2, List.of(OTHER));
     ring = ring.withReplicaSets(notOwned);
     KnownReplicas.add(statistics, new ReplicaSet(3, 1, List.of(SELF)), false);
-    replicas.put(
-        3,
-        new Inbox<>(kit.<RangeReplica.Command>createTestProbe().ref(), RangeReplica.Arrived::new));
+    replicas.put(3, kit.<ReplicaGuardian.Command>createTestProbe().ref());
     ActorRef<ReplicaSupervisor.Command> supervisor = kit.spawn(supervisor());
     RepairScheduler.CatchUp first = repairs.expectMessageClass(RepairScheduler.CatchUp.class);
     first.replyTo().tell(new Ended(first.task(), new ExchangeStep.Failed("no word"), 0, 0));
@@ -111,7 +109,7 @@ class ReplicaSupervisorTest {
             transfers -> {}));
   }
 
-  private Behavior<RangeReplica.Command> replica(TableId table) {
+  private Behavior<ReplicaGuardian.Command> replica(TableId table) {
     return Behaviors.setup(
         context -> {
           threads.add(Thread.currentThread().getName());

@@ -1,5 +1,6 @@
 package aitta.server.eventual.replica;
 
+import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
@@ -9,11 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Row store that counts reads of rows. The first read may fail. */
+/** Row store that counts reads of rows. The first read may fail, and its disk may be full. */
 public final class CountedRows implements RowStore {
   private final RowStore inner;
   private final RowStore first;
   private final AtomicInteger read = new AtomicInteger();
+  final AtomicInteger refusedWrites = new AtomicInteger();
+  volatile boolean isFull;
 
   /**
    * @param first store that answers the first read, in place of {@code inner}
@@ -72,6 +75,10 @@ public final class CountedRows implements RowStore {
 
   @Override
   public void apply(TableId table, long seqNr, List<RowChange> changes, byte[] note) {
+    if (isFull) {
+      refusedWrites.incrementAndGet();
+      throw new DiskFullException("for the test", null);
+    }
     inner.apply(table, seqNr, changes, note);
   }
 

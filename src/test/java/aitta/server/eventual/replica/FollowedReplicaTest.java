@@ -20,7 +20,6 @@ import aitta.server.eventual.replica.table.ChangeEntries;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -98,15 +97,13 @@ class FollowedReplicaTest extends ReplicaFixture {
 
   @Test
   void aReaderGoesOnWithinAnEvent() {
-    List<CompletableFuture<PeerMessage.Reply>> stored = new ArrayList<>();
-    replica.together(
-        () -> {
-          for (int i = 0; i < 20; i++) {
-            Key key = Key.of("barn", "k" + i);
-            stored.add(replica.store(key, Writes.set(1L << 20, i + 1, "v")));
-          }
-        });
-    stored.forEach(ReplicaUnderTest::get);
+    List<RangeMessage.KeySiblings> keys = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      keys.add(
+          new RangeMessage.KeySiblings(Key.of("barn", "k" + i), Writes.set(1L << 20, i + 1, "v")));
+    }
+    get(replica.ask(new RangeMessage.StoreSiblings(1, RANGE, ELSEWHERE, keys)));
+
     List<String> all = new ArrayList<>();
     Place place = Place.BEGINNING;
     RangeMessage.Changes page;

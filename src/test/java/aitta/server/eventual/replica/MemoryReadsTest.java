@@ -40,7 +40,9 @@ class MemoryReadsTest extends ReplicaFixture {
   private PeerMessage.Reply read(PeerMessage.Question question, long nanosLeft) {
     long deadline = replica.clock.nanos() + nanosLeft;
     return new MemoryReads(replica.cache, replica.clock)
-        .to(RANGE, new RangeReplica.Answer(PEER, question, deadline, DirectRef.of(reply -> {})));
+        .to(
+            RANGE,
+            new ReplicaGuardian.PeerRequest(PEER, question, deadline, DirectRef.of(reply -> {})));
   }
 
   @Test
@@ -87,8 +89,7 @@ class MemoryReadsTest extends ReplicaFixture {
     assertThat(read(1)).as("a promise seals nothing").isNotNull();
     get(replica.ask(new OwnerMessage.Accept(9, proposal, NEXT)));
     assertThat(read(1)).isNull();
-    replica.actor.tell(new RangeReplica.Learn(NEXT));
-    replica.fetch(KEY); // the replica has handled it now
+    replica.learn(NEXT);
     assertThat(read(1)).isNull();
     assertThat(read(2)).isNotNull();
   }
@@ -106,7 +107,7 @@ class MemoryReadsTest extends ReplicaFixture {
   @Test
   void aStoppedReplicaIsNotReadFromMemory() {
     write(1);
-    replica.actor.tell(RangeReplica.End.INSTANCE);
+    replica.actor.tell(ReplicaGuardian.End.INSTANCE);
     await().until(() -> read(1) == null);
   }
 }

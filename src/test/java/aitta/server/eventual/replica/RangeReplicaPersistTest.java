@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.persistence.CommandQueue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +44,7 @@ class RangeReplicaPersistTest {
 
   @Test
   void readsDoNotWaitForAPersistAndShowOnlyDurableWrites() {
-    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    ReplicaUnderTest replica = onlyOwner();
     Siblings durable = Writes.set(PEER, 1, "durable");
     get(replica.store(KEY, durable));
     journal.hold();
@@ -51,14 +53,14 @@ class RangeReplicaPersistTest {
     awaitHeld();
     assertThat(replica.fetch(KEY)).isEqualTo(durable);
     NewVersion assign = replica.assign(Writes.add(KEY, "assigned"));
-    assertThat(Writes.values(assign.outcome().siblings()))
-        .containsExactlyInAnyOrder("durable", "not yet", "assigned");
     assertThat(replica.fetch(KEY)).isEqualTo(durable);
     assertThat(stored).isNotDone();
     assertThat(assign.stored()).isNotDone();
     journal.release();
     get(stored);
     get(assign.stored());
+    assertThat(Writes.values(assign.outcome().siblings()))
+        .containsExactlyInAnyOrder("durable", "not yet", "assigned");
     assertThat(replica.fetch(KEY)).isEqualTo(assign.outcome().siblings());
   }
 
@@ -76,8 +78,7 @@ class RangeReplicaPersistTest {
     get(first);
     get(again);
     assertThat(replica.fetch(KEY)).isEqualTo(siblings);
-    assertThat(journal.events())
-        .hasSize(2); // the first made the replica; the repeated write made none
+    assertThat(journal.events(RangeReplica.VersionsStored.class)).hasSize(1);
   }
 
   @ParameterizedTest
@@ -101,10 +102,9 @@ class RangeReplicaPersistTest {
     replica.fetch(KEY); // earlier requests have been handled
     journal.release();
     replies.forEach(ReplicaUnderTest::get);
-    assertThat(journal.events()).hasSize(3); // the first made the replica
-    List<byte[]> rows =
-        journal.events().get(2).changes().stream().map(change -> change.row()).toList();
-    assertThat(rows.stream().filter(row -> row[0] != 0)).hasSize(20);
+    assertThat(journal.events(RangeReplica.VersionsStored.class))
+        .extracting(event -> event.keys().size())
+        .containsExactly(1, 20);
   }
 
   @ParameterizedTest
@@ -171,6 +171,65 @@ class RangeReplicaPersistTest {
     get(first);
     await().atMost(Duration.ofSeconds(30)).until(() -> replica.budget.used() == 0);
     assertThat(get(replica.store(OTHER, second))).isInstanceOf(PeerMessage.Stored.class);
+  }
+
+  @Test
+  void everyRequestBeyondTheQueueIsRefusedAndNoneIsDropped() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system, 1 << 30);
+    journal.hold();
+    List<CompletableFuture<PeerMessage.Reply>> accepted = new ArrayList<>();
+    accepted.add(replica.store(OTHER, Writes.set(PEER, 1, "v")));
+    awaitHeld();
+    for (int i = 0; i < CommandQueue.CAPACITY; i++) {
+      accepted.add(replica.store(Key.of("bucket", "key-" + i), Writes.set(PEER, 1, "v")));
+    }
+
+    requireRefused(get(replica.store(KEY, Writes.set(PEER, 1, "v"))), Reason.OVERLOADED);
+
+    journal.release();
+    assertThat(accepted).allMatch(reply -> get(reply) instanceof PeerMessage.Stored);
+  }
+
+  @Test
+  void aStalledReplicaLeavesNewVersionsToTheOtherOwners() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    journal.hold();
+    CompletableFuture<PeerMessage.Reply> stalled = replica.store(KEY, Writes.set(PEER, 1, "v"));
+    awaitHeld();
+
+    WaitingWrite.Assignment assigned = get(replica.assign(Writes.put(OTHER, "x")).assigned());
+
+    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.OVERLOADED);
+    journal.release();
+    assertThat(get(stalled)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(replica.fetch(OTHER)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void aJournalledWriteWaitsWhileTheTableHasNoRoomAndReadsContinue() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    Siblings first = Writes.set(PEER, 1, "first");
+    Siblings both = Writes.plus(first, PEER, 2, "second");
+    get(replica.store(KEY, first));
+    replica.rows.isFull = true;
+
+    CompletableFuture<PeerMessage.Reply> stored = replica.store(KEY, both);
+    await().until(() -> replica.rows.refusedWrites.get() > 0);
+
+    assertThat(replica.fetch(KEY)).isEqualTo(first);
+    assertThat(stored).isNotDone();
+    replica.rows.isFull = false;
+    assertThat(get(stored)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(replica.fetch(KEY)).isEqualTo(both);
+    assertThat(journal.events(RangeReplica.VersionsStored.class)).hasSize(2);
+  }
+
+  /** Starts a replica whose new versions wait for a stalled journal, as no other owner exists. */
+  private ReplicaUnderTest onlyOwner() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    replica.learn(
+        new ReplicaSet(ReplicaUnderTest.TABLE.range(), 2, List.of(ReplicaUnderTest.SELF)));
+    return replica;
   }
 
   private void awaitHeld() {

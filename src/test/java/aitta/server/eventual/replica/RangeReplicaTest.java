@@ -7,14 +7,23 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.journal.ClosedJournal;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableMark;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -81,21 +90,6 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void writesThatArriveTogetherAreOneEvent() {
-    List<CompletableFuture<PeerMessage.Reply>> replies = new ArrayList<>();
-    replica.together(
-        () -> {
-          for (int i = 0; i < 50; i++) {
-            replies.add(replica.store(key(i), Writes.set(PEER, i + 1, "value " + i)));
-            replies.add(replica.assign(Writes.put(key(50 + i), "assigned")).stored());
-          }
-        });
-    assertThat(replies.stream().map(reply -> ((PeerMessage.Stored) get(reply)).seqNr()).distinct())
-        .hasSize(1);
-    assertThat(replica.statistics.total().keys()).isEqualTo(100);
-  }
-
-  @Test
   void acknowledgedWritesSurviveARestartAndTheWriterIdDoesNot() {
     List<CompletableFuture<PeerMessage.Reply>> replies = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
@@ -122,6 +116,57 @@ class RangeReplicaTest extends ReplicaFixture {
     TestSystem.loseUnflushedRows(dir);
     startReplica();
     requireAllThere(before);
+  }
+
+  @Test
+  void anOrphanedJournalIsReplayedWithoutTheActor() throws InterruptedException {
+    Siblings first = Writes.set(PEER, 1, "first");
+    Siblings both = Writes.plus(first, PEER, 2, "second");
+    get(replica.store(KEY, first));
+    get(replica.store(KEY, both));
+    TableMark mark = system.store().mark(ReplicaUnderTest.TABLE).orElseThrow();
+    system.close();
+    TestSystem.loseUnflushedRows(dir);
+    system = TestSystem.with(new TestJournal(), dir);
+
+    ClosedJournal journal = ClosedJournal.open(dir.resolve("journal"), system.kit().system());
+    RangeReplica.replay(journal, ReplicaUnderTest.TABLE, system.store(), 128);
+
+    byte[] row = system.store().get(ReplicaUnderTest.TABLE, RowNames.of(KEY));
+    assertThat(SiblingsFormat.decode(row)).isEqualTo(both);
+    assertThat(system.store().mark(ReplicaUnderTest.TABLE)).contains(mark);
+  }
+
+  @Test
+  void aReplayDerivesTheSameRowsAndState() {
+    Siblings old = Writes.set(PEER, 1, "old");
+    get(replica.store(KEY, old));
+    get(replica.store(key(1), Writes.set(PEER, 2, "x".repeat(5000))));
+    get(replica.store(key(1), Writes.set(PEER + 1, 1, "sibling")));
+    get(replica.assign(Writes.delete(key(2))).stored());
+    List<RangeMessage.DeadKey> dead = List.of(new RangeMessage.DeadKey(KEY, old.digest()));
+    get(
+        replica.ask(
+            new RangeMessage.ApplyCollection(1, ReplicaUnderTest.TABLE.range(), 1, 5, dead)));
+    TableMark mark = system.store().mark(ReplicaUnderTest.TABLE).orElseThrow();
+    Map<String, String> rows = rows();
+
+    system.close();
+    TestSystem.loseUnflushedRows(dir);
+    startReplica();
+
+    assertThat(system.store().mark(ReplicaUnderTest.TABLE)).contains(mark);
+    assertThat(rows()).isNotEmpty().isEqualTo(rows);
+  }
+
+  private Map<String, String> rows() {
+    Map<String, String> rows = new HashMap<>();
+    try (RowScan scan = system.store().scan(ReplicaUnderTest.TABLE, new byte[0], null)) {
+      while (scan.next()) {
+        rows.put(HexFormat.of().formatHex(scan.row()), HexFormat.of().formatHex(scan.value()));
+      }
+    }
+    return rows;
   }
 
   private void requireAllThere(RangeStatistics before) {
@@ -211,7 +256,7 @@ class RangeReplicaTest extends ReplicaFixture {
 
   @Test
   void replicaThatStartsAgainGoesOnWithTheTableThatHasReplacedItsFirst() {
-    int range = ReplicaUnderTest.TABLE.range();
+
     get(replica.store(KEY, Writes.set(PEER, 1, "outdated")));
     replica.actor.tell(new RangeReplica.Rebuild(replica.replica().status().incarnation(), 5));
     await()
@@ -221,7 +266,7 @@ class RangeReplicaTest extends ReplicaFixture {
     await().until(() -> get(replica.store(KEY, later)) instanceof PeerMessage.Stored);
 
     system.stop(replica.actor);
-    replica.statistics.restarting(range);
+
     replica.startAgain(system);
     replica.awaitReady();
     assertThat(replica.fetch(KEY)).isEqualTo(later);

@@ -57,7 +57,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   private void learn(ReplicaSet replicaSet) {
-    replica.actor.tell(new RangeReplica.Learn(replicaSet));
+    replica.learn(replicaSet);
   }
 
   @Test
@@ -185,7 +185,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   @Test
   void aStoppedReplicaDropsAllItsTables() {
     store(1);
-    replica.actor.tell(RangeReplica.End.INSTANCE);
+    replica.actor.tell(ReplicaGuardian.End.INSTANCE);
     await().until(() -> replica.discarded.contains(ReplicaUnderTest.TABLE));
     assertThat(replica.statistics.readyRanges()).isZero();
   }

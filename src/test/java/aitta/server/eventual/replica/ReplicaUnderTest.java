@@ -10,8 +10,8 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
-import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.persistence.ByteBudget;
@@ -31,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -55,9 +54,9 @@ public final class ReplicaUnderTest {
   final Queue<Integer> compared = new ConcurrentLinkedQueue<>(); // to be compared
   final ByteBudget budget;
   public final CountedRows rows;
-  public final ActorRef<RangeReplica.Command> actor;
-  private final Behavior<RangeReplica.Command> behavior;
-  private Inbox<RangeReplica.Command> inbox;
+  public final ActorRef<ReplicaGuardian.Command> actor;
+  private final Behavior<ReplicaGuardian.Command> behavior;
+  private ActorRef<ReplicaGuardian.Command> requests;
   private final AtomicLong ids = new AtomicLong();
 
   private ReplicaUnderTest(TestSystem system, long budgetBytes, boolean fresh) {
@@ -65,7 +64,7 @@ public final class ReplicaUnderTest {
   }
 
   private ReplicaUnderTest(
-      TestSystem system, long budgetBytes, boolean fresh, ReplicaState.Limits limits) {
+      TestSystem system, long budgetBytes, boolean fresh, SiblingLimits limits) {
     this(
         system,
         system.store(),
@@ -87,7 +86,7 @@ public final class ReplicaUnderTest {
       List<NodeId> owners,
       int epoch,
       int forced,
-      ReplicaState.Limits limits) {
+      SiblingLimits limits) {
     budget = new ByteBudget(budgetBytes);
     rows = new CountedRows(system.store(), first);
     ReplicaSetup shared =
@@ -111,14 +110,14 @@ public final class ReplicaUnderTest {
     while (system.store().tables().contains(tables.get(tables.size() - 1).next())) {
       tables.add(tables.get(tables.size() - 1).next());
     }
-    behavior = RangeReplica.create(tables, fresh, shared);
+    behavior = ReplicaGuardian.create(tables, fresh, shared);
     actor = system.spawn(behavior);
-    inbox = new Inbox<>(actor, RangeReplica.Arrived::new);
+    requests = actor;
   }
 
   /** Starts the same behavior once more, as a supervisor does. For requests alone. */
   void startAgain(TestSystem system) {
-    inbox = new Inbox<>(system.spawn(behavior), RangeReplica.Arrived::new);
+    requests = system.spawn(behavior);
   }
 
   /** Starts a replica that may still be reading its data. */
@@ -140,7 +139,7 @@ public final class ReplicaUnderTest {
 
   /** Starts a replica that takes siblings up to this limit from a client. */
   static ReplicaUnderTest limited(TestSystem system, int maxSiblingsBytes) {
-    ReplicaState.Limits limits = new ReplicaState.Limits(100, maxSiblingsBytes);
+    SiblingLimits limits = new SiblingLimits(100, maxSiblingsBytes);
     ReplicaUnderTest replica = new ReplicaUnderTest(system, 1 << 20, true, limits);
     replica.awaitReady();
     return replica;
@@ -202,7 +201,18 @@ public final class ReplicaUnderTest {
   /** Sends a verdict on the current incarnation, and waits until it has been handled. */
   public void judge(RangeReplica.Verdict verdict) {
     actor.tell(new RangeReplica.ApplyVerdict(verdict, replica().status().incarnation()));
-    fetch(Key.of("bucket", "any"));
+    awaitHandled();
+  }
+
+  /** Tells the replica of a replica set, and waits until it has been handled. */
+  public void learn(ReplicaSet replicaSet) {
+    actor.tell(new RangeReplica.Learn(replicaSet));
+    awaitHandled();
+  }
+
+  /** Waits for a request that, unlike a read, does not overtake earlier commands. */
+  private void awaitHandled() {
+    get(ask(new RangeMessage.FetchCollection(ids.incrementAndGet(), TABLE.range())));
   }
 
   /** Waits until the replica is caught up, which its disk says then, too. */
@@ -223,24 +233,15 @@ public final class ReplicaUnderTest {
     return ((PeerMessage.DataReply) reply).siblings();
   }
 
-  /** Makes requests, all of which have arrived when the replica looks at the first. */
-  void together(Runnable requests) {
-    Inbox<RangeReplica.Command> usual = inbox;
-    inbox =
-        new Inbox<>(TestInbox.<RangeReplica.Command>create().getRef(), RangeReplica.Arrived::new);
-    requests.run();
-    actor.tell(new RangeReplica.Arrived(inbox));
-    inbox = usual;
-  }
-
   public CompletableFuture<PeerMessage.Reply> ask(PeerMessage.Question question) {
     return ask(question, clock.nanos() + PATIENCE.toNanos());
   }
 
   CompletableFuture<PeerMessage.Reply> ask(PeerMessage.Question question, long deadlineNanos) {
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
-    inbox.tell(
-        new RangeReplica.Answer(PEER, question, deadlineNanos, DirectRef.of(reply::complete)));
+    requests.tell(
+        new ReplicaGuardian.PeerRequest(
+            PEER, question, deadlineNanos, DirectRef.of(reply::complete)));
     return reply;
   }
 
@@ -263,7 +264,7 @@ public final class ReplicaUnderTest {
   private NewVersion assign(
       int epoch, Request.Write write, RangeReplica.Mode mode, BooleanSupplier isWanted) {
     NewVersion version = new NewVersion(isWanted);
-    inbox.tell(
+    requests.tell(
         new RangeReplica.AssignVersion(
             epoch, write, ClientContext.NOTHING, mode, version.waiting()));
     return version;

@@ -1,6 +1,5 @@
 package aitta.server.eventual.replica;
 
-import aitta.server.persistence.RowsChanged;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -95,11 +94,13 @@ public final class TestJournal extends Setup {
     return promise.future();
   }
 
-  /** Returns all events written so far, of all ids. */
-  public synchronized List<RowsChanged> events() {
+  /** Returns the events of a type that were written so far, of all ids. */
+  public synchronized <E> List<E> events(Class<E> type) {
     return events.values().stream()
         .flatMap(List::stream)
-        .map(event -> (RowsChanged) event.payload())
+        .map(PersistentRepr::payload)
+        .filter(type::isInstance)
+        .map(type::cast)
         .toList();
   }
 

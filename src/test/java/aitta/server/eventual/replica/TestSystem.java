@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
 
 /** Actor system with a real store in a directory, and the real journal or a test's own. */
 public final class TestSystem implements AutoCloseable {
@@ -31,6 +32,10 @@ public final class TestSystem implements AutoCloseable {
   private final ActorTestKit kit;
 
   private TestSystem(Path dir, TestJournal journal, StateSettings state) {
+    this(dir, journal, state, ConfigFactory.empty());
+  }
+
+  private TestSystem(Path dir, TestJournal journal, StateSettings state, Config overrides) {
     store = StateStore.open(dir.resolve("state"), state);
     StorageSetup storage = new StorageSetup(store);
     String plugin = journal == null ? JournalMonitor.PLUGIN_ID : TestJournal.PLUGIN;
@@ -46,7 +51,8 @@ public final class TestSystem implements AutoCloseable {
                     .formatted(plugin, dir.resolve("journal")))
             .withFallback(ConfigFactory.parseString(TestJournal.CONFIG))
             .withFallback(ConfigFactory.load());
-    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config), storage);
+    ActorSystemSetup setup =
+        ActorSystemSetup.create(BootstrapSetup.create(overrides.withFallback(config)), storage);
     if (journal != null) {
       setup = setup.withSetup(journal);
     }
@@ -64,6 +70,15 @@ public final class TestSystem implements AutoCloseable {
    */
   public static TestSystem withLargeMemtables(Path dir) {
     return new TestSystem(dir, null, STATE.withMemtableBytes(64 << 20));
+  }
+
+  /** Opens a system with the in-memory journal of Pekko's persistence test kit. */
+  public static TestSystem withTestKitJournal(Path dir) {
+    return new TestSystem(dir, null, STATE, EventSourcedBehaviorTestKit.config());
+  }
+
+  public ActorTestKit kit() {
+    return kit;
   }
 
   /** Opens a system with a journal that a test controls. */

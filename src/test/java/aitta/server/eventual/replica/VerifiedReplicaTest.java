@@ -11,9 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Position that a restarted replica claims until it is confirmed, see {@link UnverifiedPosition}.
- */
+/** Position that a restarted replica claims until it is confirmed, see {@link RecoveryTracker}. */
 class VerifiedReplicaTest extends ReplicaFixture {
   private static final long PEER = 1L << 20;
   private final TestJournal journal = new TestJournal();
@@ -60,9 +58,9 @@ class VerifiedReplicaTest extends ReplicaFixture {
     requireClaim(before);
     confirm();
     assertThat(replica.replica().status().seqNr()).isEqualTo(before); // without an event
-    write();
+    long last = write().seqNr();
     startAgain();
-    requireClaim(before + 1);
+    requireClaim(last);
   }
 
   @Test
@@ -91,18 +89,20 @@ class VerifiedReplicaTest extends ReplicaFixture {
   @Test
   void aReplicaIsCaughtUpOnceARestartWouldClaimItsEvents() {
     startAgain();
-    write();
+    PeerMessage.Stored unverified = write();
+    assertThat(unverified.incarnation()).isZero();
     journal.hold();
-    CompletableFuture<PeerMessage.Reply> onItsWay = begun();
+
+    long incarnation = replica.replica().incarnation();
+    replica.actor.tell(new RangeReplica.ApplyVerdict(RangeReplica.Verdict.CONFIRMED, incarnation));
     await().until(() -> journal.held() == 1);
-    replica.judge(RangeReplica.Verdict.CONFIRMED);
-    replica.judge(RangeReplica.Verdict.CONFIRMED); // the supervisor still asks
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
+
     journal.release();
-    assertThat(((PeerMessage.Stored) get(onItsWay)).incarnation()).isZero();
     await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
     assertThat(replica.replica().status().seqNr())
-        .isEqualTo(before + 3); // one of them ends the claim
+        .as("one event ends the claim")
+        .isEqualTo(unverified.seqNr() + 1);
     assertThat(write().incarnation()).isNotZero();
   }
 

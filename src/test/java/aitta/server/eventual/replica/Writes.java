@@ -3,11 +3,9 @@ package aitta.server.eventual.replica;
 import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Request;
-import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
-import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -18,26 +16,9 @@ import java.util.stream.Collectors;
 /** Writes and siblings for tests of replicas and hints. */
 public final class Writes {
   /** Limits that no test reaches by chance. */
-  public static final ReplicaState.Limits NO_LIMITS =
-      new ReplicaState.Limits(Integer.MAX_VALUE, Long.MAX_VALUE);
+  public static final SiblingLimits NO_LIMITS = SiblingLimits.NONE;
 
   private Writes() {}
-
-  /** Prepares the next version of a key whose siblings may all be sent, and stores it. */
-  public static NextVersion assign(
-      ReplicaState state,
-      Siblings current,
-      Request.Write write,
-      Context read,
-      long above,
-      long nowMillis) {
-    NextVersion outcome =
-        state.prepare(current, current, write, ClientContext.of(read), above, nowMillis);
-    if (outcome instanceof AssignedVersion assigned) {
-      state.store(write.key(), current, assigned);
-    }
-    return outcome;
-  }
 
   /** Creates a write that supersedes all known versions. */
   public static Request.Write put(Key key, String value) {

@@ -117,7 +117,7 @@ class ConsistencyChangeTest {
                 closing.complete(null);
                 return settled;
               },
-              find -> find.mayHave().accept(find.bucket().equals(hinted)),
+              bucket -> CompletableFuture.completedStage(bucket.equals(hinted)),
               ConsistencyChangeTest.this::list,
               PATIENCE);
     }

@@ -4,10 +4,8 @@ import aitta.core.model.BoundedMap;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.persistence.EventSourcedTable;
 import aitta.server.persistence.state.table.RowChange;
-import aitta.server.persistence.state.table.RowStore;
-import aitta.server.persistence.state.table.TableId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,32 +22,28 @@ final class BucketSizes {
   /** An expiry is rounded by at most 1/32 of its time to live. */
   private static final int PRECISION = 32;
 
-  private final TableId table;
-  private final RowStore store;
+  private final EventSourcedTable<?> rows;
   private final Map<String, RangeStatistics> sizes; // as in the last event
 
   /**
-   * @param ranges Q
+   * @param ranges the number of ranges in the ring
    */
-  BucketSizes(TableId table, RowStore store, int ranges) {
-    this.table = table;
-    this.store = store;
+  BucketSizes(EventSourcedTable<?> rows, int ranges) {
+    this.rows = rows;
     this.sizes = BoundedMap.ofLastUsed(Math.max(1, MAX_CACHED / ranges));
   }
 
-  /** Adds the changes that belong to a batch. The batch before it must be in the store. */
-  void addRows(ReplicaState.Batch batch, List<RowChange> rows) {
+  /** Stages the sizes after the changes of one event. Earlier changes must be committed. */
+  void stage(List<KeyChange> changes) {
     Map<String, RangeStatistics> growth = new HashMap<>();
-    batch
-        .after()
-        .forEach(
-            (key, after) -> {
-              // The earlier siblings of a collected key no longer hold their values.
-              long bytes = after.valueBytes() - batch.growth().get(key).bytes();
-              count(key.bucket(), batch.before().get(key), new RangeStatistics(-1, -bytes), growth);
-              count(key.bucket(), after, new RangeStatistics(1, after.valueBytes()), growth);
-            });
-    growth.forEach((name, change) -> addSize(name, change, rows));
+    for (KeyChange change : changes) {
+      String bucket = change.key().bucket();
+      KeyChange.Previous before = change.before();
+      Siblings after = change.after().siblings();
+      count(bucket, before.siblings(), new RangeStatistics(-1, -before.valueBytes()), growth);
+      count(bucket, after, new RangeStatistics(1, after.valueBytes()), growth);
+    }
+    growth.forEach(this::addSize);
   }
 
   /** Adds a change to the row of the value that expires last. Tombstones are not counted. */
@@ -87,19 +81,19 @@ final class BucketSizes {
     return end == 0 ? 0 : Math.max(1, (end + step / 2) / step * step);
   }
 
-  private void addSize(String name, RangeStatistics change, List<RowChange> rows) {
+  private void addSize(String name, RangeStatistics change) {
     if (change.equals(RangeStatistics.NONE)) {
       return; // as for most overwrites
     }
     byte[] row = RowNames.size(name);
     RangeStatistics before = sizes.get(name);
     if (before == null) {
-      byte[] stored = store.get(table, row);
+      byte[] stored = rows.get(row);
       before = stored == null ? RangeStatistics.NONE : RangeStatistics.decode(stored);
     }
     RangeStatistics sum = before.plus(change);
     RangeStatistics after = new RangeStatistics(Math.max(0, sum.keys()), Math.max(0, sum.bytes()));
     sizes.put(name, after);
-    rows.add(new RowChange(row, after.equals(RangeStatistics.NONE) ? null : after.encode()));
+    rows.stage(new RowChange(row, after.equals(RangeStatistics.NONE) ? null : after.encode()));
   }
 }

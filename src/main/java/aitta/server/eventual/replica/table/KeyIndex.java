@@ -2,25 +2,24 @@ package aitta.server.eventual.replica.table;
 
 import aitta.core.codec.Output;
 import aitta.core.merkle.MerkleTree;
-import aitta.core.model.Key;
 import aitta.core.model.Md5;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.persistence.EventSourcedTable;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Derives index rows from changed keys: leaf hashes of the Merkle tree, keys of each leaf, dead
- * keys. They are written with the keys and never rebuilt. Used by one thread.
+ * Derives index rows from changed keys: the leaf hashes of the Merkle tree, the keys of each leaf,
+ * the dead keys, and the keys with siblings. They are committed with the keys and never rebuilt.
+ * Used by one thread.
  */
 public final class KeyIndex {
   /** Time of death of a key with a version that does not expire. */
@@ -31,68 +30,60 @@ public final class KeyIndex {
   private final int ranges;
   private final MerkleTree tree;
 
-  /**
-   * @param ranges Q
-   */
-  public KeyIndex(int ranges) {
+  private KeyIndex(int ranges) {
     this.ranges = ranges;
     this.tree = new MerkleTree(MerkleTree.leavesFor(ranges));
   }
 
-  /** Reads the Merkle tree of a table. */
-  public void read(TableId table, RowStore store) {
+  /** Reads the Merkle tree of a table, in a ring of {@code ranges} ranges. */
+  static KeyIndex read(TableId table, RowStore store, int ranges) {
+    KeyIndex index = new KeyIndex(ranges);
     byte[] from = RowNames.leaves();
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
       while (scan.next()) {
-        tree.set(RowNames.leafOf(scan.row()), RowNames.hash(scan.value()));
+        index.tree.set(RowNames.leafOf(scan.row()), RowNames.hash(scan.value()));
       }
     }
+    return index;
   }
 
-  /** Returns the Merkle tree, including the batch that is being written. */
-  public MerkleTree tree() {
+  MerkleTree tree() {
     return tree;
   }
 
-  int leafOf(Key key) {
-    return MerkleTree.leafOf(key.token(), ranges, tree.leafCount());
-  }
-
-  /**
-   * Returns all row changes of a batch, and updates the tree.
-   *
-   * @param stored siblings of the batch as they will be stored
-   */
-  public List<RowChange> rows(ReplicaState.Batch batch, Map<Key, StoredSiblings> stored) {
-    List<RowChange> rows = new ArrayList<>(5 * stored.size() + batch.otherRows().size());
+  /** Stages the index rows for the changes of one event, and updates the tree. */
+  void stage(List<KeyChange> changes, EventSourcedTable<?> rows) {
     Map<Integer, Long> leaves = new HashMap<>();
-    stored.forEach(
-        (key, newest) -> {
-          Siblings after = newest.siblings();
-          byte[] row = RowNames.of(key);
-          Siblings before = batch.before().get(key);
-          int leaf = leafOf(key);
-          leaves.put(leaf, tree.change(leaf, hash(row, before), hash(row, after)));
-          rows.add(new RowChange(row, after.isEmpty() ? null : newest.encode()));
-          if (before.isEmpty() != after.isEmpty()) {
-            rows.add(new RowChange(RowNames.listed(leaf, row), after.isEmpty() ? null : LISTED));
-          }
-          addDead(row, deadFrom(before), deadFrom(after), rows);
-        });
+    for (KeyChange change : changes) {
+      byte[] row = change.row();
+      Siblings before = change.before().siblings();
+      Siblings after = change.after().siblings();
+      int leaf = MerkleTree.leafOf(change.key().token(), ranges, tree.leafCount());
+      leaves.put(leaf, tree.change(leaf, hash(row, before), hash(row, after)));
+      if (before.isEmpty() != after.isEmpty()) {
+        rows.stage(new RowChange(RowNames.listed(leaf, row), after.isEmpty() ? null : LISTED));
+      }
+      if (hasSiblings(before) != hasSiblings(after)) {
+        rows.stage(new RowChange(RowNames.conflict(row), hasSiblings(after) ? LISTED : null));
+      }
+      stageDead(row, deadFrom(before), deadFrom(after), rows);
+    }
     leaves.forEach(
         (leaf, hash) ->
-            rows.add(new RowChange(RowNames.leaf(leaf), hash == 0 ? null : RowNames.hash(hash))));
-    rows.addAll(batch.otherRows());
-    return rows;
+            rows.stage(new RowChange(RowNames.leaf(leaf), hash == 0 ? null : RowNames.hash(hash))));
   }
 
-  private static void addDead(byte[] row, long before, long after, List<RowChange> rows) {
+  private static boolean hasSiblings(Siblings siblings) {
+    return siblings.versions().size() > 1;
+  }
+
+  private static void stageDead(byte[] row, long before, long after, EventSourcedTable<?> rows) {
     if (before != after) {
       if (before != NEVER) {
-        rows.add(new RowChange(RowNames.dead(before, row), null));
+        rows.stage(new RowChange(RowNames.dead(before, row), null));
       }
       if (after != NEVER) {
-        rows.add(new RowChange(RowNames.dead(after, row), LISTED));
+        rows.stage(new RowChange(RowNames.dead(after, row), LISTED));
       }
     }
   }

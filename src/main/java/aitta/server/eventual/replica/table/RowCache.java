@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * as much, and each write begins with one. Caffeine evicts by frequency and recency (Einziger et
  * al., TinyLFU, 2017).
  *
- * <p>A replica sees only entries of its own, made since the last start of its log. So a failed log
- * leaves nothing that passes for stored data.
+ * <p>Entries are committed rows of one table, so a table that replaces another never sees its
+ * entries.
  */
 public final class RowCache {
   /** Heap for one entry beside its data. */
@@ -73,7 +73,8 @@ public final class RowCache {
   }
 
   /**
-   * View of one replica since the last start of its log. Changed by that replica's thread alone.
+   * The entries of one table. Only the replica and its parent change them, and never at the same
+   * time.
    */
   public final class OfReplica {
     private final long start = replicas.incrementAndGet();
@@ -89,7 +90,11 @@ public final class RowCache {
       return entries.getIfPresent(new EntryKey(start, key));
     }
 
-    /** Caches siblings. To be called for each write that is stored, and for reads. */
+    void remove(Key key) {
+      entries.invalidate(new EntryKey(start, key));
+    }
+
+    /** Caches siblings. Must be called for each write that is committed. */
     public void put(Key key, StoredSiblings stored) {
       EntryKey id = new EntryKey(start, key);
       if (!stored.siblings().isEmpty() && bytes(id, stored) <= maxBytes / 16) {

@@ -18,15 +18,6 @@ import java.util.List;
 public final class SavedReplicas {
   private SavedReplicas() {}
 
-  /**
-   * Returns the number of tombstone collections that a replica has applied.
-   *
-   * @param metadata of its table's mark
-   */
-  public static long collectionsOf(byte[] metadata) {
-    return ReplicaMetadata.decode(metadata).collections();
-  }
-
   /** Returns the name of the row for {@link #collection}. */
   public static byte[] collectionRow() {
     return RowNames.COLLECTION.clone();

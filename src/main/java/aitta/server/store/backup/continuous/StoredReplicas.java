@@ -2,7 +2,7 @@ package aitta.server.store.backup.continuous;
 
 import aitta.server.cluster.engine.LiveReplica;
 import aitta.server.cluster.engine.SavedPlace;
-import aitta.server.eventual.replica.table.EventualLiveReplica;
+import aitta.server.eventual.replica.EventualLiveReplica;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.format.ClusterSecrets;

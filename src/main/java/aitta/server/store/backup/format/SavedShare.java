@@ -8,6 +8,7 @@ import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.hint.SavedHints;
+import aitta.server.eventual.replica.RangeReplicaSerializer;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.SavedReplicas;
 import aitta.server.persistence.state.SavedState;
@@ -133,7 +134,7 @@ public final class SavedShare implements NodeShare {
 
   private Replica replicaIn(SavedState state, TableId table, TableMark mark) {
     byte[] row = state.get(table, SavedReplicas.collectionRow());
-    long collections = SavedReplicas.collectionsOf(mark.note());
+    long collections = RangeReplicaSerializer.decodeState(mark.note()).collections();
     return new Replica(this, state, table, collections, SavedReplicas.collection(row, collections));
   }
 

@@ -5,21 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
-import aitta.core.version.Context;
+import aitta.core.quorum.Request;
+import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
+import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.ReplicaWriter;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
-import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -34,8 +34,8 @@ class BucketIndexTest {
   private static final int KEYS = 200;
   private static final int BUCKETS = 40;
   private static final int RANGES = 1 << 12; // so that a replica caches the sizes of 8
-  private static final int TREE_RANGES = 128;
-  private static final int LEAVES = MerkleTree.leavesFor(TREE_RANGES);
+
+  private static final int LEAVES = MerkleTree.leavesFor(RANGES);
 
   @TempDir Path dir;
 
@@ -58,7 +58,11 @@ class BucketIndexTest {
           RangeStatistics size = RangeStatistics.decode(scan.value());
           sizes.merge(row.substring(0, row.indexOf('\0', 1) + 1), size, RangeStatistics::plus);
         } else {
-          found.put(row, text(scan.value()));
+          // FollowedReplicaTest checks the index of changes, and WholeRangeTest the last
+          // collection.
+          if ("npr".indexOf(row.charAt(1)) < 0) {
+            found.put(row, text(scan.value()));
+          }
         }
       }
     }
@@ -75,7 +79,7 @@ class BucketIndexTest {
       while (scan.next()) {
         byte[] row = scan.row();
         Siblings siblings = SiblingsFormat.decode(scan.value());
-        int leaf = MerkleTree.leafOf(RowNames.keyOf(row).token(), TREE_RANGES, LEAVES);
+        int leaf = MerkleTree.leafOf(RowNames.keyOf(row).token(), RANGES, LEAVES);
         tree.change(leaf, 0, KeyIndex.hash(row, siblings));
         computed.put(text(RowNames.listed(leaf, row)), "");
         long dead = KeyIndex.deadFrom(siblings);
@@ -103,46 +107,31 @@ class BucketIndexTest {
     return computed;
   }
 
-  /** Reads the Merkle tree as a start does. */
-  private static KeyIndex keyIndex(RowStore store) {
-    KeyIndex keyIndex = new KeyIndex(TREE_RANGES);
-    byte[] leaves = RowNames.leaves();
-    try (RowScan scan = store.scan(TABLE, leaves, RowNames.endOf(leaves))) {
-      while (scan.next()) {
-        keyIndex.tree().set(RowNames.leafOf(scan.row()), RowNames.hash(scan.value()));
-      }
-    }
-    return keyIndex;
-  }
-
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void theIndexIsExactAfterEachBatch(long seed) {
     Random random = new Random(seed);
     Set<Character> kinds = new TreeSet<>();
     try (StateStore store = StateStore.open(dir, StateSettings.defaults())) {
-      BucketIndex index = new BucketIndex(TABLE, store, RANGES);
-      KeyIndex keyIndex = keyIndex(store);
-      RangeStatistics written = RangeStatistics.NONE;
-      ReplicaState state = state(written);
+      TableUnderTest table = new TableUnderTest(store, RANGES);
+      ReplicaWriter writer = new ReplicaWriter(Writes.NO_LIMITS, () -> -5);
       for (int event = 1; event < 300; event++) {
+        Map<Key, Siblings> changed = new HashMap<>();
         for (int i = random.nextInt(4); i >= 0; i--) {
-          change(state, store, key(random.nextInt(KEYS)), random);
+          Key key = key(random.nextInt(KEYS));
+          changed.put(key, changed(writer, key, table.read(key), random));
         }
-        state.alsoWriteEvent();
-        ReplicaState.Batch batch = state.nextBatch(1 << 20);
-        List<RowChange> rows =
-            new ArrayList<>(keyIndex.rows(batch, StoredSiblings.of(batch.after(), event)));
-        rows.addAll(index.rows(batch));
-        if (random.nextInt(8) == 0) { // a crash loses the batch
-          index = new BucketIndex(TABLE, store, RANGES);
-          keyIndex = keyIndex(store);
-          state = state(written);
+        if (random.nextInt(4) == 0) {
+          table.collect(changed.keySet());
+        } else {
+          table.store(changed);
+        }
+        if (random.nextInt(8) == 0) {
+          table.restart(); // The journal has failed, so the event is lost.
           continue;
         }
-        store.apply(TABLE, event, rows, new byte[0]);
-        state.written();
-        written = batch.statistics();
+        RangeStatistics written = table.commit();
+        assertThat(ChangeEntries.wrong(store, TABLE)).as("seed %d", seed).isEmpty();
         Map<String, String> indexed = indexed(store);
         assertThat(indexed).as("seed %d", seed).isEqualTo(computed(store, written));
         indexed.keySet().forEach(row -> kinds.add(row.charAt(1)));
@@ -151,24 +140,15 @@ class BucketIndexTest {
     assertThat(kinds).containsExactly('b', 'd', 'k', 'm', 's');
   }
 
-  private static ReplicaState state(RangeStatistics written) {
-    return new ReplicaState(-5, written, Writes.NO_LIMITS);
-  }
-
-  private static void change(ReplicaState state, StateStore store, Key key, Random random) {
-    byte[] row = store.get(TABLE, RowNames.of(key));
-    Siblings stored = row == null ? Siblings.EMPTY : SiblingsFormat.decode(row);
-    Siblings newest = state.pending(key) == null ? stored : state.pending(key);
-    String value = "v".repeat(random.nextInt(9));
-    switch (random.nextInt(4)) {
-      case 0 -> Writes.assign(state, newest, Writes.add(key, value), Context.EMPTY, 0, 1);
-      case 1 -> Writes.assign(state, newest, Writes.put(key, value), newest.context(), 0, 1);
-      case 2 -> Writes.assign(state, newest, Writes.delete(key), newest.context(), 0, 1);
-      default -> {
-        if (state.pending(key) == null) {
-          state.collect(key, stored);
-        }
-      }
-    }
+  private static Siblings changed(ReplicaWriter writer, Key key, Siblings current, Random random) {
+    String value = "v".repeat(random.nextInt(9) * (random.nextBoolean() ? 1 : 1000));
+    Request.Write write =
+        switch (random.nextInt(3)) {
+          case 0 -> Writes.add(key, value);
+          case 1 -> Writes.put(key, value);
+          default -> Writes.delete(key);
+        };
+    NextVersion next = writer.prepare(current, current, write, ClientContext.NOTHING, 0, 1);
+    return current.join(((AssignedVersion) next).siblings());
   }
 }

@@ -11,16 +11,13 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.core.version.Version;
-import aitta.server.eventual.replica.ReplicaState;
-import aitta.server.eventual.replica.Writes;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
-import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,16 +32,14 @@ class BucketSizesTest {
 
   @TempDir Path dir;
 
-  private final ReplicaState state = new ReplicaState(-5, RangeStatistics.NONE, Writes.NO_LIMITS);
   private StateStore store;
-  private BucketSizes sizes;
-  private long events;
+  private TableUnderTest table;
   private long dots;
 
   @BeforeEach
   void open() {
     store = StateStore.open(dir, StateSettings.defaults());
-    sizes = new BucketSizes(TABLE, store, 128);
+    table = new TableUnderTest(store, 128);
   }
 
   @AfterEach
@@ -75,30 +70,15 @@ class BucketSizesTest {
         version != null
             ? version
             : Version.tombstone(new Dot(-9, ++dots), HybridTime.ofMillis(NOW), false);
-    state.join(key, stored(key), stored(key).write(stored(key).context(), written));
+    table.store(Map.of(key, stored(key).write(stored(key).context(), written))).commit();
   }
 
   private void forget(Key key) {
-    state.collect(key, stored(key));
+    table.collect(List.of(key)).commit();
   }
 
-  /** Writes all changes as one event, and returns the number and size of the objects at a time. */
+  /** Returns the number and size of the objects at a time. */
   private List<Long> sizeAt(long now) {
-    ReplicaState.Batch batch = state.nextBatch(1 << 20);
-    if (batch != null) {
-      List<RowChange> rows = new ArrayList<>();
-      sizes.addRows(batch, rows);
-      batch
-          .after()
-          .forEach(
-              (key, siblings) ->
-                  rows.add(
-                      new RowChange(
-                          RowNames.of(key),
-                          siblings.isEmpty() ? null : SiblingsFormat.encode(siblings))));
-      store.apply(TABLE, ++events, rows, new byte[0]);
-      state.written();
-    }
     RangeStatistics sum = RangeStatistics.NONE;
     try (RowScan scan = store.scan(TABLE, RowNames.SIZES, RowNames.endOf(RowNames.SIZES))) {
       while (scan.next()) {
@@ -112,7 +92,7 @@ class BucketSizesTest {
   }
 
   private void addSibling(Key key, Version version) {
-    state.join(key, stored(key), stored(key).write(Context.EMPTY, version));
+    table.store(Map.of(key, stored(key).write(Context.EMPTY, version))).commit();
   }
 
   @Test

@@ -3,6 +3,7 @@ package aitta.server.eventual.replica.table;
 import static aitta.server.eventual.replica.ReplicaUnderTest.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Context;
@@ -15,7 +16,7 @@ import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import aitta.server.eventual.replica.RangeAnswers;
+import aitta.server.eventual.replica.RangeReads;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.RowChange;
 import java.nio.file.Path;
@@ -80,8 +81,8 @@ class DeadKeysTest {
   }
 
   private List<DeadKey> dead() {
-    KeyIndex keyIndex = new KeyIndex(128);
-    return new RangeAnswers(TABLE, system.store(), keyIndex, key -> null).deadKeys(1L << 40, MAX);
+    MerkleTree tree = new MerkleTree(MerkleTree.leavesFor(128));
+    return new RangeReads(TABLE, system.store(), tree).deadKeys(1L << 40, MAX);
   }
 
   private void expired(long atMillis, String name, int bytes) {

@@ -13,6 +13,8 @@ import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.RangeReplicaSerializer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +31,13 @@ class KeptFormatsTest {
 
   @Test
   void replicaMetadata() {
-    ReplicaMetadata note =
-        new ReplicaMetadata(
+    RangeReplica.State note =
+        new RangeReplica.State(
             new RangeStatistics(3, 300), -5, 17, 4, Map.of(A, new PeerPosition(11, 5, 1)));
     byte[] kept =
         bytes("0103ac02", "fffffffffffffffb", "110401", "0161", "000000000000000b", "0501");
-    assertThat(note.encode()).isEqualTo(kept);
-    assertThat(ReplicaMetadata.decode(kept)).isEqualTo(note);
+    assertThat(RangeReplicaSerializer.encodeState(note)).isEqualTo(kept);
+    assertThat(RangeReplicaSerializer.decodeState(kept)).isEqualTo(note);
   }
 
   @Test

@@ -27,6 +27,7 @@ import aitta.server.eventual.replica.Writes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
+import aitta.testing.DirectRef;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -332,11 +333,11 @@ class WholeRangeTest extends ReplicaFixture {
 
   @Test
   void salvageResumesWithinALeafThatHoldsMoreThanOneBatch() throws IOException {
-    KeyIndex index = new KeyIndex(128);
+
     List<Key> keys =
         Stream.iterate(0, i -> i + 1)
             .map(i -> Key.of("bucket", "key-" + i))
-            .filter(key -> index.leafOf(key) == 7)
+            .filter(key -> MerkleTree.leafOf(key.token(), 128, MerkleTree.leavesFor(128)) == 7)
             .limit(150)
             .toList();
     keys.forEach(key -> get(replica.store(key, Writes.set(PEER, 1, "whole"))));
@@ -474,7 +475,9 @@ class WholeRangeTest extends ReplicaFixture {
 
   private List<DeadKey> dead() {
     CompletableFuture<List<DeadKey>> found = new CompletableFuture<>();
-    replica.actor.tell(new RangeReplica.FindDead(100, found::complete));
+    replica.actor.tell(
+        new RangeReplica.FindDeadKeys(
+            RANGE, 100, DirectRef.of(dead -> found.complete(dead.keys()))));
     return get(found);
   }
 

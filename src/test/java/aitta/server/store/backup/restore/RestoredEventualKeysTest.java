@@ -13,7 +13,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.eventual.replica.ReplicaState;
+import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.eventual.replica.VersionAssignment;
 import java.time.Duration;
 import java.util.List;
@@ -149,7 +149,7 @@ class RestoredEventualKeysTest {
     if (writesUntilFailure-- == 0) {
       return new Outcome.QuorumNotMet(1, 0, "the owner is down");
     }
-    ReplicaState.Limits limits = new ReplicaState.Limits(10, 1_000);
+    SiblingLimits limits = new SiblingLimits(10, 1_000);
     AssignedVersion assigned =
         (AssignedVersion)
             VersionAssignment.onFallback(

@@ -1,10 +1,12 @@
-package aitta.server.eventual.replica.table;
+package aitta.server.eventual.replica;
 
 import aitta.core.feed.Place;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.engine.LiveReplica;
 import aitta.server.cluster.engine.SavedPlace;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.eventual.replica.table.SavedReplicas;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -47,7 +49,7 @@ public final class EventualLiveReplica implements LiveReplica {
             table.taken(),
             end.start(),
             end.number(),
-            SavedReplicas.collectionsOf(mark.note()));
+            RangeReplicaSerializer.decodeState(mark.note()).collections());
     return now.equals(saved) ? null : new EventualLiveReplica(store, table, now);
   }
 

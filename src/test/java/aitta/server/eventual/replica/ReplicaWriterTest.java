@@ -13,20 +13,29 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.server.eventual.replica.table.KeyIndex;
-import aitta.server.eventual.replica.table.RangeStatistics;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ReplicaStateTest {
+class ReplicaWriterTest {
   private static final long WRITER = 1L << 20;
   private static final long PEER = 2L << 20;
   private static final Key KEY = Key.of("bucket", "key");
   private static final Key OTHER = Key.of("bucket", "other");
   private static final long NOW = 1_000;
-  private final ReplicaState state = state(Writes.NO_LIMITS);
+  private final ReplicaWriter writer = writer(Writes.NO_LIMITS);
 
-  private static ReplicaState state(ReplicaState.Limits limits) {
-    return new ReplicaState(WRITER, RangeStatistics.NONE, limits);
+  private static ReplicaWriter writer(SiblingLimits limits) {
+    return new ReplicaWriter(limits, () -> WRITER);
+  }
+
+  private static NextVersion prepare(
+      ReplicaWriter writer,
+      Siblings current,
+      Request.Write write,
+      Context read,
+      long above,
+      long now) {
+    return writer.prepare(current, current, write, ClientContext.of(read), above, now);
   }
 
   @Test
@@ -95,7 +104,7 @@ class ReplicaStateTest {
   @Test
   void onlyPlainOverwritesSupersedePreparedOnes() {
     NextVersion outcome =
-        state.prepare(
+        writer.prepare(
             Siblings.EMPTY,
             Siblings.EMPTY,
             Writes.put(KEY, "prepared"),
@@ -109,16 +118,6 @@ class ReplicaStateTest {
         .containsExactlyInAnyOrder("prepared", "beside");
     Siblings plain = assigned(beside, Writes.put(KEY, "new"), Context.EMPTY, 0, NOW).siblings();
     assertThat(Writes.values(plain.join(prepared).join(beside))).containsExactly("new");
-  }
-
-  @Test
-  void theNextVersionBuildsOnUnwrittenSiblings() {
-    assign(KEY, "1");
-    state.nextBatch(1000);
-    Siblings waiting =
-        assigned(state.pending(KEY), Writes.add(KEY, "2"), Context.EMPTY, 0, NOW).siblings();
-    assertThat(Writes.values(waiting)).containsExactlyInAnyOrder("1", "2");
-    assertThat(state.pending(KEY)).isEqualTo(waiting);
   }
 
   @Test
@@ -138,27 +137,27 @@ class ReplicaStateTest {
 
   @Test
   void tooManySiblingsAreRefusedAndNothingIsUsedUp() {
-    ReplicaState limited = state(new ReplicaState.Limits(2, 1000));
+    ReplicaWriter limited = writer(new SiblingLimits(2, 1000));
     Siblings two = Writes.plus(Writes.set(PEER, 1, "a"), PEER, 2, "b");
-    assertThat(Writes.assign(limited, two, Writes.add(KEY, "c"), Context.EMPTY, 0, NOW))
+    assertThat(prepare(limited, two, Writes.add(KEY, "c"), Context.EMPTY, 0, NOW))
         .isEqualTo(new NextVersion.TooMany(3, 3));
     requireUntouched(limited);
   }
 
   @Test
   void siblingsTooLargeTogetherAreRefusedAndNothingIsUsedUp() {
-    ReplicaState limited = state(new ReplicaState.Limits(10, 5));
+    ReplicaWriter limited = writer(new SiblingLimits(10, 5));
     Siblings one = Writes.set(PEER, 1, "abc");
-    assertThat(Writes.assign(limited, one, Writes.add(KEY, "def"), Context.EMPTY, 0, NOW))
+    assertThat(prepare(limited, one, Writes.add(KEY, "def"), Context.EMPTY, 0, NOW))
         .isEqualTo(new NextVersion.TooMany(2, 6));
     requireUntouched(limited);
   }
 
   @Test
   void aSingleVersionMayExceedTheLimits() {
-    ReplicaState limited = state(new ReplicaState.Limits(2, 5));
+    ReplicaWriter limited = writer(new SiblingLimits(2, 5));
     Siblings two = Writes.plus(Writes.set(PEER, 1, "abc"), PEER, 2, "def");
-    assertThat(Writes.assign(limited, two, Writes.put(KEY, "0123456789"), Context.EMPTY, 0, NOW))
+    assertThat(prepare(limited, two, Writes.put(KEY, "0123456789"), Context.EMPTY, 0, NOW))
         .isInstanceOf(AssignedVersion.class);
   }
 
@@ -166,70 +165,16 @@ class ReplicaStateTest {
   void aContextWithUnassignedDotsIsRefusedAndNothingIsUsedUp() {
     for (Context future : List.of(Context.upTo(WRITER, 1), Context.ofDot(new Dot(WRITER, 1)))) {
       Request.Write write = Writes.put(KEY, "x", new ClientContext(future, 0));
-      assertThat(Writes.assign(state, Siblings.EMPTY, write, Context.EMPTY, 0, NOW))
+      assertThat(prepare(writer, Siblings.EMPTY, write, Context.EMPTY, 0, NOW))
           .isEqualTo(new NextVersion.NeverAssigned(1, 0));
     }
-    requireUntouched(state);
+    requireUntouched(writer);
   }
 
   @Test
   void aReservedWriterIdIsRefused() {
-    assertThatThrownBy(() -> new ReplicaState(Dot.DECIDED, RangeStatistics.NONE, Writes.NO_LIMITS))
+    assertThatThrownBy(() -> new ReplicaWriter(Writes.NO_LIMITS, () -> Dot.DECIDED))
         .isInstanceOf(IllegalArgumentException.class);
-  }
-
-  @Test
-  void joiningKnownSiblingsDoesNothing() {
-    Siblings current = Writes.plus(Writes.set(PEER, 1, "a"), PEER, 2, "b");
-    assertThat(state.join(KEY, current, Writes.set(PEER, 1, "a"))).isSameAs(current);
-    assertThat(state.join(KEY, current, Siblings.EMPTY)).isSameAs(current);
-    requireUntouched(state);
-  }
-
-  @Test
-  void joiningAddsNewVersions() {
-    Siblings current = Writes.set(PEER, 1, "a");
-    Siblings joined = state.join(KEY, current, Writes.set(PEER + 1, 1, "b"));
-    assertThat(Writes.values(joined)).containsExactlyInAnyOrder("a", "b");
-    assertThat(state.pending(KEY)).isEqualTo(joined);
-    assertThat(state.isWaiting(KEY)).isTrue();
-    assertThat(state.unwrittenBytes()).isPositive();
-  }
-
-  @Test
-  void joinsHaveNoLimits() {
-    ReplicaState limited = state(new ReplicaState.Limits(2, 1));
-    Siblings many = Siblings.EMPTY;
-    for (int i = 1; i <= 20; i++) {
-      many = Writes.plus(many, PEER, i, "value");
-    }
-    assertThat(limited.join(KEY, Writes.set(WRITER + 1, 1, "x"), many).versions()).hasSize(21);
-  }
-
-  @Test
-  void oneBatchIsWrittenAtATime() {
-    assertThat(state.nextBatch(1000)).isNull();
-    assign(KEY, "1");
-    ReplicaState.Batch first = state.nextBatch(1000);
-    assertThat(first.number()).isEqualTo(1);
-    assertThat(first.after()).containsOnlyKeys(KEY);
-    assign(OTHER, "2");
-    assertThat(state.nextBatch(1000)).isNull();
-    state.written();
-    assertThat(state.nextBatch(1000).number()).isEqualTo(2);
-  }
-
-  @Test
-  void keysAboveTheBatchSizeAreWrittenAndCountedWithTheNextBatch() {
-    assign(KEY, "x".repeat(600));
-    assign(OTHER, "y".repeat(600));
-    ReplicaState.Batch first = state.nextBatch(1000);
-    assertThat(first.after()).containsOnlyKeys(KEY);
-    assertThat(first.statistics()).isEqualTo(new RangeStatistics(1, 600));
-    state.written();
-    ReplicaState.Batch second = state.nextBatch(1000);
-    assertThat(second.after()).containsOnlyKeys(OTHER);
-    assertThat(second.statistics()).isEqualTo(new RangeStatistics(2, 1200));
   }
 
   @Test
@@ -248,43 +193,19 @@ class ReplicaStateTest {
   }
 
   private AssignedVersion assign(Key key, String value) {
-    Siblings pending = state.pending(key);
-    Siblings current = pending == null ? Siblings.EMPTY : pending;
-    return assigned(current, Writes.put(key, value), Context.EMPTY, 0, NOW);
+    return assigned(Siblings.EMPTY, Writes.put(key, value), Context.EMPTY, 0, NOW);
   }
 
   private AssignedVersion assigned(
       Siblings current, Request.Write write, Context learned, long above, long now) {
-    return (AssignedVersion) Writes.assign(state, current, write, learned, above, now);
+    return (AssignedVersion) prepare(writer, current, write, learned, above, now);
   }
 
-  private static void requireUntouched(ReplicaState state) {
-    assertThat(state.pending(KEY)).isNull();
-    assertThat(state.nextBatch(1000)).isNull();
+  private static void requireUntouched(ReplicaWriter writer) {
+
     AssignedVersion next =
         (AssignedVersion)
-            Writes.assign(state, Siblings.EMPTY, Writes.put(OTHER, "n"), Context.EMPTY, 0, NOW);
+            prepare(writer, Siblings.EMPTY, Writes.put(OTHER, "n"), Context.EMPTY, 0, NOW);
     assertThat(next.dot().counter()).isEqualTo(1);
-    assertThat(state.statistics()).isEqualTo(RangeStatistics.NONE);
-  }
-
-  @Test
-  void aCollectedKeyLeavesTheStatisticsAndKeepsNoValueInMemory() {
-    Siblings held = Writes.plus(Writes.set(PEER, 1, "one"), PEER, 2, "three");
-    ReplicaState full = new ReplicaState(WRITER, new RangeStatistics(2, 10), Writes.NO_LIMITS);
-    full.collect(KEY, held);
-    ReplicaState.Batch batch = full.nextBatch(100);
-    assertThat(batch.after()).containsEntry(KEY, Siblings.EMPTY);
-    assertThat(batch.statistics()).isEqualTo(new RangeStatistics(1, 2));
-    assertThat(batch.before().get(KEY).digest()).isEqualTo(held.digest());
-    assertThat(batch.before().get(KEY).valueBytes()).isZero();
-  }
-
-  @Test
-  void aWriteDuringTheCollectionOfItsKeyCountsOnce() {
-    ReplicaState full = new ReplicaState(WRITER, new RangeStatistics(1, 3), Writes.NO_LIMITS);
-    full.collect(KEY, Writes.set(PEER, 1, "old"));
-    full.join(KEY, full.pending(KEY), Writes.set(PEER, 2, "newer"));
-    assertThat(full.nextBatch(100).statistics()).isEqualTo(new RangeStatistics(1, 5));
   }
 }

@@ -18,18 +18,14 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Answers requests about a whole range from the replica's Merkle tree and table. Changes no row.
- * Each answer reads at most a page.
- *
- * @param newest newest siblings of a key, written or not
+ * Answers requests about a whole range from a replica's Merkle tree and committed rows. Each
+ * response reads at most a page.
  */
-public record RangeAnswers(
-    TableId table, RowStore store, KeyIndex keyIndex, Function<Key, Siblings> newest) {
+public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
   private static final byte[] NONE = new byte[0];
 
   /**
@@ -46,7 +42,7 @@ public record RangeAnswers(
    */
   RangeMessage.Compared compare(
       RangeMessage.Compare compare, ReplicaStatus status, long keys, Place at) {
-    long[] branches = keyIndex.tree().branches();
+    long[] branches = tree.branches();
     boolean same = MerkleTree.rootOf(branches) == compare.root();
     return new RangeMessage.Compared(compare.id(), status, keys, same ? new long[0] : branches, at);
   }
@@ -65,7 +61,7 @@ public record RangeAnswers(
   }
 
   private PeerMessage.Reply leaves(RangeMessage.FetchLeaves fetch) {
-    MerkleTree tree = keyIndex.tree();
+
     int branches = tree.leafCount() / MerkleTree.FAN_OUT;
     if (IntStream.of(fetch.branches()).anyMatch(branch -> branch >= branches)) {
       return new PeerMessage.Refused(
@@ -80,7 +76,7 @@ public record RangeAnswers(
   }
 
   private PeerMessage.Reply listKeys(RangeMessage.ListKeys question) {
-    int leaves = keyIndex.tree().leafCount();
+    int leaves = tree.leafCount();
     if (IntStream.of(question.leaves()).anyMatch(leaf -> leaf >= leaves)) {
       return new PeerMessage.Refused(
           question.id(), PeerMessage.Reason.NOT_OWNER, "a tree here has " + leaves + " leaves");
@@ -177,26 +173,6 @@ public record RangeAnswers(
     Siblings held = stored(RowNames.of(dead.key()));
     long from = KeyIndex.deadFrom(held);
     return from != KeyIndex.NEVER && from <= before && held.digest().equals(dead.digest());
-  }
-
-  /**
-   * Finds the keys to delete: those without newer versions than the collection names. Some may
-   * never have been here.
-   *
-   * @return null if a key is older here than the collection says: then this replica missed writes
-   */
-  List<DeadKey> toCollect(RangeMessage.ApplyCollection apply) {
-    List<DeadKey> gone = new ArrayList<>();
-    for (DeadKey dead : apply.keys()) {
-      Siblings held = newest.apply(dead.key());
-      if (!held.isEmpty() && !held.digest().includes(dead.digest())) {
-        return null;
-      }
-      if (held.isEmpty() || held.digest().equals(dead.digest())) {
-        gone.add(dead);
-      }
-    }
-    return gone;
   }
 
   /**

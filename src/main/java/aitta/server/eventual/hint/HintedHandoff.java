@@ -1,0 +1,451 @@
+package aitta.server.eventual.hint;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.replica.LocalDisk;
+import aitta.server.persistence.CommandQueue;
+import aitta.server.persistence.state.table.StorageException;
+import aitta.server.persistence.state.table.TableId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * The parent of the {@link HintStore}, and the actor to which the rest of the node sends messages
+ * about hints. It does what must not wait for the journal:
+ *
+ * <ul>
+ *   <li>It delivers hints when their targets are reachable again, and expires old ones.
+ *   <li>It serves lookups from the committed rows.
+ *   <li>It queues commands while the store persists, and then passes them on together with one
+ *       flush. It refuses writes at once if the store is starting or the queue is full.
+ *   <li>It replaces a damaged table, which needs a child with a new persistence id.
+ * </ul>
+ *
+ * <p>Both actors may block on RocksDB, so they run on the storage dispatcher.
+ */
+public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command> {
+  public sealed interface Command
+      permits PeerRequest,
+          FindLive,
+          DeliveryReplied,
+          ExpiryReplied,
+          ResumeDelivery,
+          Timer,
+          HintStore.Command,
+          HintStore.Report {}
+
+  /**
+   * A request from a coordinator or a tombstone collector, on this node or another.
+   *
+   * @param question a {@link PeerMessage.OfHints} or {@link RangeMessage.HintsAbout}
+   * @param deadlineNanos when the sender stops waiting, on this node's monotonic clock
+   */
+  public record PeerRequest(
+      PeerMessage.Question question, long deadlineNanos, ActorRef<Reply> replyTo)
+      implements Command {}
+
+  /** Asks whether hints have live versions of a bucket. The response is true if that is unknown. */
+  public record FindLive(String bucket, ActorRef<Boolean> replyTo) implements Command {}
+
+  record DeliveryReplied(NodeId target, Reply reply) implements Command {}
+
+  record ExpiryReplied(NodeId from, Reply reply) implements Command {}
+
+  private record ResumeDelivery(NodeId target) implements Command {}
+
+  private enum Timer implements Command {
+    DELIVER,
+    CHECK,
+    SALVAGE
+  }
+
+  /** What the child is doing. */
+  private enum Phase {
+    STARTING,
+    IDLE,
+    FLUSHING,
+    /** The child is stopping, and another one will follow. */
+    REPLACING
+  }
+
+  private static final Duration FIND_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration SALVAGE_PAUSE = Duration.ofMillis(5);
+
+  private final TimerScheduler<Command> timers;
+  private final HintSetup setup;
+  private final HintTables tables;
+  private final HintRows rows;
+  private final HintDeliveries deliveries;
+  private final HintExpiry expiry;
+  private final CommandQueue<HintStore.Command> queue;
+  private final Set<NodeId> targets = new HashSet<>(); // All for which the table may have hints.
+  private List<HintStore.Command> flushing = List.of();
+  private ActorRef<HintStore.Command> store;
+  private HintLookup lookup;
+  private Phase phase;
+  private boolean isDamaged;
+  private boolean isSalvageDue;
+
+  /**
+   * @param tables the tables of hints, oldest first; the last one is in use, the others are damaged
+   */
+  public static Behavior<Command> create(HintSetup setup, Supplier<List<TableId>> tables) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new HintedHandoff(context, timers, setup, tables.get())));
+  }
+
+  /** Sends {@link FindLive} from outside an actor. The result is true if no response arrives. */
+  public static CompletionStage<Boolean> mayHaveLive(
+      ActorRef<Command> hints, String bucket, Scheduler scheduler) {
+    return AskPattern.<Command, Boolean>ask(
+            hints, replyTo -> new FindLive(bucket, replyTo), FIND_TIMEOUT, scheduler)
+        .exceptionally(timeout -> true);
+  }
+
+  private HintedHandoff(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      HintSetup setup,
+      List<TableId> found) {
+    super(context);
+    context.setLoggerName(HintedHandoff.class);
+    this.timers = timers;
+    this.setup = setup;
+    Consumer<String> onUnreadable =
+        place -> context.getLog().error("a hint cannot be read and is skipped: {}", place);
+    tables = new HintTables(setup.disk().store(), found, onUnreadable, setup.disk().discard());
+    rows = new HintRows(setup.disk().store(), tables::inUse, onUnreadable);
+    deliveries =
+        new HintDeliveries(
+            setup,
+            rows,
+            context.getLog(),
+            context.getSelf().narrow(),
+            (target, wait) -> timers.startSingleTimer(target, new ResumeDelivery(target), wait));
+    expiry = new HintExpiry(setup, rows, context.getSelf().narrow());
+    queue = new CommandQueue<>(setup.disk().budget());
+    timers.startTimerWithFixedDelay(Timer.DELIVER, setup.throttling().get().interval());
+    timers.startTimerWithFixedDelay(Timer.CHECK, CHECK_INTERVAL);
+    startStore();
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(PeerRequest.class, this::onPeerRequest)
+        .onMessage(HintStore.Write.class, this::onWrite)
+        .onMessage(FindLive.class, this::onFindLive)
+        .onMessage(HintStore.Report.class, report -> phase == Phase.REPLACING, stale -> this)
+        .onMessageEquals(HintStore.Ready.INSTANCE, this::onReady)
+        .onMessage(HintStore.Restarting.class, this::onRestarting)
+        .onMessage(HintStore.Damaged.class, this::onDamaged)
+        .onMessage(DeliveryReplied.class, this::onDeliveryReplied)
+        .onMessage(ExpiryReplied.class, this::onExpiryReplied)
+        .onMessage(ResumeDelivery.class, resume -> resumeDelivery(resume.target()))
+        .onMessageEquals(Timer.DELIVER, this::onDeliver)
+        .onMessageEquals(Timer.CHECK, this::onCheck)
+        .onMessageEquals(Timer.SALVAGE, this::onSalvageDue)
+        .onSignal(Terminated.class, this::onTerminated)
+        .onSignal(PreRestart.class, signal -> onStop())
+        .onSignal(PostStop.class, signal -> onStop())
+        .build();
+  }
+
+  private Behavior<Command> onPeerRequest(PeerRequest request) {
+    if (request.question() instanceof PeerMessage.StoreHint hint) {
+      return onWrite(new HintStore.Put(hint, request.deadlineNanos(), request.replyTo()));
+    }
+    request.replyTo().tell(read(request.question(), request.deadlineNanos()));
+    return this;
+  }
+
+  // Lookups
+
+  private Reply read(PeerMessage.Question request, long deadlineNanos) {
+    if (!hasAllHints()) {
+      return new PeerMessage.Refused(request.id(), Reason.STARTING, "hints");
+    }
+    if (deadlineNanos - setup.clock().nanos() < 0) {
+      return new PeerMessage.Refused(request.id(), Reason.LATE, "hints");
+    }
+    try {
+      if (request instanceof PeerMessage.FetchHint fetch) {
+        Siblings known = HintLookup.joined(fetch.key(), fetch.owners(), lookup::stored);
+        return fetch.full()
+            ? new PeerMessage.DataReply(fetch.id(), known, true)
+            : new PeerMessage.DigestReply(fetch.id(), known.digest(), true);
+      }
+      return heldHints((RangeMessage.HintsAbout) request);
+    } catch (StorageException | MalformedException e) {
+      getContext().getLog().error("cannot look up hints: {}", e.getMessage());
+      return new PeerMessage.Refused(request.id(), LocalDisk.reasonOf(e), e.getMessage());
+    }
+  }
+
+  /** Finds the keys that have a hint or are about to get one. Their tombstones must be kept. */
+  private Reply heldHints(RangeMessage.HintsAbout request) {
+    Set<Key> incoming = new HashSet<>();
+    for (List<HintStore.Command> commands : List.of(flushing, queue.toList())) {
+      for (HintStore.Command command : commands) {
+        if (command instanceof HintStore.Write write) {
+          incoming.add(write.key());
+        }
+      }
+    }
+    List<Key> keys = request.keys();
+    int[] held =
+        IntStream.range(0, keys.size())
+            .filter(i -> incoming.contains(keys.get(i)) || lookup.hasHint(keys.get(i), targets))
+            .toArray();
+    return new RangeMessage.HeldHints(request.id(), held);
+  }
+
+  private Behavior<Command> onFindLive(FindLive request) {
+    boolean mayHaveLive = true;
+    try {
+      mayHaveLive =
+          !hasAllHints()
+              || HintLookup.hasLive(request.bucket(), targets, rows, setup.clock().millis());
+    } catch (StorageException e) {
+      getContext().getLog().error("hints of bucket {}: {}", request.bucket(), e.getMessage());
+    }
+    request.replyTo().tell(mayHaveLive);
+    return this;
+  }
+
+  // Commands for the store
+
+  private Behavior<Command> onWrite(HintStore.Write write) {
+    if (!isServing() || write instanceof HintStore.AssignVersion && !hasAllHints()) {
+      write.refuse(Reason.STARTING, "hints");
+      return this;
+    }
+    Reason refusal = queue.isFull() ? Reason.OVERLOADED : setup.disk().refusal();
+    if (refusal == null) {
+      submit(write, write.bytes());
+    } else {
+      HintStatistics statistics = setup.statistics();
+      HintStore.refuseAndCount(
+          write, refusal, statistics.bytes(), statistics, getContext().getLog());
+    }
+    return this;
+  }
+
+  /** Deletes a hint if the store can take the command. Otherwise the hint is delivered again. */
+  private void delete(HintId id, Siblings acknowledged, boolean isExpired) {
+    if (isServing() && !queue.isFull()) {
+      submit(new HintStore.Delete(id, acknowledged.digest(), isExpired), 0);
+    }
+  }
+
+  private void submit(HintStore.Command command, long bytes) {
+    queue.add(command, bytes);
+    flushIfIdle();
+  }
+
+  private void flushIfIdle() {
+    if (phase == Phase.IDLE && (!queue.isEmpty() || isSalvageDue)) {
+      flushing = queue.removeAll();
+      flushing.forEach(store::tell);
+      store.tell(isSalvageDue ? nextSalvageStep() : HintStore.Flush.INSTANCE);
+      phase = Phase.FLUSHING;
+    }
+  }
+
+  private Behavior<Command> onReady() {
+    if (phase == Phase.STARTING) {
+      tables.restartSalvage();
+      isSalvageDue = tables.isSalvaging();
+    }
+    targets.addAll(setup.statistics().counts().keySet());
+    flushing = List.of();
+    phase = Phase.IDLE;
+    flushIfIdle();
+    return this;
+  }
+
+  private void refuseQueued(Predicate<HintStore.Write> matches, Reason reason) {
+    queue
+        .removeIf(command -> command instanceof HintStore.Write write && matches.test(write))
+        .forEach(command -> ((HintStore.Write) command).refuse(reason, "hints"));
+  }
+
+  // Delivery and expiry
+
+  private Behavior<Command> onDeliver() {
+    if (isServing()) {
+      deliveries.tick(setup.statistics().counts());
+      try {
+        expiry.advance();
+      } catch (StorageException | MalformedException e) {
+        getContext().getLog().error("hints past their age: {}", e.getMessage());
+      }
+      setup.statistics().damaged(rows.damagedPlaces());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onCheck() {
+    long now = setup.clock().nanos();
+    refuseQueued(write -> write.isLate(now), Reason.LATE);
+    if (isServing()) {
+      deliveries.startWalks(setup.statistics().counts().keySet());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onDeliveryReplied(DeliveryReplied message) {
+    // A node that is leaving passes its hints on to another node, which responds with HintStored.
+    boolean isTaken =
+        message.reply() instanceof PeerMessage.Stored
+            || message.reply() instanceof PeerMessage.HintStored;
+    HintDelivery.Sent sent = deliveries.replied(message.target(), message.reply().id(), isTaken);
+    if (sent != null && isTaken) {
+      setup.statistics().delivered(message.target());
+      delete(sent.id(), sent.siblings(), false);
+    }
+    return resumeDelivery(message.target());
+  }
+
+  private Behavior<Command> resumeDelivery(NodeId target) {
+    if (isServing()) {
+      deliveries.resume(target);
+    }
+    return this;
+  }
+
+  private Behavior<Command> onExpiryReplied(ExpiryReplied message) {
+    HintExpiry.Expired expired = expiry.replied(message.from(), message.reply());
+    if (expired != null) {
+      delete(expired.id(), expired.siblings(), true);
+    }
+    return this;
+  }
+
+  // The life cycle of the store
+
+  private boolean isServing() {
+    return phase == Phase.IDLE || phase == Phase.FLUSHING;
+  }
+
+  private boolean hasAllHints() {
+    return isServing() && !tables.isSalvaging();
+  }
+
+  private void startStore() {
+    TableId table = tables.inUse();
+    lookup = new HintLookup(setup.disk().store(), table);
+    Behavior<HintStore.Command> behavior =
+        HintStore.create(table, setup, getContext().getSelf().narrow());
+    store = getContext().spawn(behavior, table.persistenceId(), DispatcherSelector.sameAsParent());
+    getContext().watch(store);
+    phase = Phase.STARTING;
+  }
+
+  private Behavior<Command> onRestarting(HintStore.Restarting report) {
+    refuseQueued(write -> true, Reason.DISK);
+    phase = Phase.STARTING;
+    // After a timeout, the journal may still send events, which must not reach the next replay.
+    return report.hasReplayTimedOut() ? replaceStore() : this;
+  }
+
+  private Behavior<Command> onDamaged(HintStore.Damaged report) {
+    getContext()
+        .getLog()
+        .error(
+            "the table of hints {} is damaged; readable hints move to a new one: {}",
+            tables.inUse(),
+            report.why());
+    isDamaged = true;
+    return replaceStore();
+  }
+
+  private Behavior<Command> replaceStore() {
+    refuseQueued(write -> true, Reason.STARTING);
+    getContext().stop(store);
+    phase = Phase.REPLACING;
+    return this;
+  }
+
+  private Behavior<Command> onTerminated(Terminated signal) {
+    if (phase != Phase.REPLACING) {
+      Throwable bug = signal instanceof ChildFailed failed ? failed.getCause() : null;
+      throw new IllegalStateException("the hint store has stopped", bug);
+    }
+    if (isDamaged) {
+      isDamaged = false;
+      tables.replace();
+    }
+    startStore();
+    return this;
+  }
+
+  private Behavior<Command> onStop() {
+    refuseQueued(write -> true, Reason.STARTING);
+    deliveries.giveUp();
+    expiry.giveUp();
+    return this;
+  }
+
+  // Salvage
+
+  private Behavior<Command> onSalvageDue() {
+    isSalvageDue = tables.isSalvaging();
+    flushIfIdle();
+    return this;
+  }
+
+  /** Reads the next hints of a damaged table. Those of the previous step are durable by now. */
+  private HintStore.Command nextSalvageStep() {
+    isSalvageDue = false;
+    timers.startSingleTimer(Timer.SALVAGE, SALVAGE_PAUSE);
+    List<HintStore.StoredHint> hints = new ArrayList<>();
+    try {
+      if (setup.disk().refusal() == null) {
+        tables.salvage((id, hint) -> hints.add(new HintStore.StoredHint(id, hint)));
+      }
+    } catch (StorageException | MalformedException e) {
+      getContext().getLog().error("hints in a damaged table: {}", e.getMessage());
+    }
+    int found = hints.size();
+    if (hints.removeIf(old -> setup.outdated().includes(old.hint()))) {
+      getContext()
+          .getLog()
+          .warn(
+              "{} old hints are dropped: their table was damaged after they may have been delivered, and their versions may have been deleted since",
+              found - hints.size());
+    }
+    return new HintStore.SalvageAndFlush(List.copyOf(hints));
+  }
+}

@@ -1,0 +1,187 @@
+package aitta.server.eventual.hint;
+
+import aitta.core.model.NodeId;
+import aitta.core.version.Digest;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.eventual.hint.HintStore.Event;
+import aitta.server.eventual.hint.HintStore.StoredHint;
+import aitta.server.persistence.ByteBudget;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that the {@link HintStore} has accepted since its last flush, and the responses that
+ * wait until they are durable. It also counts all hints, pending or not. Only that actor uses this
+ * object, and each of its starts has its own.
+ */
+final class PendingHints {
+  /** The size at which a batch is split into several atomic writes. One hint may be larger. */
+  private static final long MAX_WRITE_BYTES = 4L << 20;
+
+  private record Response(Reply reply, Consumer<Reply> send) {}
+
+  /**
+   * @param hint {@link Hint#DELETED} for a deletion
+   * @param growth by how many bytes the change increases the size of all hints
+   */
+  private record Change(Hint hint, long growth) {}
+
+  private final ByteBudget budget;
+  private final Map<NodeId, Long> counts;
+  private final HintWriters writers = new HintWriters();
+  private final Map<HintId, Change> changes = new LinkedHashMap<>();
+  private final List<Response> responses = new ArrayList<>();
+  private long growth;
+  private long chargedBytes;
+
+  /**
+   * @param stored the number of hints in the table for each target
+   * @param budget is charged for the hints until they are durable
+   */
+  PendingHints(Map<NodeId, Long> stored, ByteBudget budget) {
+    this.counts = new HashMap<>(stored);
+    this.budget = budget;
+  }
+
+  /** Returns a pending hint, {@link Hint#DELETED} for a pending deletion, or null for neither. */
+  @Nullable Hint get(HintId id) {
+    Change change = changes.get(id);
+    return change == null ? null : change.hint();
+  }
+
+  /**
+   * Merges siblings into the hint for a target and key.
+   *
+   * @param current the newest hint, pending or committed, or null if there is none
+   */
+  void store(HintId id, @Nullable Hint current, Siblings incoming, long nowMillis) {
+    if (current == null || current.isDeleted()) {
+      if (!incoming.isEmpty()) { // A hint without siblings would be mistaken for a deletion.
+        Hint hint = new Hint(nowMillis, incoming);
+        counts.merge(id.target(), 1L, Long::sum);
+        add(id, hint, hint.sizeBound());
+      }
+    } else if (!current.siblings().includes(incoming)) {
+      Hint hint = new Hint(current.sinceMillis(), current.siblings().join(incoming));
+      add(id, hint, hint.sizeBound() - current.sizeBound());
+    }
+  }
+
+  /**
+   * Deletes a hint whose siblings were acknowledged, unless it has grown since. Suppose A sends C a
+   * hint with b1, and b2 is then merged into it. C acknowledges b1, and the hint stays.
+   *
+   * @return false if the hint stays or was already deleted
+   */
+  boolean delete(HintId id, @Nullable Hint current, Digest acknowledged) {
+    if (current == null
+        || current.isDeleted()
+        || !acknowledged.includes(current.siblings().digest())) {
+      return false;
+    }
+    counts.computeIfPresent(id.target(), (target, count) -> count > 1 ? count - 1 : null);
+    writers.forget(id.key());
+    add(id, Hint.DELETED, -current.sizeBound());
+    return true;
+  }
+
+  private void add(HintId id, Hint hint, long bytes) {
+    Change earlier = changes.get(id);
+    changes.put(id, new Change(hint, bytes + (earlier == null ? 0 : earlier.growth())));
+    growth += bytes;
+    long charge = hint.sizeBound() - (earlier == null ? 0 : earlier.hint().sizeBound());
+    chargedBytes += charge;
+    budget.use(charge);
+  }
+
+  boolean hasChanges() {
+    return !changes.isEmpty();
+  }
+
+  /** Removes the oldest changes, and returns the events of one atomic write for them. */
+  List<Event> takeEvents() {
+    List<StoredHint> stored = new ArrayList<>();
+    List<HintId> deleted = new ArrayList<>();
+    long size = 0;
+    Iterator<Map.Entry<HintId, Change>> entries = changes.entrySet().iterator();
+    while (entries.hasNext()) {
+      Map.Entry<HintId, Change> entry = entries.next();
+      Hint hint = entry.getValue().hint();
+      long bytes = entry.getKey().key().name().length + hint.sizeBound();
+      if (size > 0 && size + bytes > MAX_WRITE_BYTES) {
+        break;
+      }
+      size += bytes;
+      growth -= entry.getValue().growth();
+      if (hint.isDeleted()) {
+        deleted.add(entry.getKey());
+      } else {
+        stored.add(new StoredHint(entry.getKey(), hint));
+      }
+      entries.remove();
+    }
+    List<Event> events = new ArrayList<>(2);
+    if (!stored.isEmpty()) {
+      events.add(new HintStore.HintsStored(List.copyOf(stored)));
+    }
+    if (!deleted.isEmpty()) {
+      events.add(new HintStore.HintsDeleted(List.copyOf(deleted)));
+    }
+    return events;
+  }
+
+  /** Sends a response once all pending changes are durable, or a refusal if the flush fails. */
+  void respondWhenDurable(Reply reply, Consumer<Reply> send) {
+    responses.add(new Response(reply, send));
+  }
+
+  /** Sends the responses, now that all changes are durable. */
+  void complete() {
+    release().forEach(response -> response.send().accept(response.reply()));
+  }
+
+  /** Refuses the requests that wait. Whether their hints are in the journal is unknown. */
+  void fail() {
+    for (Response response : release()) {
+      String detail = "the journal or the table of hints has failed";
+      response.send().accept(new PeerMessage.Refused(response.reply().id(), Reason.DISK, detail));
+    }
+  }
+
+  private List<Response> release() {
+    budget.use(-chargedBytes);
+    chargedBytes = 0;
+    List<Response> waiting = List.copyOf(responses);
+    responses.clear();
+    return waiting;
+  }
+
+  HintWriters writers() {
+    return writers;
+  }
+
+  /** Returns the number of hints for each target that has any. */
+  Map<NodeId, Long> counts() {
+    return Map.copyOf(counts);
+  }
+
+  long hintCount() {
+    return counts.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /**
+   * Returns by how many bytes the changes that are not yet events increase the size of all hints.
+   */
+  long growth() {
+    return growth;
+  }
+}

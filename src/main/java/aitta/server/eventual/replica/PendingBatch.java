@@ -1,0 +1,217 @@
+package aitta.server.eventual.replica;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Acceptor;
+import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
+import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.RangeReplica.Event;
+import aitta.server.eventual.replica.table.ReplicaTable;
+import aitta.server.eventual.replica.table.TombstoneCollection;
+import aitta.server.persistence.ByteBudget;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that a {@link RangeReplica} has accepted since its last flush, and the responses that
+ * wait until they are durable. Only that actor uses this object.
+ */
+final class PendingBatch {
+  /** The size at which an event is split. The siblings of a single key may be larger. */
+  static final long MAX_EVENT_BYTES = 4L << 20;
+
+  private sealed interface Change {}
+
+  private record Versions(Map<Key, Siblings> byKey) implements Change {}
+
+  private record Collected(TombstoneCollection collection) implements Change {}
+
+  private record Response(Reply reply, Consumer<Reply> send) {}
+
+  private final ReplicaTable table;
+  private final ByteBudget budget;
+  private final Deque<Change> changes = new ArrayDeque<>();
+  private final Map<Key, Siblings> newest = new HashMap<>();
+  private final List<Response> responses = new ArrayList<>();
+  private @Nullable Acceptor acceptor;
+  private boolean isMarked;
+  private long bytes;
+
+  /**
+   * @param budget is charged for the siblings until they are durable
+   */
+  PendingBatch(ReplicaTable table, ByteBudget budget) {
+    this.table = table;
+    this.budget = budget;
+  }
+
+  /** Returns the newest siblings of a key that is about to be written, pending or committed. */
+  Siblings newest(Key key) {
+    Siblings siblings = newest.get(key);
+    return siblings != null ? siblings : table.readBeforeWrite(key);
+  }
+
+  /** Returns whether the batch changes a key. */
+  boolean contains(Key key) {
+    return newest.containsKey(key);
+  }
+
+  /**
+   * Merges siblings from another node into those of a key.
+   *
+   * @return the merged siblings, or null if they would exceed the limits
+   */
+  @Nullable Siblings merge(Key key, Siblings incoming, SiblingLimits limits) {
+    Siblings current = newest(key);
+    if (!limits.canJoin(current, incoming)) {
+      return null;
+    }
+    if (current.includes(incoming)) {
+      return current;
+    }
+    Siblings merged = current.join(incoming);
+    put(key, merged);
+    return merged;
+  }
+
+  /** Replaces the siblings of a key. They must include its {@link #newest} ones. */
+  void put(Key key, Siblings siblings) {
+    if (!(changes.peekLast() instanceof Versions)) {
+      changes.add(new Versions(new LinkedHashMap<>()));
+    }
+    Siblings replaced = ((Versions) changes.getLast()).byKey().put(key, siblings);
+    newest.put(key, siblings);
+    long growth =
+        SiblingsFormat.sizeBound(siblings)
+            - (replaced == null ? 0 : SiblingsFormat.sizeBound(replaced));
+    bytes += growth;
+    budget.use(growth);
+  }
+
+  /**
+   * @param deleted the keys of the collection that have no newer versions here
+   */
+  void collect(TombstoneCollection collection, List<Key> deleted) {
+    changes.add(new Collected(collection));
+    deleted.forEach(key -> newest.put(key, Siblings.EMPTY));
+  }
+
+  /** Adds a vote. It is persisted last, so that a seal implies that earlier writes are durable. */
+  void putAcceptor(Acceptor voted) {
+    acceptor = voted;
+  }
+
+  /** Makes the next flush persist the replica's metadata even if no key has changed. */
+  void markChanged() {
+    isMarked = true;
+  }
+
+  boolean hasChanges() {
+    return isMarked || acceptor != null || !changes.isEmpty();
+  }
+
+  boolean startsWithVersions() {
+    return changes.peekFirst() instanceof Versions;
+  }
+
+  /**
+   * Removes the oldest changes and returns their events. At most one of the events changes keys, so
+   * the event handler finds the previous siblings of each key in the committed rows.
+   */
+  List<Event> takeEvents(Map<NodeId, PeerPosition> peerPositions) {
+    List<Event> events = new ArrayList<>(2);
+    Change oldest = changes.pollFirst();
+    if (oldest instanceof Versions versions) {
+      events.add(new RangeReplica.VersionsStored(takeKeys(versions), peerPositions));
+      if (!versions.byKey().isEmpty()) {
+        changes.addFirst(versions);
+      }
+    } else if (oldest instanceof Collected collected) {
+      events.add(new RangeReplica.TombstonesCollected(collected.collection()));
+    }
+    if (acceptor != null && changes.isEmpty()) {
+      events.add(
+          acceptor.isSealed()
+              ? new RangeReplica.ReplicaSetAccepted(acceptor)
+              : new RangeReplica.ReplicaSetPromised(acceptor));
+      acceptor = null;
+    }
+    isMarked = false;
+    return events;
+  }
+
+  private static List<KeySiblings> takeKeys(Versions versions) {
+    List<KeySiblings> keys = new ArrayList<>();
+    long size = 0;
+    Iterator<Map.Entry<Key, Siblings>> entries = versions.byKey().entrySet().iterator();
+    while (entries.hasNext()) {
+      Map.Entry<Key, Siblings> entry = entries.next();
+      size += entry.getKey().name().length + SiblingsFormat.sizeBound(entry.getValue());
+      if (size > MAX_EVENT_BYTES && !keys.isEmpty()) {
+        break;
+      }
+      keys.add(new KeySiblings(entry.getKey(), entry.getValue()));
+      entries.remove();
+    }
+    return List.copyOf(keys);
+  }
+
+  /**
+   * Sends a response once the whole batch is durable, or a refusal if the flush fails. In a {@link
+   * PeerMessage.Stored}, the replica's position is filled in then.
+   */
+  void respondWhenDurable(Reply reply, Consumer<Reply> send) {
+    responses.add(new Response(reply, send));
+  }
+
+  /** Sends the responses, now that the batch is durable at this position, and empties the batch. */
+  void complete(long incarnation, long seqNr) {
+    for (Response response : clear()) {
+      Reply reply = response.reply();
+      if (reply instanceof PeerMessage.Stored stored) {
+        reply =
+            new PeerMessage.Stored(
+                stored.id(),
+                stored.newestTimestamp(),
+                stored.caughtUp(),
+                stored.concurrent(),
+                incarnation,
+                seqNr);
+      }
+      response.send().accept(reply);
+    }
+  }
+
+  /** Refuses the requests that wait, and empties the batch. */
+  void fail(String detail) {
+    for (Response response : clear()) {
+      response.send().accept(new PeerMessage.Refused(response.reply().id(), Reason.DISK, detail));
+    }
+  }
+
+  private List<Response> clear() {
+    List<Response> waiting = List.copyOf(responses);
+    responses.clear();
+    changes.clear();
+    newest.clear();
+    acceptor = null;
+    isMarked = false;
+    budget.use(-bytes);
+    bytes = 0;
+    table.forgetReads();
+    return waiting;
+  }
+}

@@ -1,0 +1,198 @@
+package aitta.server.eventual.replica;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+import aitta.core.feed.KnownPlaces;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Acceptor;
+import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.ColdFormat;
+import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
+import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.RangeReplica.CollectionsSkipped;
+import aitta.server.eventual.replica.RangeReplica.FeedPositionsRecorded;
+import aitta.server.eventual.replica.RangeReplica.PeerPositionsRecorded;
+import aitta.server.eventual.replica.RangeReplica.RecoveryStateChanged;
+import aitta.server.eventual.replica.RangeReplica.ReplicaSetAccepted;
+import aitta.server.eventual.replica.RangeReplica.ReplicaSetPromised;
+import aitta.server.eventual.replica.RangeReplica.State;
+import aitta.server.eventual.replica.RangeReplica.TombstonesCollected;
+import aitta.server.eventual.replica.RangeReplica.VersionsStored;
+import aitta.server.eventual.replica.table.Completeness;
+import aitta.server.eventual.replica.table.RangeStatistics;
+import aitta.server.eventual.replica.table.RecoverySources;
+import aitta.server.eventual.replica.table.TombstoneCollection;
+import aitta.server.support.serialization.ManifestSerializer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serializes the events of a {@link RangeReplica} for the journal, and its state for the table.
+ * Manifests and formats are stable. A reader ignores trailing bytes, so that later versions can
+ * append components.
+ */
+public final class RangeReplicaSerializer extends ManifestSerializer {
+  private static final int FORMAT = 1;
+
+  public RangeReplicaSerializer() {
+    super(
+        7_600_011,
+        List.of(
+            new Format<>(
+                "versions-stored",
+                VersionsStored.class,
+                RangeReplicaSerializer::encodeVersions,
+                RangeReplicaSerializer::decodeVersions),
+            new Format<>(
+                "tombstones-collected",
+                TombstonesCollected.class,
+                event -> event.collection().encode(),
+                bytes -> new TombstonesCollected(TombstoneCollection.decode(bytes))),
+            new Format<>(
+                "collections-skipped",
+                CollectionsSkipped.class,
+                event -> output(16).putVarint(event.number()).toBytes(),
+                bytes -> new CollectionsSkipped(input(bytes).getVarint())),
+            new Format<>(
+                "replica-set-promised",
+                ReplicaSetPromised.class,
+                event -> ColdFormat.RECORDS.encode(event.acceptor(), Acceptor.class),
+                bytes -> new ReplicaSetPromised(ColdFormat.RECORDS.decode(bytes, Acceptor.class))),
+            new Format<>(
+                "replica-set-accepted",
+                ReplicaSetAccepted.class,
+                event -> ColdFormat.RECORDS.encode(event.acceptor(), Acceptor.class),
+                bytes -> new ReplicaSetAccepted(ColdFormat.RECORDS.decode(bytes, Acceptor.class))),
+            new Format<>(
+                "recovery-state-changed",
+                RecoveryStateChanged.class,
+                RangeReplicaSerializer::encodeRecovery,
+                RangeReplicaSerializer::decodeRecovery),
+            new Format<>(
+                "peer-positions-recorded",
+                PeerPositionsRecorded.class,
+                event -> writePositions(event.peerPositions(), output(128)).toBytes(),
+                bytes -> new PeerPositionsRecorded(readPositions(input(bytes)))),
+            new Format<>(
+                "feed-positions-recorded",
+                FeedPositionsRecorded.class,
+                event -> event.places().encode(),
+                bytes -> new FeedPositionsRecorded(KnownPlaces.decode(bytes)))));
+  }
+
+  private static Output output(long expectedBytes) {
+    return new Output(Math.toIntExact(expectedBytes)).putByte(FORMAT);
+  }
+
+  private static Input input(byte[] bytes) {
+    return new Input(bytes).expectFormat(FORMAT, "a replica's event");
+  }
+
+  private static byte[] encodeVersions(VersionsStored event) {
+    long size = 16 + 96L * event.peerPositions().size();
+    for (KeySiblings key : event.keys()) {
+      size += 8 + key.key().bucket().length() + key.key().name().length;
+      size += SiblingsFormat.sizeBound(key.siblings());
+    }
+    Output out = output(size).putVarint(event.keys().size());
+    for (KeySiblings key : event.keys()) {
+      key.key().writeTo(out);
+      SiblingsFormat.write(key.siblings(), out);
+    }
+    return writePositions(event.peerPositions(), out).toBytes();
+  }
+
+  private static VersionsStored decodeVersions(byte[] bytes) {
+    Input in = input(bytes);
+    List<KeySiblings> keys = new ArrayList<>();
+    for (int left = in.getCount(8); left > 0; left--) {
+      keys.add(new KeySiblings(Key.readFrom(in), SiblingsFormat.read(in)));
+    }
+    return new VersionsStored(List.copyOf(keys), readPositions(in));
+  }
+
+  private static byte[] encodeRecovery(RecoveryStateChanged event) {
+    Output out = output(128).putLong(event.incarnation()).putVarint(event.unverifiedSeqNr());
+    writeRow(event.completeness().toRow(), out.putString(event.directoryId()));
+    writeRow(event.sources().row(event.directoryId()).value(), out);
+    return out.toBytes();
+  }
+
+  private static RecoveryStateChanged decodeRecovery(byte[] bytes) {
+    Input in = input(bytes);
+    long incarnation = in.getLong();
+    long unverifiedSeqNr = in.getVarint();
+    String directoryId = in.getString();
+    Completeness completeness = Completeness.ofRow(readRow(in));
+    RecoverySources sources = RecoverySources.decode(readRow(in), directoryId);
+    return new RecoveryStateChanged(
+        incarnation, unverifiedSeqNr, completeness, sources, directoryId);
+  }
+
+  private static void writeRow(byte @Nullable [] row, Output out) {
+    if (row == null) {
+      out.putByte(0);
+    } else {
+      out.putByte(1).putBytes(row);
+    }
+  }
+
+  private static byte @Nullable [] readRow(Input in) {
+    return in.getByte() == 0 ? null : in.getBytes();
+  }
+
+  /** Encodes the state, in at most about 1,400 bytes with 15 peers of the longest names. */
+  public static byte[] encodeState(State state) {
+    Output out = output(64 + 32L * state.peerPositions().size());
+    out.putVarint(state.statistics().keys()).putVarint(state.statistics().bytes());
+    out.putLong(state.incarnation()).putVarint(state.unverifiedSeqNr());
+    return writePositions(state.peerPositions(), out.putVarint(state.collections())).toBytes();
+  }
+
+  /**
+   * Decodes the state from the note of a table's mark. An empty note is the empty state.
+   *
+   * @throws MalformedException if the note is damaged or has another format
+   */
+  public static State decodeState(byte[] note) {
+    if (note.length == 0) {
+      return State.EMPTY;
+    }
+    Input in = new Input(note).expectFormat(FORMAT, "a replica's state");
+    RangeStatistics statistics = new RangeStatistics(in.getVarint(), in.getVarint());
+    long incarnation = in.getLong();
+    return new State(
+        statistics, incarnation, in.optional().getVarint(), in.getVarint(), readPositions(in));
+  }
+
+  private static Output writePositions(Map<NodeId, PeerPosition> positions, Output out) {
+    out.putVarint(positions.size());
+    new TreeMap<>(positions)
+        .forEach(
+            (peer, position) ->
+                out.putString(peer.value())
+                    .putLong(position.incarnation())
+                    .putVarint(position.seqNr())
+                    .putVarint(position.incarnationCount()));
+    return out;
+  }
+
+  private static Map<NodeId, PeerPosition> readPositions(Input in) {
+    Map<NodeId, PeerPosition> positions = new HashMap<>();
+    for (int left = in.getCount(11); left > 0; left--) {
+      try {
+        NodeId peer = new NodeId(in.getString());
+        positions.put(peer, new PeerPosition(in.getLong(), in.getVarint(), in.getVarint()));
+      } catch (IllegalArgumentException e) {
+        throw new MalformedException(e.getMessage());
+      }
+    }
+    return Map.copyOf(positions);
+  }
+}

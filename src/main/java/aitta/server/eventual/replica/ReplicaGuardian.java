@@ -1,0 +1,420 @@
+package aitta.server.eventual.replica;
+
+import aitta.core.codec.MalformedException;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.eventual.replica.table.RowCache;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.eventual.replica.table.StoredSiblings;
+import aitta.server.persistence.CommandQueue;
+import aitta.server.persistence.Damage;
+import aitta.server.persistence.state.table.StorageException;
+import aitta.server.persistence.state.table.TableId;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parent of a {@link RangeReplica}, and the actor to which the rest of the node sends that
+ * range's messages. It does what must not wait for the journal:
+ *
+ * <ul>
+ *   <li>It serves reads of single keys from the replica's committed rows.
+ *   <li>It queues the other commands while the replica persists, and then passes them on together
+ *       with one flush. The replica's stash stays empty, so Pekko cannot drop anything from it.
+ *   <li>It refuses requests at once if the replica is starting or the queue is full.
+ *   <li>It replaces a damaged or outdated table, which needs a child with a new persistence id.
+ * </ul>
+ *
+ * <p>Both actors may block on RocksDB, so they run on the storage dispatcher.
+ */
+public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Command> {
+  public sealed interface Command
+      permits PeerRequest, End, Timer, RangeReplica.Command, RangeReplica.Report {}
+
+  /**
+   * A request from a coordinator or another owner, on this node or another.
+   *
+   * @param question a {@link PeerMessage.OfReplica}, {@link RangeMessage.OfRange}, {@link
+   *     OwnerMessage.Prepare} or {@link OwnerMessage.Accept}
+   * @param deadlineNanos when the sender stops waiting, on this node's monotonic clock
+   */
+  public record PeerRequest(
+      NodeId from, PeerMessage.Question question, long deadlineNanos, ActorRef<Reply> replyTo)
+      implements Command {}
+
+  /** Stops the replica and deletes its tables. */
+  public enum End implements Command {
+    INSTANCE
+  }
+
+  private enum Timer implements Command {
+    CHECK_QUEUE,
+    SALVAGE
+  }
+
+  /** What the child is doing. */
+  private enum Phase {
+    STARTING,
+    IDLE,
+    FLUSHING,
+    /** The child is stopping, and another one will follow. */
+    REPLACING,
+    /** The child is stopping for good. */
+    ENDING
+  }
+
+  /**
+   * A flush that takes longer counts as stalled, and other owners coordinate the range's writes.
+   */
+  static final Duration STALL_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Duration SALVAGE_PAUSE = Duration.ofMillis(5);
+
+  private final TimerScheduler<Command> timers;
+  private final ReplicaSetup setup;
+  private final ReplicaTables tables;
+  private final int range;
+  private final CommandQueue<RangeReplica.Command> queue;
+  private final LargeRows largeRows = new LargeRows();
+  private ActorRef<RangeReplica.Command> replica;
+  private RowCache.OfReplica cache;
+  private Phase phase;
+  private long flushStartNanos;
+  private boolean isSalvageDue;
+  private RangeReplica.@Nullable Unusable unusable;
+
+  /**
+   * @param tables the range's tables, oldest first; the last one is in use
+   * @param fresh whether the range has never had data; only matters while that table has no event
+   */
+  public static Behavior<Command> create(List<TableId> tables, boolean fresh, ReplicaSetup setup) {
+    // This object outlives restarts, because a replaced table must not come back into use.
+    ReplicaTables kept = new ReplicaTables(tables, fresh, setup);
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(timers -> new ReplicaGuardian(context, timers, kept, setup)));
+  }
+
+  private ReplicaGuardian(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      ReplicaTables tables,
+      ReplicaSetup setup) {
+    super(context);
+    context.setLoggerName(ReplicaGuardian.class);
+    this.timers = timers;
+    this.setup = setup;
+    this.tables = tables;
+    this.range = tables.inUse().range();
+    this.queue = new CommandQueue<>(setup.disk().budget());
+    startReplica();
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(PeerRequest.class, this::onPeerRequest)
+        .onMessage(RangeReplica.Command.class, this::submit)
+        .onMessage(RangeReplica.Report.class, report -> isStopping(), stale -> this)
+        .onMessage(RangeReplica.Ready.class, this::onReady)
+        .onMessage(RangeReplica.Restarting.class, this::onRestarting)
+        .onMessage(RangeReplica.Unusable.class, this::onUnusable)
+        .onMessageEquals(Timer.CHECK_QUEUE, this::onCheckQueue)
+        .onMessageEquals(Timer.SALVAGE, this::onSalvageDue)
+        .onMessageEquals(End.INSTANCE, () -> stopReplica(Phase.ENDING))
+        .onSignal(Terminated.class, this::onTerminated)
+        .onSignal(PreRestart.class, signal -> onStop())
+        .onSignal(PostStop.class, signal -> onStop())
+        .build();
+  }
+
+  private Behavior<Command> onPeerRequest(PeerRequest request) {
+    PeerMessage.Question question = request.question();
+    long deadline = request.deadlineNanos();
+    ActorRef<Reply> replyTo = request.replyTo();
+    if (question instanceof PeerMessage.Store store) {
+      return submit(new RangeReplica.Put(request.from(), store, deadline, replyTo));
+    }
+    if (question instanceof PeerMessage.OfReplica read) {
+      replyTo.tell(read(read, deadline));
+      return this;
+    }
+    if (question instanceof OwnerMessage.OfOwners vote) {
+      return submit(new RangeReplica.Vote(vote, deadline, replyTo));
+    }
+    RangeMessage.OfRange ofRange = (RangeMessage.OfRange) question;
+    return submit(new RangeReplica.RangeRequest(request.from(), ofRange, deadline, replyTo));
+  }
+
+  // Reads
+
+  private Reply read(PeerMessage.OfReplica request, long deadlineNanos) {
+    ReplicaStatistics.ReplicaSummary summary = published();
+    if (summary == null || !isServing()) {
+      return new PeerMessage.Refused(request.id(), Reason.STARTING, "range " + range);
+    }
+    if (deadlineNanos - setup.clock().nanos() < 0) {
+      return new PeerMessage.Refused(request.id(), Reason.LATE, "range " + range);
+    }
+    Reply refusal =
+        ReplicaEpoch.refusal(
+            setup.self(), summary.replicaSet(), summary.sealed(), request.id(), request.epoch());
+    if (refusal != null) {
+      return refusal;
+    }
+    boolean isCaughtUp = summary.recovery() == RecoveryState.CAUGHT_UP;
+    try {
+      return request instanceof PeerMessage.Fetch fetch
+          ? fetch(fetch, isCaughtUp)
+          : ((PeerMessage.FetchContext) request).answer(committed(request.key()), isCaughtUp);
+    } catch (StorageException | MalformedException e) {
+      getContext().getLog().error("range {}, table {}: {}", range, tables.inUse(), e.getMessage());
+      if (Damage.isDamage(e)) {
+        onUnusable(new RangeReplica.Damaged(e.getMessage()));
+      }
+      return new PeerMessage.Refused(request.id(), LocalDisk.reasonOf(e), e.getMessage());
+    }
+  }
+
+  private Reply fetch(PeerMessage.Fetch fetch, boolean isCaughtUp) {
+    if (largeRows.isTooLargeFor(fetch)) {
+      return new PeerMessage.Refused(
+          fetch.id(), Reason.TOO_LARGE, "the siblings of " + fetch.key());
+    }
+    Siblings siblings = committed(fetch.key());
+    largeRows.read(fetch.key(), siblings);
+    return fetch.answer(siblings, isCaughtUp);
+  }
+
+  private Siblings committed(Key key) {
+    StoredSiblings stored = cache.get(key);
+    if (stored == null) {
+      stored = StoredSiblings.decode(setup.store().get(tables.inUse(), RowNames.of(key)));
+      // During a flush, the child may cache a newer row, which this one must not overwrite.
+      if (phase == Phase.IDLE) {
+        cache.put(key, stored);
+      }
+    }
+    return stored.siblings();
+  }
+
+  private ReplicaStatistics.@Nullable ReplicaSummary published() {
+    return setup
+        .published()
+        .statistics()
+        .of(range)
+        .filter(summary -> summary.table().equals(tables.inUse()))
+        .orElse(null);
+  }
+
+  // Commands for the replica
+
+  private Behavior<Command> submit(RangeReplica.Command command) {
+    long bytes = 0;
+    if (command instanceof RangeReplica.Refusable request) {
+      bytes = request.addedBytes();
+      Reason refusal = refusal(request, bytes);
+      if (refusal != null) {
+        request.refuse(refusal, "range " + range);
+        return this;
+      }
+    } else if (queue.toList().contains(command)) {
+      return this; // Notifications are idempotent, and few are distinct, so they need no limit.
+    }
+    if (phase == Phase.IDLE) {
+      replica.tell(command);
+      flush();
+    } else {
+      queue.add(command, bytes);
+      scheduleQueueCheck();
+    }
+    return this;
+  }
+
+  private @Nullable Reason refusal(RangeReplica.Refusable request, long bytes) {
+    // If a collection ran during a salvage, the damaged table would count as outdated.
+    if (!isServing() || request instanceof RangeReplica.FindDeadKeys && tables.salvage() != null) {
+      return Reason.STARTING;
+    }
+    if (queue.isFull() || isBetterElsewhere(request)) {
+      return Reason.OVERLOADED;
+    }
+    return bytes > 0 ? setup.disk().refusal() : null;
+  }
+
+  /** Returns whether the command needs a disk that has stalled, while another owner could do it. */
+  private boolean isBetterElsewhere(RangeReplica.Command command) {
+    if (!(command instanceof RangeReplica.AssignVersion) || nanosUntilStall() > 0) {
+      return false;
+    }
+    ReplicaStatistics.ReplicaSummary summary = published();
+    return summary != null && summary.replicaSet().owners().size() > 1;
+  }
+
+  private long nanosUntilStall() {
+    long elapsed = phase == Phase.FLUSHING ? setup.clock().nanos() - flushStartNanos : 0;
+    return STALL_TIMEOUT.toNanos() - elapsed;
+  }
+
+  private void scheduleQueueCheck() {
+    if (phase == Phase.FLUSHING && !queue.isEmpty() && !timers.isTimerActive(Timer.CHECK_QUEUE)) {
+      long nanos = nanosUntilStall();
+      timers.startSingleTimer(
+          Timer.CHECK_QUEUE, nanos > 0 ? Duration.ofNanos(nanos) : STALL_TIMEOUT);
+    }
+  }
+
+  private Behavior<Command> onCheckQueue() {
+    long now = setup.clock().nanos();
+    refuseQueued(request -> request.isLate(now), Reason.LATE);
+    refuseQueued(this::isBetterElsewhere, Reason.OVERLOADED);
+    scheduleQueueCheck();
+    return this;
+  }
+
+  private void refuseQueued(Predicate<RangeReplica.Refusable> matches, Reason reason) {
+    queue
+        .removeIf(command -> command instanceof RangeReplica.Refusable one && matches.test(one))
+        .forEach(command -> ((RangeReplica.Refusable) command).refuse(reason, "range " + range));
+  }
+
+  private void flush() {
+    replica.tell(isSalvageDue ? nextSalvageStep() : RangeReplica.Flush.INSTANCE);
+    phase = Phase.FLUSHING;
+    flushStartNanos = setup.clock().nanos();
+  }
+
+  private Behavior<Command> onReady(RangeReplica.Ready ready) {
+    if (unusable != null) {
+      return stopReplica(Phase.REPLACING);
+    }
+    if (phase == Phase.STARTING) {
+      tables.restartSalvage();
+      isSalvageDue = tables.salvage() != null;
+    }
+    if (ready.isCaughtUp()) {
+      tables.dropReplaced();
+    }
+    phase = Phase.IDLE;
+    if (!queue.isEmpty() || isSalvageDue) {
+      queue.removeAll().forEach(replica::tell);
+      flush();
+    }
+    return this;
+  }
+
+  // The life cycle of the replica
+
+  private boolean isServing() {
+    return (phase == Phase.IDLE || phase == Phase.FLUSHING) && unusable == null;
+  }
+
+  private boolean isStopping() {
+    return phase == Phase.REPLACING || phase == Phase.ENDING;
+  }
+
+  private void startReplica() {
+    TableId table = tables.inUse();
+    cache = setup.published().cache().ofReplica(range);
+    Behavior<RangeReplica.Command> behavior =
+        RangeReplica.create(table, tables.origin(), cache, setup, getContext().getSelf().narrow());
+    replica =
+        getContext().spawn(behavior, table.persistenceId(), DispatcherSelector.sameAsParent());
+    getContext().watch(replica);
+    phase = Phase.STARTING;
+  }
+
+  private Behavior<Command> onRestarting(RangeReplica.Restarting report) {
+    refuseQueued(request -> true, Reason.DISK);
+    phase = Phase.STARTING;
+    // After a timeout, the journal may still send events, which must not reach the next replay.
+    return unusable != null || report.hasReplayTimedOut() ? stopReplica(Phase.REPLACING) : this;
+  }
+
+  /** Replaces the table once the replica has responded to the commands that it has received. */
+  private Behavior<Command> onUnusable(RangeReplica.Unusable report) {
+    if (!(unusable instanceof RangeReplica.Outdated)) {
+      unusable = report; // An outdated table must not be salvaged, even if it is also damaged.
+    }
+    return phase == Phase.FLUSHING ? this : stopReplica(Phase.REPLACING);
+  }
+
+  private Behavior<Command> stopReplica(Phase next) {
+    refuseQueued(request -> true, next == Phase.ENDING ? Reason.NOT_OWNER : Reason.STARTING);
+    getContext().stop(replica);
+    phase = next;
+    return this;
+  }
+
+  private Behavior<Command> onTerminated(Terminated signal) {
+    if (phase == Phase.ENDING) {
+      tables.discardAll();
+      return Behaviors.stopped();
+    }
+    if (phase != Phase.REPLACING) {
+      Throwable bug = signal instanceof ChildFailed failed ? failed.getCause() : null;
+      throw new IllegalStateException("the replica of range " + range + " has stopped", bug);
+    }
+    if (unusable instanceof RangeReplica.Outdated outdated) {
+      tables.replaceOutdated(outdated.collections());
+    } else if (unusable instanceof RangeReplica.Damaged damaged) {
+      tables.replaceDamaged(damaged.why());
+    }
+    unusable = null;
+    startReplica();
+    return this;
+  }
+
+  private Behavior<Command> onStop() {
+    refuseQueued(request -> true, Reason.STARTING);
+    return this;
+  }
+
+  // Salvage
+
+  private Behavior<Command> onSalvageDue() {
+    isSalvageDue = true;
+    if (phase == Phase.IDLE) {
+      flush();
+    }
+    return this;
+  }
+
+  /** Reads the next keys of a damaged table. Those of the previous step are durable by now. */
+  private RangeReplica.Command nextSalvageStep() {
+    isSalvageDue = false;
+    TableSalvage salvage = tables.salvage();
+    if (salvage == null) {
+      return RangeReplica.Flush.INSTANCE;
+    }
+    timers.startSingleTimer(Timer.SALVAGE, SALVAGE_PAUSE);
+    if (salvage.isOver()) {
+      getContext().getLog().info("range {}: {}", range, salvage);
+      tables.endSalvage();
+    } else if (setup.disk().refusal() == null) {
+      return new RangeReplica.SalvageAndFlush(salvage.next());
+    }
+    return RangeReplica.Flush.INSTANCE;
+  }
+}

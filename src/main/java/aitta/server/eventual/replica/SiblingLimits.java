@@ -1,0 +1,17 @@
+package aitta.server.eventual.replica;
+
+import aitta.core.version.Siblings;
+
+/** Limits the number and the total size of the siblings that clients may give one key. */
+public record SiblingLimits(int maxSiblings, long maxSiblingsBytes) {
+  public static final SiblingLimits NONE = new SiblingLimits(Integer.MAX_VALUE, Long.MAX_VALUE);
+
+  /**
+   * Returns whether merged siblings fit into an event. They may be three times as large as the
+   * limit, because three owners that cannot reach each other may each accept that much.
+   */
+  public boolean canJoin(Siblings current, Siblings incoming) {
+    return (current.valueBytes() + incoming.valueBytes()) / 3 <= maxSiblingsBytes
+        || current.join(incoming).valueBytes() / 3 <= maxSiblingsBytes;
+  }
+}

@@ -1,0 +1,46 @@
+package aitta.server.eventual.replica.table;
+
+import aitta.core.codec.MalformedException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** What a replica's table is known to contain. It decides the {@link RecoveryState} at a start. */
+public sealed interface Completeness {
+  /** The replica was caught up in this data directory, under this epoch. */
+  record CaughtUp(String directoryId, int epoch) implements Completeness {}
+
+  /** The replica has to catch up. */
+  enum Partial implements Completeness {
+    /**
+     * The table was created empty and has only taken new writes since, so it has nothing that an
+     * earlier tombstone collection deleted.
+     */
+    ONLY_NEW_WRITES,
+    /** The table may have data from another replica or from a damaged table. */
+    MAY_HAVE_OLD_DATA
+  }
+
+  /** Returns {@code directory@epoch}, no bytes for only new writes, and otherwise no row. */
+  default byte @Nullable [] toRow() {
+    if (this instanceof CaughtUp caughtUp) {
+      return (caughtUp.directoryId() + '@' + caughtUp.epoch()).getBytes(StandardCharsets.UTF_8);
+    }
+    return this == Partial.ONLY_NEW_WRITES ? new byte[0] : null;
+  }
+
+  /**
+   * @throws MalformedException if the row is not a result of {@link #toRow}
+   */
+  static Completeness ofRow(byte @Nullable [] row) {
+    if (row == null || row.length == 0) {
+      return row == null ? Partial.MAY_HAVE_OLD_DATA : Partial.ONLY_NEW_WRITES;
+    }
+    String text = new String(row, StandardCharsets.UTF_8);
+    int at = text.lastIndexOf('@');
+    try {
+      return new CaughtUp(text.substring(0, at), Integer.parseInt(text.substring(at + 1)));
+    } catch (NumberFormatException | IndexOutOfBoundsException e) {
+      throw new MalformedException("expected directory@epoch, but found '" + text + "'");
+    }
+  }
+}

@@ -1,0 +1,241 @@
+package aitta.server.eventual.replica.table;
+
+import aitta.core.feed.KnownPlaces;
+import aitta.core.feed.Place;
+import aitta.core.merkle.MerkleTree;
+import aitta.core.model.Key;
+import aitta.core.ring.Acceptor;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.ColdFormat;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
+import aitta.server.eventual.replica.table.KeyChange.Previous;
+import aitta.server.persistence.EventSourcedTable;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.TableId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a replica's state that is stored in RocksDB. The methods that store or collect belong
+ * to the event handler: each derives rows from an event and the committed rows, and stages them.
+ * They use no clock and no randomness, so a replay derives the same rows. {@link RowNames} lists
+ * the rows. Only the replica's actor uses this object.
+ */
+public final class ReplicaTable {
+  private static final int MAX_REMEMBERED_READS = 4096;
+
+  private final EventSourcedTable<?> rows;
+  private final int ranges;
+  private final RowCache.OfReplica cache;
+  private final Map<Key, Previous> remembered = new HashMap<>();
+  private List<KeyChange> uncommitted = List.of();
+  private BucketSizes sizes;
+  private @Nullable KeyIndex keyIndex; // Read on first use, like the places.
+  private @Nullable KnownPlaces places;
+
+  /**
+   * @param ranges the number of ranges in the ring
+   */
+  public ReplicaTable(EventSourcedTable<?> rows, int ranges, RowCache.OfReplica cache) {
+    this.rows = rows;
+    this.ranges = ranges;
+    this.cache = cache;
+    this.sizes = new BucketSizes(rows, ranges);
+  }
+
+  // Deriving rows from events
+
+  /** Replaces the siblings of distinct keys, and returns the growth of the range's statistics. */
+  public RangeStatistics storeVersions(List<KeySiblings> keys) {
+    List<KeyChange> changes = new ArrayList<>(keys.size());
+    for (KeySiblings key : keys) {
+      changes.add(change(key.key(), previous(key.key()), key.siblings(), changes.size()));
+    }
+    return stage(changes);
+  }
+
+  /**
+   * Deletes those keys of a collection that have no newer versions, and returns the growth of the
+   * range's statistics.
+   */
+  public RangeStatistics collectTombstones(TombstoneCollection collection) {
+    Map<Key, KeyChange> changes = new LinkedHashMap<>();
+    for (DeadKey dead : collection.keys()) {
+      Previous before = previous(dead.key());
+      if (!before.siblings().isEmpty() && before.siblings().digest().equals(dead.digest())) {
+        changes.put(dead.key(), change(dead.key(), before, Siblings.EMPTY, changes.size()));
+      }
+    }
+    KnownPlaces next = places();
+    for (KeyChange change : changes.values()) {
+      next = next.forgotten(change.key().bucket(), change.before().change());
+    }
+    if (next != places()) {
+      storePlaces(next);
+    }
+    rows.stage(RowChange.put(RowNames.COLLECTION, collection.encode()));
+    return stage(List.copyOf(changes.values()));
+  }
+
+  public void storeAcceptor(Acceptor acceptor) {
+    rows.stage(
+        RowChange.put(RowNames.ACCEPTOR, ColdFormat.RECORDS.encode(acceptor, Acceptor.class)));
+  }
+
+  public void storeRecovery(
+      Completeness completeness, RecoverySources sources, String directoryId) {
+    rows.stage(new RowChange(RowNames.CAUGHT_UP_IN, completeness.toRow()));
+    rows.stage(sources.row(directoryId));
+  }
+
+  public void storePlaces(KnownPlaces next) {
+    places = next;
+    rows.stage(RowChange.put(RowNames.PLACES, next.encode()));
+  }
+
+  private KeyChange change(Key key, Previous before, Siblings after, int position) {
+    long number = Place.numberOf(rows.currentSeqNr(), position);
+    return new KeyChange(key, RowNames.of(key), before, new StoredSiblings(after, number));
+  }
+
+  private RangeStatistics stage(List<KeyChange> changes) {
+    RangeStatistics growth = RangeStatistics.NONE;
+    for (KeyChange change : changes) {
+      stageKeyAndChangeEntry(change);
+      growth = growth.plus(change.growth());
+    }
+    keyIndex().stage(changes, rows);
+    sizes.stage(changes);
+    if (rows.isReplaying()) {
+      changes.forEach(change -> cache.remove(change.key())); // The cache outlives a restart.
+    } else {
+      uncommitted = changes;
+    }
+    return growth;
+  }
+
+  /** The index of changes lists each key once, under the number of its newest change. */
+  private void stageKeyAndChangeEntry(KeyChange change) {
+    String bucket = change.key().bucket();
+    if (!change.before().siblings().isEmpty()) {
+      rows.stage(RowChange.delete(RowNames.change(bucket, change.before().change())));
+    }
+    if (change.after().siblings().isEmpty()) {
+      rows.stage(RowChange.delete(change.row()));
+    } else {
+      rows.stage(RowChange.put(change.row(), change.after().encode()));
+      rows.stage(RowChange.put(RowNames.change(bucket, change.after().change()), change.row()));
+    }
+  }
+
+  /**
+   * Caches the siblings that the last commit wrote, and returns their keys. Must be called before
+   * the writes are acknowledged.
+   */
+  public List<Key> committed() {
+    List<Key> keys = new ArrayList<>(uncommitted.size());
+    for (KeyChange change : uncommitted) {
+      cache.put(change.key(), change.after());
+      remembered.remove(change.key());
+      keys.add(change.key());
+    }
+    uncommitted = List.of();
+    return keys;
+  }
+
+  /** Forgets everything that was derived from uncommitted events, when the actor restarts. */
+  public void reset() {
+    remembered.clear();
+    uncommitted = List.of();
+    sizes = new BucketSizes(rows, ranges);
+    keyIndex = null;
+    places = null;
+  }
+
+  // Reading
+
+  /** Returns the committed siblings of a key. */
+  public Siblings read(Key key) {
+    StoredSiblings cached = cache.get(key);
+    return (cached != null ? cached : load(key)).siblings();
+  }
+
+  /** Does the same, and saves the event handler a second read until {@link #forgetReads}. */
+  public Siblings readBeforeWrite(Key key) {
+    StoredSiblings stored = cache.get(key);
+    if (stored == null) {
+      stored = load(key);
+      if (remembered.size() < MAX_REMEMBERED_READS) {
+        remembered.put(key, Previous.of(stored));
+      }
+    }
+    return stored.siblings();
+  }
+
+  public void forgetReads() {
+    remembered.clear();
+  }
+
+  private Previous previous(Key key) {
+    Previous known = remembered.get(key);
+    if (known != null) {
+      return known;
+    }
+    StoredSiblings cached = cache.get(key);
+    return Previous.of(cached != null ? cached : load(key));
+  }
+
+  private StoredSiblings load(Key key) {
+    return StoredSiblings.decode(rows.get(RowNames.of(key)));
+  }
+
+  private KeyIndex keyIndex() {
+    if (keyIndex == null) {
+      keyIndex = KeyIndex.read(rows.id(), rows.store(), ranges);
+    }
+    return keyIndex;
+  }
+
+  public MerkleTree tree() {
+    return keyIndex().tree();
+  }
+
+  public KnownPlaces places() {
+    if (places == null) {
+      places = KnownPlaces.decode(rows.get(RowNames.PLACES));
+    }
+    return places;
+  }
+
+  /** Returns the replica's last vote, or null if it has never voted. */
+  public @Nullable Acceptor acceptor() {
+    byte[] row = rows.get(RowNames.ACCEPTOR);
+    return row == null ? null : ColdFormat.RECORDS.decode(row, Acceptor.class);
+  }
+
+  public Completeness completeness() {
+    return Completeness.ofRow(rows.get(RowNames.CAUGHT_UP_IN));
+  }
+
+  public RecoverySources recoverySources(String directoryId) {
+    return RecoverySources.decode(rows.get(RowNames.RECOVERY_SOURCES), directoryId);
+  }
+
+  public TombstoneCollection lastCollection() {
+    return TombstoneCollection.decode(rows.get(RowNames.COLLECTION));
+  }
+
+  public TableId id() {
+    return rows.id();
+  }
+
+  /** Returns the sequence number of the last committed event. */
+  public long seqNr() {
+    return rows.seqNr();
+  }
+}
