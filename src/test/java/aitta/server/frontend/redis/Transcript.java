@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Commands with the replies that Redis gives to them, one after the other, from a file in {@code
- * src/test/resources/aitta/server/redis}. They do without any order of chance.
+ * src/test/resources/aitta/server/frontend/redis}. They do without any order of chance.
  */
 public final class Transcript {
   public static final List<String> ALL =

@@ -115,7 +115,8 @@ final class BaseFunctions {
     if (any(all, 1).toboolean()) {
       return all;
     }
-    throw new LuaError(all.narg() > 1 ? text(all, 2).tojstring() : "assertion failed!");
+    LuaValue message = all.arg(2).isnil() ? LuaValue.valueOf("assertion failed!") : text(all, 2);
+    throw new ScriptError(LuaValue.valueOf(Run.current().where(1)).concat(message));
   }
 
   private static Varargs fail(Varargs all) {
@@ -145,7 +146,7 @@ final class BaseFunctions {
 
   private static Varargs number(Varargs all) {
     int base = integer(all, 2, 10);
-    return base == 10 ? NumberText.parse(any(all, 1)) : text(all, 1).tonumber(base);
+    return base == 10 ? NumberText.parse(any(all, 1)) : NumberText.parse(text(all, 1), base);
   }
 
   private static Varargs pairs(Varargs all) {
@@ -158,7 +159,7 @@ final class BaseFunctions {
               "next",
               all -> {
                 int at = all.arg(2).toint() + 1;
-                LuaValue value = all.arg1().get(at);
+                LuaValue value = table(all, 1).rawget(at);
                 return value.isnil()
                     ? LuaValue.NIL
                     : LuaValue.varargsOf(LuaValue.valueOf(at), value);
@@ -190,7 +191,7 @@ final class BaseFunctions {
     }
     LuaValue[] values = new LuaValue[(int) Math.max(0, to - from + 1)];
     for (int i = 0; i < values.length; i++) {
-      values[i] = table.get((int) from + i);
+      values[i] = table.rawget((int) from + i);
     }
     return LuaValue.varargsOf(values);
   }

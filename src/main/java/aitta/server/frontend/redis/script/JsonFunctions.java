@@ -11,7 +11,7 @@ import org.luaj.vm2.Varargs;
 /** The table {@code cjson}. */
 final class JsonFunctions {
   static final int MAX_DEPTH = 1_000;
-  static final LuaValue NULL = new LuaUserdata("NULL");
+  static final LuaValue NULL = new LuaUserdata("userdata: (nil)");
 
   private static final int DIGITS = 14;
 

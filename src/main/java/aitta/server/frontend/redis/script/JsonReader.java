@@ -178,9 +178,14 @@ final class JsonReader {
     if (plain >= 0) {
       out.add("\"\\/\b\f\n\r\t".charAt(plain));
     } else if (c == 'u') {
+      int start = at - 1;
       char one = unit();
       boolean isPair = Character.isHighSurrogate(one) && takes("\\u");
       String all = isPair ? new String(new char[] {one, unit()}) : String.valueOf(one);
+      if (!StandardCharsets.UTF_8.newEncoder().canEncode(all)) {
+        throw new LuaError(
+            "Expected value but found invalid unicode escape code at character " + start);
+      }
       out.add(all.getBytes(StandardCharsets.UTF_8));
     } else {
       throw new LuaError("Expected value but found invalid escape code at character " + (at - 1));

@@ -119,7 +119,7 @@ public final class LuaScripts implements ScriptRunner {
   static Prototype compile(byte[] text, String name) {
     Run.current().take((long) COMPILED * text.length);
     try {
-      return LuaC.instance.compile(new ByteArrayInputStream(text), name);
+      return new PatchedPrototype(LuaC.instance.compile(new ByteArrayInputStream(text), name));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -37,8 +37,8 @@ final class MathFunctions {
     two("ldexp", (a, b) -> a * Math.pow(2, b));
     ALL.add("huge", LuaValue.valueOf(Double.POSITIVE_INFINITY));
     ALL.add("pi", LuaValue.valueOf(Math.PI));
-    ALL.add("max", all -> fold(all, Math::max));
-    ALL.add("min", all -> fold(all, Math::min));
+    ALL.add("max", all -> fold(all, (best, next) -> next > best ? next : best));
+    ALL.add("min", all -> fold(all, (best, next) -> next < best ? next : best));
     ALL.add("modf", MathFunctions::parts);
     ALL.add("frexp", MathFunctions::exponent);
     ALL.add("random", MathFunctions::random);

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.luaj.vm2.LuaInteger;
@@ -17,10 +18,38 @@ final class NumberText {
   private static final Pattern NUMBER =
       Pattern.compile(
           "\\s*+(?<sign>[-+]?)(?:(?<decimal>(?:\\d++\\.?\\d*+|\\.\\d++)(?:e[-+]?\\d++)?)"
-              + "|(?<hex>0x\\p{XDigit}++)|(?<endless>inf(?:inity)?)|nan)\\s*+",
+              + "|(?<hex>0x\\p{XDigit}++\\.?\\p{XDigit}*+)(?<power>p[-+]?\\d++)?"
+              + "|(?<endless>inf(?:inity)?)|nan)\\s*+",
           Pattern.CASE_INSENSITIVE);
 
+  private static final Pattern INTEGER = Pattern.compile("\\s*+([-+]?)(\\p{Alnum}++)\\s*+");
+  private static final double MAX_UNSIGNED = 0x1p64;
+
   private NumberText() {}
+
+  /** Parses an integer as {@code strtoul} does; returns nil if the text is not one. */
+  static LuaValue parse(LuaString text, int base) {
+    if (base < Character.MIN_RADIX || base > Character.MAX_RADIX) {
+      throw new BadArgumentException(2, "base out of range");
+    }
+    Matcher found =
+        INTEGER.matcher(
+            new String(text.m_bytes, text.m_offset, text.m_length, StandardCharsets.ISO_8859_1));
+    if (!found.matches()) {
+      return LuaValue.NIL;
+    }
+    String digits = base == 16 ? found.group(2).replaceFirst("^0[xX](?=.)", "") : found.group(2);
+    if (digits.chars().anyMatch(c -> Character.digit(c, base) < 0)) {
+      return LuaValue.NIL;
+    }
+    try {
+      long value = Long.parseUnsignedLong(digits, base);
+      return LuaValue.valueOf(
+          StructFunctions.unsigned(found.group(1).equals("-") ? -value : value));
+    } catch (NumberFormatException overflow) {
+      return LuaValue.valueOf(MAX_UNSIGNED);
+    }
+  }
 
   /** The number that a value is, or that a text says as {@code strtod} reads it; nil for none. */
   static LuaValue parse(LuaValue value) {
@@ -33,7 +62,10 @@ final class NumberText {
     if (!found.matches()) {
       return LuaValue.NIL;
     }
-    String digits = found.group("hex") == null ? found.group("decimal") : found.group("hex") + "p0";
+    String digits =
+        found.group("hex") == null
+            ? found.group("decimal")
+            : found.group("hex") + Objects.requireNonNullElse(found.group("power"), "p0");
     double size =
         digits != null
             ? Double.parseDouble(digits)

@@ -192,7 +192,7 @@ final class PackFunctions {
 
     private LuaTable array(long size) {
       enter();
-      LuaTable all = new LuaTable();
+      LuaTable all = new ScriptTable();
       for (int i = 1; i <= size; i++) {
         all.rawset(i, value());
       }
@@ -202,7 +202,7 @@ final class PackFunctions {
 
     private LuaTable map(long size) {
       enter();
-      LuaTable all = new LuaTable();
+      LuaTable all = new ScriptTable();
       for (long i = 0; i < size; i++) {
         LuaValue name = value();
         LuaValue value = value();

@@ -193,8 +193,8 @@ final class Run extends DebugLib {
     step();
     int at = depth - 1;
     places[at] = place;
-    int code = functions[at].p.code[place];
     LuaValue[] stack = stacks[at];
+    int code = ((PatchedPrototype) functions[at].p).prepare(place, stack, top);
     switch (Lua.GET_OPCODE(code)) {
       case Lua.OP_CONCAT -> joins(stack, Lua.GETARG_B(code), Lua.GETARG_C(code));
       case Lua.OP_NEWTABLE ->
@@ -221,7 +221,7 @@ final class Run extends DebugLib {
   }
 
   private void sets(LuaValue table, int at, int key) {
-    LuaValue name = key > 0xff ? functions[at].p.k[key & 0xff] : stacks[at][key];
+    LuaValue name = ((PatchedPrototype) functions[at].p).operand(key, stacks[at]);
     if (table instanceof LuaTable && table.rawget(name).isnil()) {
       take(SLOT);
     }

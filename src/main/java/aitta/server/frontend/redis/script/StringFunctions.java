@@ -40,6 +40,17 @@ final class StringFunctions {
 
   private StringFunctions() {}
 
+  /** Orders strings by their unsigned bytes, as Redis does in the C locale. */
+  static int compare(LuaString a, LuaString b) {
+    return Arrays.compareUnsigned(
+        a.m_bytes,
+        a.m_offset,
+        a.m_offset + a.m_length,
+        b.m_bytes,
+        b.m_offset,
+        b.m_offset + b.m_length);
+  }
+
   private static byte[] bytes(Varargs all, int at) {
     return Replies.bytes(text(all, at));
   }

@@ -123,7 +123,12 @@ final class TableFunctions {
 
   private static boolean isBefore(LuaValue one, LuaValue other, LuaValue order) {
     Run.current().step();
-    return order.isnil() ? one.lt_b(other) : order.call(one, other).toboolean();
+    if (!order.isnil()) {
+      return order.call(one, other).toboolean();
+    }
+    return one instanceof LuaString a && other instanceof LuaString b
+        ? StringFunctions.compare(a, b) < 0
+        : one.lt_b(other);
   }
 
   private static Varargs highest(Varargs all) {

@@ -61,7 +61,10 @@ final class TextFormat {
             yield digits >= 0 && digits < whole.length() ? whole.substring(0, digits) : whole;
           }
           case 'q' -> quoted(latin(BaseFunctions.text(all, at)));
-          default -> number(kind, BaseFunctions.number(all, at), digits);
+          default ->
+              flags.contains("#")
+                  ? alternate(kind, BaseFunctions.number(all, at), digits)
+                  : number(kind, BaseFunctions.number(all, at), digits);
         };
     if ("csq".indexOf(kind) < 0) {
       String sign = flags.contains("+") ? "+" : flags.contains(" ") ? " " : "";
@@ -81,10 +84,10 @@ final class TextFormat {
   private static String number(char kind, double number, int digits) {
     return switch (kind) {
       case 'd', 'i' -> atLeast(Long.toString((long) number), digits);
-      case 'u' -> atLeast(Long.toUnsignedString((long) number), digits);
-      case 'x' -> atLeast(Long.toHexString((long) number), digits);
-      case 'X' -> atLeast(Long.toHexString((long) number).toUpperCase(Locale.ROOT), digits);
-      case 'o' -> atLeast(Long.toOctalString((long) number), digits);
+      case 'u' -> atLeast(Long.toUnsignedString(unsigned(number)), digits);
+      case 'x' -> atLeast(Long.toHexString(unsigned(number)), digits);
+      case 'X' -> atLeast(Long.toHexString(unsigned(number)).toUpperCase(Locale.ROOT), digits);
+      case 'o' -> atLeast(Long.toOctalString(unsigned(number)), digits);
       case 'f' -> NumberText.fixed(number, digits < 0 ? 6 : digits);
       case 'e' -> NumberText.scientific(number, digits < 0 ? 6 : digits);
       case 'E' -> number('e', number, digits).toUpperCase(Locale.ROOT);
@@ -92,6 +95,21 @@ final class TextFormat {
       case 'G' -> number('g', number, digits).toUpperCase(Locale.ROOT);
       default -> throw new LuaError("invalid option '%" + kind + "' to 'format'");
     };
+  }
+
+  /** Formats a number in the alternate form of C's flag {@code #}. */
+  private static String alternate(char kind, double number, int digits) {
+    String plain = number(kind, number, digits);
+    return switch (kind) {
+      case 'x', 'X' -> unsigned(number) == 0 ? plain : "0" + kind + plain;
+      case 'o' -> plain.startsWith("0") ? plain : "0" + plain;
+      case 'd', 'i', 'u' -> plain;
+      default -> throw new LuaError("the flag '#' is not supported with '%" + kind + "'");
+    };
+  }
+
+  private static long unsigned(double number) {
+    return number < 0x1p63 ? (long) number : (long) (number - 0x1p63) | Long.MIN_VALUE;
   }
 
   private static String atLeast(String number, int digits) {

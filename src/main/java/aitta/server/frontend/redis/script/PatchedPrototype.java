@@ -1,0 +1,91 @@
+package aitta.server.frontend.redis.script;
+
+import java.util.Arrays;
+import org.luaj.vm2.Lua;
+import org.luaj.vm2.LuaString;
+import org.luaj.vm2.LuaValue;
+import org.luaj.vm2.Prototype;
+
+/**
+ * A compiled function whose comparisons and table constructors behave as in Lua 5.1.
+ *
+ * <p>LuaJ compares the bytes of strings as signed numbers, and chooses another length for tables
+ * with holes. Its interpreter offers no way to replace either, but it calls a hook before each
+ * instruction. The affected instructions are therefore rewritten to take their operands from two
+ * extra registers, which the hook fills through {@link #prepare}.
+ */
+final class PatchedPrototype extends Prototype {
+  private final int[] original;
+  private final int left;
+  private final int right;
+
+  /** Copies a function and those nested in it. */
+  PatchedPrototype(Prototype compiled) {
+    original = compiled.code;
+    left = compiled.maxstacksize; // at most 250, so both fit the 8 bits of a register number
+    right = left + 1;
+    maxstacksize = right + 1;
+    k = compiled.k;
+    p = Arrays.stream(compiled.p).map(PatchedPrototype::new).toArray(Prototype[]::new);
+    lineinfo = compiled.lineinfo;
+    locvars = compiled.locvars;
+    upvalues = compiled.upvalues;
+    source = compiled.source;
+    linedefined = compiled.linedefined;
+    lastlinedefined = compiled.lastlinedefined;
+    numparams = compiled.numparams;
+    is_vararg = compiled.is_vararg;
+    code = original.clone();
+    for (int pc = 0; pc < code.length; pc++) {
+      int opcode = Lua.GET_OPCODE(code[pc]);
+      int a = Lua.GETARG_A(code[pc]);
+      if (opcode == Lua.OP_LT || opcode == Lua.OP_LE) {
+        code[pc] = instruction(opcode, a, left, right);
+      } else if (opcode == Lua.OP_NEWTABLE) {
+        code[pc] = instruction(Lua.OP_MOVE, a, left, 0);
+      } else if (opcode == Lua.OP_SETLIST && Lua.GETARG_C(code[pc]) == 0) {
+        pc++; // the next word is an operand
+      }
+    }
+  }
+
+  private static int instruction(int opcode, int a, int b, int c) {
+    return opcode << Lua.POS_OP | a << Lua.POS_A | b << Lua.POS_B | c << Lua.POS_C;
+  }
+
+  /**
+   * Prepares the instruction that is about to run.
+   *
+   * @param top index after the last value of a call that returned a variable number of them
+   * @return the instruction as it was compiled
+   */
+  int prepare(int pc, LuaValue[] stack, int top) {
+    int instruction = original[pc];
+    int a = Lua.GETARG_A(instruction);
+    int b = Lua.GETARG_B(instruction);
+    int c = Lua.GETARG_C(instruction);
+    switch (Lua.GET_OPCODE(instruction)) {
+      case Lua.OP_LT, Lua.OP_LE -> {
+        stack[left] = operand(b, stack);
+        stack[right] = operand(c, stack);
+        if (stack[left] instanceof LuaString x && stack[right] instanceof LuaString y) {
+          stack[left] = LuaValue.valueOf(StringFunctions.compare(x, y));
+          stack[right] = LuaValue.ZERO;
+        }
+      }
+      case Lua.OP_NEWTABLE -> stack[left] = new ScriptTable();
+      case Lua.OP_SETLIST -> {
+        int block = c == 0 ? original[pc + 1] : c;
+        int count = b == 0 ? top - a - 1 : b;
+        ((ScriptTable) stack[a]).constructedWith((block - 1) * Lua.LFIELDS_PER_FLUSH + count);
+      }
+      default -> {}
+    }
+    return instruction;
+  }
+
+  /** Reads an operand, which is either a constant or a register. */
+  LuaValue operand(int index, LuaValue[] stack) {
+    return Lua.ISK(index) ? k[Lua.INDEXK(index)] : stack[index];
+  }
+}
