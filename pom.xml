@@ -634,6 +634,7 @@
                 <exclude>aitta/cluster/RedisExamples.java</exclude>
                 <exclude>aitta/cluster/RedisListenersIT.java</exclude>
                 <exclude>aitta/cluster/RedisPrograms*.java</exclude>
+                <exclude>aitta/cluster/SentinelIT.java</exclude>
               </testExcludes>
             </configuration>
           </plugin>

@@ -53,6 +53,8 @@ public final class ColdFormat {
           entry("want", ChannelMessage.Want.class),
           entry("ask-listeners", ChannelMessage.AskListeners.class),
           entry("listeners", ChannelMessage.Listeners.class),
+          entry("load-script", ChannelMessage.LoadScript.class),
+          entry("flush-scripts", ChannelMessage.FlushScripts.class),
           entry("watch", FeedMessage.Watch.class),
           entry("noticed", FeedMessage.Noticed.class),
           entry("ask", ControlMessage.Ask.class),

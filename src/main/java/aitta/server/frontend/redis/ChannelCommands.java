@@ -73,6 +73,7 @@ final class ChannelCommands {
 
   private static CompletionStage<Reply> publish(Invocation call, boolean isSharded) {
     call.arguments().forEach(call::checkSize);
+    Topic.checkPublishable(call.bytes(1));
     Notice.Published message =
         new Notice.Published(call.session().bucket(), isSharded, call.bytes(1), call.bytes(2));
     return call.channels().publish(message).thenApply(Reply::of);

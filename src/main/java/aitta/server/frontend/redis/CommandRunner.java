@@ -8,6 +8,7 @@ import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.security.Principal;
@@ -43,6 +44,7 @@ record CommandRunner(
     Duration timeout,
     int maxValueBytes,
     Supplier<ClusterNodes> nodes,
+    Sentinel sentinel,
     Executor executor) {
   private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
   private static final int SHOWN = 128;
@@ -124,7 +126,7 @@ record CommandRunner(
       return Reply.error(e.getMessage()).now();
     }
     if (session.waiting() != null && !Transactions.isOfTransaction(command)) {
-      return Transactions.queue(session, table.scripts(), arguments).now();
+      return Transactions.queue(call).now();
     }
     Supplier<CompletionStage<Reply>> handler = () -> command.handler().run(call);
     CompletionStage<Reply> reply;

@@ -16,8 +16,6 @@ final class CommandTable {
 
   private final Map<String, Command> byName = new TreeMap<>();
 
-  private final ScriptRequests scripts = new ScriptRequests();
-
   private CommandTable() {}
 
   static CommandTable all() {
@@ -30,14 +28,10 @@ final class CommandTable {
     DataRequests.addTo(table);
     KeyspaceRequests.addTo(table);
     Transactions.addTo(table);
-    table.scripts.addTo(table);
+    ScriptRequests.addTo(table);
+    SentinelCommands.addTo(table);
     ChannelCommands.addTo(table);
     return table;
-  }
-
-  /** Scripts that clients of this port have sent. */
-  ScriptRequests scripts() {
-    return scripts;
   }
 
   /** Adds a command of the connection, the server or the cluster. */

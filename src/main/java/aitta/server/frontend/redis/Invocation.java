@@ -11,6 +11,7 @@ import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +55,10 @@ final class Invocation extends Arguments {
   /** The Pub/Sub channels. To be called only while the node is ready. */
   Channels channels() {
     return runner.channels().get();
+  }
+
+  Sentinel sentinel() {
+    return runner.sentinel();
   }
 
   Store backend() {

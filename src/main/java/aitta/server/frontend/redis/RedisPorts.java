@@ -1,9 +1,11 @@
 package aitta.server.frontend.redis;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
@@ -14,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,18 +24,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Ports of a node for clients of Redis: one for those that know a single server, one for those that
- * know a cluster; either may be missing. Where the latter reach it, each node tells the others by a
- * role of its Pekko member.
+ * Binds the two optional Redis ports of a node: the plain port, which also serves Sentinel clients,
+ * and the port for cluster clients. Each node advertises its ports in the roles of its Pekko
+ * member.
  */
 public final class RedisPorts {
-  private static final String ROLE = "redis=";
+  private static final String PLAIN_ROLE = "redis=";
+  private static final String CLUSTER_ROLE = "redis-cluster=";
 
   private final List<RedisServer> servers = new ArrayList<>();
   private final RedisTraffic traffic;
@@ -45,11 +48,13 @@ public final class RedisPorts {
     return traffic;
   }
 
-  /** Roles that tell the other nodes where clients of a cluster reach this one. */
+  /** Returns the roles that advertise this node's Redis ports. */
   public static Stream<String> roles(Settings settings) {
-    return settings.redis().clusterPort() == 0
-        ? Stream.empty()
-        : Stream.of(ROLE + clusterAddress(settings));
+    return Map.of(PLAIN_ROLE, settings.redis().port(), CLUSTER_ROLE, settings.redis().clusterPort())
+        .entrySet()
+        .stream()
+        .filter(role -> role.getValue() != 0)
+        .map(role -> role.getKey() + new HostPort(settings.cluster().host(), role.getValue()));
   }
 
   private static HostPort clusterAddress(Settings settings) {
@@ -77,6 +82,11 @@ public final class RedisPorts {
           () -> nodes(view.get(), cluster, clusterAddress(settings), leaders.get()));
     }
     ports.remove(0);
+    Sentinel sentinel =
+        new Sentinel(
+            settings.redis().sentinelMasterName(),
+            () -> sentinelView(view.get(), cluster),
+            message -> channels.get().announceMaster(message));
     RedisPorts bound = new RedisPorts(new RedisTraffic(settings.http(), meter));
     ports.forEach(
         (port, nodes) -> {
@@ -91,6 +101,7 @@ public final class RedisPorts {
                     channels,
                     protection,
                     nodes,
+                    sentinel,
                     bound.traffic));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -101,29 +112,39 @@ public final class RedisPorts {
 
   private static ClusterNodes nodes(
       ClusterView view, Cluster cluster, HostPort own, List<NodeId> leaders) {
-    Map<NodeId, HostPort> open = others(view, cluster);
+    Map<NodeId, HostPort> open = endpoints(view, cluster, CLUSTER_ROLE);
     open.put(view.self(), own); // also while it is no member, and serves alone
     return new ClusterNodes(view.self(), List.copyOf(view.peers().keySet()), open, leaders);
   }
 
-  /** Where clients reach the other nodes, as far as this one reaches them. */
-  private static Map<NodeId, HostPort> others(ClusterView view, Cluster cluster) {
-    Map<Address, HostPort> addresses = new HashMap<>();
-    for (Member member : cluster.state().getMembers()) {
-      for (String role : member.getRoles()) {
-        if (role.startsWith(ROLE)) {
-          addresses.put(member.address(), HostPort.parse(role.substring(ROLE.length())));
-        }
+  private static Sentinel.View sentinelView(ClusterView view, Cluster cluster) {
+    return new Sentinel.View(
+        view.self(),
+        endpoints(view, cluster, PLAIN_ROLE).entrySet().stream()
+            .map(entry -> new Sentinel.Endpoint(entry.getKey(), entry.getValue()))
+            .toList(),
+        (int) view.peers().keySet().stream().filter(view::isReachable).count(),
+        view.peers().size());
+  }
+
+  /** Returns the addresses that the reachable members advertise in a role, oldest member first. */
+  private static Map<NodeId, HostPort> endpoints(ClusterView view, Cluster cluster, String prefix) {
+    List<Member> members = new ArrayList<>();
+    cluster.state().getMembers().forEach(members::add);
+    members.sort(Member.ageOrdering());
+    Map<NodeId, HostPort> endpoints = new LinkedHashMap<>();
+    for (Member member : members) {
+      MemberRoles roles = MemberRoles.of(member.getRoles()).orElse(null);
+      Peer peer = roles == null ? null : view.peers().get(roles.node());
+      if (peer == null || !view.isReachable(peer.id()) || peer.start() != roles.start()) {
+        continue; // A restarted node's earlier incarnation stays a member for a while.
       }
+      member.getRoles().stream()
+          .filter(role -> role.startsWith(prefix))
+          .forEach(
+              role -> endpoints.put(peer.id(), HostPort.parse(role.substring(prefix.length()))));
     }
-    Map<NodeId, HostPort> others = new HashMap<>();
-    for (Peer peer : view.peers().values()) {
-      HostPort at = addresses.get(peer.address());
-      if (peer.reachable() && at != null && !peer.id().equals(view.self())) {
-        others.put(peer.id(), at);
-      }
-    }
-    return others;
+    return endpoints;
   }
 
   public CompletionStage<Done> stop(Duration within) {

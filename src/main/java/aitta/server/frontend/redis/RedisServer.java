@@ -3,6 +3,7 @@ package aitta.server.frontend.redis;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ConnectionServer;
 import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.Protection;
@@ -74,6 +75,7 @@ public final class RedisServer {
       Supplier<Channels> channels,
       Protection protection,
       Supplier<ClusterNodes> nodes,
+      Sentinel sentinel,
       RedisTraffic traffic)
       throws IOException {
     ActorSystem system = provider.classicSystem();
@@ -88,6 +90,7 @@ public final class RedisServer {
             timeout,
             settings.limits().maxValueBytes(),
             nodes,
+            sentinel,
             system.dispatcher());
     OpenCommands open = new OpenCommands();
     ConnectionServer server =
@@ -114,6 +117,9 @@ public final class RedisServer {
     Runnable sample =
         () -> {
           traffic.sample();
+          if (backend.notReadyBecause() == null) {
+            sentinel.refresh();
+          }
           if (tokens != null && known.getAndSet(tokens.get()) != known.get()) {
             traffic.sessions().forEach(Session::lookAgain); // some may listen without a right
           }

@@ -13,21 +13,17 @@ import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.script.LuaScripts;
-import aitta.server.frontend.redis.script.ScriptHash;
 import aitta.server.support.security.Role;
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sends scripts to where their keys are led, always with the whole text. This node knows the texts
- * that came to it; for others it answers {@code NOSCRIPT}, upon which clients send the text.
+ * The commands {@code EVAL}, {@code EVALSHA} and {@code SCRIPT}. A script is always sent to the
+ * leader of its keys with its whole text, so the leader needs no cache of texts.
  */
 final class ScriptRequests {
-  private static final int MAX_BYTES = 16 << 20;
 
   private static final List<String> HELP =
       List.of(
@@ -43,13 +39,9 @@ final class ScriptRequests {
           "HELP",
           "    Print this help.");
 
-  private final Cache<String, byte[]> texts =
-      Caffeine.newBuilder()
-          .maximumWeight(MAX_BYTES)
-          .weigher((String hash, byte[] text) -> 128 + text.length)
-          .build();
+  private ScriptRequests() {}
 
-  void addTo(CommandTable table) {
+  static void addTo(CommandTable table) {
     for (String name : List.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO")) {
       Keys keys = DataCommands.find("EVAL").keys();
       boolean isRead = name.endsWith("_RO");
@@ -60,29 +52,34 @@ final class ScriptRequests {
               isRead ? Access.READ : Access.SCRIPT,
               keys,
               CommandFamily.KEY,
-              (Command.Forwarding) this::run));
+              (Command.Forwarding) ScriptRequests::run));
     }
-    table.add("SCRIPT", -2, Access.SCRIPT, Keys.NONE, this::manage);
+    table.add("SCRIPT", -2, Access.SCRIPT, Keys.NONE, ScriptRequests::manage);
   }
 
   /**
    * Makes the command for the leader, with the text, and for readers without the right to write.
    * Other commands stay as they are.
    */
-  List<byte[]> prepared(Session session, List<byte[]> arguments) {
+  static List<byte[]> prepared(Invocation call) {
+    Session session = call.session();
+    List<byte[]> arguments = call.arguments();
     String name = Arguments.word(arguments.get(0));
     if (!name.startsWith("EVAL")) {
       return arguments;
     }
     List<byte[]> command = new ArrayList<>(arguments);
     if (name.startsWith("EVALSHA")) {
-      byte[] text = texts.getIfPresent(new Arguments(arguments).text(1).toLowerCase(Locale.ROOT));
-      if (text == null) {
-        throw new RedisError("NOSCRIPT No matching script. Please use EVAL.");
-      }
-      command.set(1, text);
+      String hash = call.text(1).toLowerCase(Locale.ROOT);
+      command.set(
+          1,
+          call.channels()
+              .scripts()
+              .find(hash)
+              .orElseThrow(() -> new RedisError("NOSCRIPT No matching script. Please use EVAL.")));
     } else {
-      texts.put(ScriptHash.of(arguments.get(1)), arguments.get(1));
+      call.checkSize(arguments.get(1));
+      call.channels().scripts().remember(arguments.get(1));
     }
     boolean mayWrite =
         !name.endsWith("_RO") && session.principal().may(Role.WRITER, session.bucket());
@@ -90,32 +87,28 @@ final class ScriptRequests {
     return command;
   }
 
-  private CompletionStage<Reply> run(Invocation call) {
+  private static CompletionStage<Reply> run(Invocation call) {
     call.arguments().forEach(call::checkSize);
-    List<byte[]> command = prepared(call.session(), call.arguments());
+    List<byte[]> command = prepared(call);
     DataCommand eval = DataCommands.find(Arguments.word(command.get(0)));
     return call.forward(call.placeOf(eval.keysOf(command)), eval.isRead(), command)
         .thenApply(Reply::encoded);
   }
 
-  private CompletionStage<Reply> manage(Invocation call) {
-    String what = call.subcommand("LOAD:3 EXISTS:-3 FLUSH:-2 KILL:2 HELP:2");
-    if (what.equals("KILL")) {
-      return kill(call);
-    }
-    Reply reply =
-        switch (what) {
-          case "LOAD" -> load(call);
-          case "EXISTS" ->
-              Reply.all(
+  private static CompletionStage<Reply> manage(Invocation call) {
+    return switch (call.subcommand("LOAD:3 EXISTS:-3 FLUSH:-2 KILL:2 HELP:2")) {
+      case "LOAD" -> load(call);
+      case "EXISTS" ->
+          Reply.all(
                   call.from(2).stream()
                       .map(hash -> Arguments.word(hash).toLowerCase(Locale.ROOT))
-                      .map(hash -> Reply.of(texts.getIfPresent(hash) != null))
-                      .toList());
-          case "FLUSH" -> forget(call);
-          default -> Reply.all(HELP.stream().map(Reply::simple).toList());
-        };
-    return reply.now();
+                      .map(hash -> Reply.of(call.channels().scripts().find(hash).isPresent()))
+                      .toList())
+              .now();
+      case "FLUSH" -> flush(call);
+      case "KILL" -> kill(call);
+      default -> Reply.all(HELP.stream().map(Reply::simple).toList()).now();
+    };
   }
 
   /**
@@ -135,20 +128,17 @@ final class ScriptRequests {
         .thenApply(Reply::encoded);
   }
 
-  private Reply load(Invocation call) {
+  private static CompletionStage<Reply> load(Invocation call) {
     byte[] text = call.bytes(2);
     call.checkSize(text);
     LuaScripts.check(text);
-    String hash = ScriptHash.of(text);
-    texts.put(hash, text);
-    return Reply.of(hash);
+    return call.channels().scripts().load(text).thenApply(Reply::of);
   }
 
-  private Reply forget(Invocation call) {
+  private static CompletionStage<Reply> flush(Invocation call) {
     if (call.size() > 3 || call.size() == 3 && !List.of("SYNC", "ASYNC").contains(call.word(2))) {
       throw new RedisError("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
     }
-    texts.invalidateAll();
-    return Reply.OK;
+    return call.channels().scripts().flush().thenApply(done -> Reply.OK);
   }
 }

@@ -83,10 +83,11 @@ final class Transactions {
   }
 
   /** Lets a command wait. */
-  static Reply queue(Session session, ScriptRequests scripts, List<byte[]> arguments) {
+  static Reply queue(Invocation call) {
+    Session session = call.session();
     Waiting waiting = session.waiting();
     try {
-      List<byte[]> command = scripts.prepared(session, arguments);
+      List<byte[]> command = ScriptRequests.prepared(call);
       String name = Arguments.word(command.get(0));
       if (isOnData(command)) {
         String bucket = session.bucket();

@@ -136,6 +136,8 @@ final class MessageSamples {
     all.put(
         "listeners",
         new ChannelMessage.Listeners(42, List.of(new ChannelMessage.Heard("\u00e4", 9))));
+    all.put("load-script", new ChannelMessage.LoadScript(42, new byte[] {59}));
+    all.put("flush-scripts", new ChannelMessage.FlushScripts(42));
     return all;
   }
 

@@ -44,6 +44,7 @@ class CommandsInLineTest {
             timeout,
             1000,
             null,
+            null,
             Runnable::run);
     server =
         ConnectionServer.bind(

@@ -1,14 +1,17 @@
 package aitta.server.frontend.redis;
 
+import aitta.core.model.NodeId;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.frontend.http.FakeBackend;
 import aitta.server.frontend.http.RunningEdge;
 import aitta.server.frontend.redis.channel.ConnectedChannels;
+import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +26,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   final FakeBackend backend = new FakeBackend();
   final CommandStore store = new CommandStore();
   final ConnectedChannels channels = new ConnectedChannels(1);
+  volatile Sentinel.View sentinelView = new Sentinel.View(new NodeId("n0"), List.of(), 1, 1);
   final RedisServer server;
   final RedisTraffic traffic;
 
@@ -52,6 +56,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
               () -> channels.of(0),
               protection,
               nodes,
+              new Sentinel("mymaster", () -> sentinelView, channels.of(0)::announceMaster),
               traffic);
     } catch (IOException e) {
       throw new IllegalStateException(e);

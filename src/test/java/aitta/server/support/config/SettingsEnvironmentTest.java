@@ -49,7 +49,7 @@ class SettingsEnvironmentTest {
     assertThat(settings.backup().dir()).isEqualTo(Path.of("data", "node-1", "backups"));
     assertThat(settings.http().bodyTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.http().maxUriLength()).isEqualTo(8192);
-    assertThat(settings.redis()).isEqualTo(new RedisSettings(0, 0));
+    assertThat(settings.redis()).isEqualTo(new RedisSettings(0, 0, "mymaster"));
   }
 
   @Test
@@ -106,7 +106,7 @@ class SettingsEnvironmentTest {
                 Duration.ofSeconds(10)));
     assertThat(settings.http().port()).isEqualTo(8081);
     assertThat(settings.http().serverNames()).containsExactlyInAnyOrder("aitta.example", "aitta");
-    assertThat(settings.redis()).isEqualTo(new RedisSettings(6380, 7380));
+    assertThat(settings.redis()).isEqualTo(new RedisSettings(6380, 7380, "mymaster"));
     assertThat(settings.ring()).isEqualTo(new RingSettings(65536, 16));
     assertThat(settings.storage().durability()).isEqualTo(Durability.PERIODIC);
     assertThat(settings.security())

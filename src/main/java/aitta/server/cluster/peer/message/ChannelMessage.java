@@ -47,6 +47,15 @@ public final class ChannelMessage {
    */
   public record Delivered(long id, long[] listeners) implements PeerMessage.Reply {}
 
+  /** A change of the script cache. The response is an empty {@link Delivered}. */
+  public sealed interface OfScripts extends OfListeners {}
+
+  /** Adds a Lua script to the cache of the receiver. */
+  public record LoadScript(long id, byte[] text) implements OfScripts {}
+
+  /** Empties the script cache of the receiver. */
+  public record FlushScripts(long id) implements OfScripts {}
+
   /** A channel or pattern with the number of its listeners. */
   public record Heard(String name, long listeners) {}
 

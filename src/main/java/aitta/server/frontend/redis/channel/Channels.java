@@ -39,6 +39,7 @@ public final class Channels {
   private final Listeners listeners = new Listeners();
   private final Map<NodeId, PeerLink> links = new ConcurrentHashMap<>();
   private final Wanted wanted;
+  private final ScriptCache scripts;
 
   /**
    * @param start number of this node's actor system, counted on its data directory
@@ -58,6 +59,22 @@ public final class Channels {
     this.sharing = sharing;
     this.events = events;
     this.wanted = new Wanted(peers, start, others, listeners::slots);
+    this.scripts = new ScriptCache(peers, () -> others.get().keySet());
+  }
+
+  /** Returns the script cache, whose changes travel between the nodes as published messages do. */
+  public ScriptCache scripts() {
+    return scripts;
+  }
+
+  /** Notifies the Sentinel clients of this node, which subscribe without selecting a database. */
+  public void announceMaster(String message) {
+    listeners.deliver(
+        new Notice.Published(
+            "redis-0",
+            false,
+            Topic.SWITCH_MASTER.getBytes(StandardCharsets.US_ASCII),
+            message.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Topic of a client that uses this database. */
@@ -175,6 +192,9 @@ public final class Channels {
     if (question instanceof ChannelMessage.Deliver deliver) {
       long[] counts = deliver.messages().stream().mapToLong(listeners::deliver).toArray();
       replyTo.tell(new ChannelMessage.Delivered(deliver.id(), counts));
+    } else if (question instanceof ChannelMessage.OfScripts change) {
+      scripts.apply(change);
+      replyTo.tell(new ChannelMessage.Delivered(change.id(), new long[0]));
     } else if (question instanceof ChannelMessage.Want want) {
       wanted.note(from, want);
       replyTo.tell(new ChannelMessage.Delivered(want.id(), new long[0]));

@@ -1,6 +1,7 @@
 package aitta.server.frontend.redis.channel;
 
 import aitta.core.strong.row.Notice;
+import aitta.server.frontend.redis.protocol.RedisError;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -18,6 +19,9 @@ public record Topic(String bucket, Kind kind, String name) {
     SHARDED
   }
 
+  /** The channel on which Sentinel clients learn the address of a new master. */
+  static final String SWITCH_MASTER = "+switch-master";
+
   /** Number of slots over which the names of channels are spread. */
   static final int SLOTS = 1024;
 
@@ -26,6 +30,17 @@ public record Topic(String bucket, Kind kind, String name) {
 
   public Topic(String bucket, Kind kind, byte[] name) {
     this(bucket, kind, new String(name, StandardCharsets.ISO_8859_1));
+  }
+
+  /**
+   * Refuses the channel that is reserved for the nodes. A client that could publish there could
+   * redirect other clients, with their tokens, to any address.
+   */
+  public static void checkPublishable(byte[] channel) {
+    if (SWITCH_MASTER.equals(new String(channel, StandardCharsets.ISO_8859_1))) {
+      throw new RedisError(
+          "NOPERM the channel " + SWITCH_MASTER + " is reserved for Sentinel announcements");
+    }
   }
 
   static Topic of(Notice.Published message) {

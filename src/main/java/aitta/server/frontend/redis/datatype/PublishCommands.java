@@ -1,6 +1,7 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.row.Notice;
+import aitta.server.frontend.redis.channel.Topic;
 import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -18,6 +19,7 @@ final class PublishCommands {
 
   /** Replies 0, as nobody has got it yet. */
   private static Reply publish(Call call, boolean isSharded) {
+    Topic.checkPublishable(call.bytes(1));
     call.objects()
         .note(new Notice.Published(call.bucket(), isSharded, call.bytes(1), call.bytes(2)));
     return Reply.of(0);

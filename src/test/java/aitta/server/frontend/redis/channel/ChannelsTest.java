@@ -62,6 +62,22 @@ class ChannelsTest {
   }
 
   @Test
+  void aScriptLoadedAtOneNodeIsKnownAtAllUntilOneOfThemFlushes() {
+    String hash = join(nodes.of(0).scripts().load(ascii("return 1")));
+    assertThat(nodes.of(2).scripts().find(hash)).contains(ascii("return 1"));
+    join(nodes.of(1).scripts().flush());
+    assertThat(nodes.of(0).scripts().find(hash)).isEmpty();
+    assertThat(nodes.of(2).scripts().find(hash)).isEmpty();
+  }
+
+  @Test
+  void loadingAScriptSucceedsWhileAnotherNodeIsSilent() {
+    nodes.cut(1);
+    String hash = join(nodes.of(0).scripts().load(ascii("return 1")));
+    assertThat(nodes.of(2).scripts().find(hash)).isPresent();
+  }
+
+  @Test
   void eachListenerHearsEachPublisherInOrder() {
     List<Heard> all = new ArrayList<>();
     for (int node = 0; node < 3; node++) {

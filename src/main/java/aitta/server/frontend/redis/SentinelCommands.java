@@ -1,0 +1,92 @@
+package aitta.server.frontend.redis;
+
+import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.frontend.redis.sentinel.Sentinel;
+import aitta.server.frontend.redis.sentinel.Sentinel.Endpoint;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The subcommands of {@code SENTINEL} that clients use to discover the master. */
+final class SentinelCommands {
+  private static final String SUBCOMMANDS =
+      "GET-MASTER-ADDR-BY-NAME:3 MASTERS:2 MASTER:3 REPLICAS:3 SLAVES:3 SENTINELS:3 MYID:2";
+
+  private SentinelCommands() {}
+
+  static void addTo(CommandTable table) {
+    table.add("SENTINEL", -2, Access.ANY_TOKEN, Keys.NONE, call -> run(call).now());
+  }
+
+  private static Reply run(Invocation call) {
+    if (call.session().isOfCluster()) {
+      throw new RedisError(
+          "ERR this port is for cluster clients; send SENTINEL to the plain Redis port");
+    }
+    String subcommand = call.subcommand(SUBCOMMANDS);
+    String notReady = call.backend().notReadyBecause();
+    if (notReady != null) {
+      throw new RedisError("LOADING " + notReady);
+    }
+    String name = call.sentinel().masterName();
+    if (call.size() == 3 && !call.text(2).equals(name)) {
+      if (subcommand.equals("GET-MASTER-ADDR-BY-NAME")) {
+        return Reply.NO_ARRAY;
+      }
+      throw new RedisError("ERR No such master with that name");
+    }
+    Sentinel.View view = call.sentinel().refresh();
+    return switch (subcommand) {
+      case "GET-MASTER-ADDR-BY-NAME" ->
+          view.master().map(SentinelCommands::address).orElse(Reply.NO_ARRAY);
+      case "MASTERS" ->
+          Reply.all(view.master().map(master -> master(name, master, view)).stream().toList());
+      case "MASTER" -> master(name, view.master().orElseThrow(() -> noQuorum(view)), view);
+      case "SENTINELS" ->
+          Reply.all(
+              view.otherSentinels().stream()
+                  .map(other -> Reply.map(fields(other.node().value(), other, "sentinel")))
+                  .toList());
+      case "MYID" -> Reply.of(view.self().value());
+      default -> Reply.array(); // Without replicas, clients send their reads to the master.
+    };
+  }
+
+  private static RedisError noQuorum(Sentinel.View view) {
+    return new RedisError(
+        "NOQUORUM this node reaches "
+            + view.reachable()
+            + " of "
+            + view.size()
+            + " nodes; ask another one");
+  }
+
+  private static Reply address(Endpoint endpoint) {
+    return Reply.array(Reply.of(endpoint.address().host()), decimal(endpoint.address().port()));
+  }
+
+  private static Reply master(String name, Endpoint master, Sentinel.View view) {
+    Map<String, Reply> fields = fields(name, master, "master");
+    fields.put("role-reported", Reply.of("master"));
+    fields.put("num-slaves", decimal(0));
+    fields.put("num-other-sentinels", decimal(view.otherSentinels().size()));
+    fields.put("quorum", decimal(view.quorum()));
+    return Reply.map(fields);
+  }
+
+  private static Map<String, Reply> fields(String name, Endpoint endpoint, String flags) {
+    Map<String, Reply> fields = new LinkedHashMap<>();
+    fields.put("name", Reply.of(name));
+    fields.put("ip", Reply.of(endpoint.address().host()));
+    fields.put("port", decimal(endpoint.address().port()));
+    fields.put("runid", Reply.of(endpoint.node().value()));
+    fields.put("flags", Reply.of(flags));
+    return fields;
+  }
+
+  private static Reply decimal(int number) {
+    return Reply.of(Integer.toString(number));
+  }
+}

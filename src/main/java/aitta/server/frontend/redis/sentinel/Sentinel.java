@@ -1,0 +1,88 @@
+package aitta.server.frontend.redis.sentinel;
+
+import aitta.core.model.NodeId;
+import aitta.server.support.config.HostPort;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Chooses the node that Sentinel clients use as their master, and announces when it changes.
+ *
+ * <p>The master is the oldest reachable member that has a Redis port. A restarted node is the
+ * youngest member, so a crash moves the clients once and they do not move back. A node that reaches
+ * no majority of the cluster names no master, which makes clients ask the next node.
+ *
+ * <p>This class is thread-safe.
+ */
+public final class Sentinel {
+  /** A node and the address of its plain Redis port. */
+  public record Endpoint(NodeId node, HostPort address) {}
+
+  /**
+   * The cluster as this node sees it.
+   *
+   * @param endpoints the reachable members that have a Redis port, oldest first
+   * @param reachable number of reachable nodes, including this one and those without a Redis port
+   * @param size number of all nodes
+   */
+  public record View(NodeId self, List<Endpoint> endpoints, int reachable, int size) {
+    public View {
+      endpoints = List.copyOf(endpoints);
+    }
+
+    /** Returns the number of nodes that form a majority. */
+    public int quorum() {
+      return size / 2 + 1;
+    }
+
+    /** Returns the master, or nothing if this node does not reach a majority. */
+    public Optional<Endpoint> master() {
+      return reachable < quorum() ? Optional.empty() : endpoints.stream().findFirst();
+    }
+
+    /** Returns the other reachable nodes that answer Sentinel commands. */
+    public List<Endpoint> otherSentinels() {
+      return endpoints.stream().filter(endpoint -> !endpoint.node().equals(self)).toList();
+    }
+  }
+
+  private final String masterName;
+  private final Supplier<View> views;
+  private final Consumer<String> announce;
+  private Optional<HostPort> lastMaster = Optional.empty();
+
+  /**
+   * Creates the Sentinel of a node.
+   *
+   * @param masterName the name under which clients look the master up
+   * @param announce publishes a message on {@code +switch-master} to the clients of this node; must
+   *     not block
+   */
+  public Sentinel(String masterName, Supplier<View> views, Consumer<String> announce) {
+    this.masterName = masterName;
+    this.views = views;
+    this.announce = announce;
+  }
+
+  public String masterName() {
+    return masterName;
+  }
+
+  /** Returns the current view, and announces a switch if it has another master than the last. */
+  public synchronized View refresh() {
+    View view = views.get();
+    Optional<HostPort> master = view.master().map(Endpoint::address);
+    if (master.isPresent() && !master.equals(lastMaster)) {
+      lastMaster.ifPresent(
+          last -> announce.accept(masterName + " " + words(last) + " " + words(master.get())));
+      lastMaster = master;
+    }
+    return view;
+  }
+
+  private static String words(HostPort address) {
+    return address.host() + " " + address.port();
+  }
+}
