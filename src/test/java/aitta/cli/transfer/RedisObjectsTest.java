@@ -102,6 +102,9 @@ class RedisObjectsTest {
       new Exporter(client, "old", (items, last) -> {}).run(null, null, new NdjsonWriter(lines));
       new Importer(client, "new", Format.NDJSON, null, new LeftOut(null), done -> {})
           .run(new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())));
+      Comparison comparison = new Comparison(client, "new");
+      comparison.run(new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())), done -> {});
+      assertThat(comparison.shown()).as("items that --verify finds different").isEmpty();
     }
     return lines.toString(StandardCharsets.UTF_8);
   }

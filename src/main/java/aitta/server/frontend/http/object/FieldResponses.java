@@ -87,7 +87,7 @@ final class FieldResponses {
   private static FieldPage.Field field(PartPage.Part part) {
     Key key = part.key();
     String name = PartText.name(key);
-    Version version = versionOf(part);
+    Version version = PartText.shown(key, versionOf(part));
     boolean isNumber =
         key.kind() == PartKind.RANKING
             || version.contentType().equals(DecimalText.TYPE)
@@ -100,8 +100,8 @@ final class FieldResponses {
         name,
         null,
         version.etag(),
-        PartText.type(key, version.contentType()),
+        version.contentType(),
         version.contentEncoding().isEmpty() ? null : version.contentEncoding(),
-        PartText.shown(key, version.value()));
+        version.value());
   }
 }

@@ -158,7 +158,8 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       List<SiblingList.Sibling> all = SiblingsJson.of(several, now).siblings();
       return BatchAnswer.Result.of(all, several.etag(), context);
     }
-    return BatchAnswer.Result.of(SiblingsJson.of(((ClientView.One) view).version(), now), context);
+    Version version = PartText.shown(key, ((ClientView.One) view).version());
+    return BatchAnswer.Result.of(SiblingsJson.of(version, now), context);
   }
 
   private HttpResponse shown(

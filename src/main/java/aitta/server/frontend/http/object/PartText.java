@@ -6,6 +6,7 @@ import aitta.core.strong.GroupRecord;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
+import aitta.core.version.Version;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.PercentText;
 import java.nio.ByteBuffer;
@@ -85,15 +86,23 @@ final class PartText {
     }
   }
 
-  static String type(Key part, String type) {
-    return isOfStream(part) ? FORM : type;
+  /** Converts a version of a stream's part to its text form. Other versions stay as they are. */
+  static Version shown(Key part, Version stored) {
+    if (!isOfStream(part)) {
+      return stored;
+    }
+    return new Version(
+        stored.dot(),
+        stored.timestamp(),
+        stored.latest(),
+        stored.deleted(),
+        stored.expiresAtMillis(),
+        FORM,
+        stored.contentEncoding(),
+        form(part, stored.value()));
   }
 
-  /** Shows the value of a part. */
-  static byte[] shown(Key part, byte[] value) {
-    if (!isOfStream(part)) {
-      return value;
-    }
+  private static byte[] form(Key part, byte[] value) {
     String form;
     if (isOfGroup(part)) {
       form = GroupText.form(GroupRecord.decode(part.part(), value));
