@@ -1,6 +1,8 @@
 package aitta;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -243,11 +245,17 @@ class LayersTest {
     return Stream.concat(accepted, commands).toList();
   }
 
-  private static boolean isCallback(JavaClass type) {
-    return type.isAnnotatedWith(FunctionalInterface.class)
-        || type.getPackageName().equals("java.util.function")
-        || type.isAssignableTo(CompletionStage.class)
-        || type.isAssignableTo(Future.class);
+  private static boolean isCallback(JavaClass part) {
+    Class<?> type = part.reflect();
+    return type.isAnnotationPresent(FunctionalInterface.class)
+        || CompletionStage.class.isAssignableFrom(type)
+        || Future.class.isAssignableFrom(type);
+  }
+
+  /** Shards do not move while their node is unreachable, so the data path must not need them. */
+  @Test
+  void onlyBackgroundJobsUseClusterSharding() {
+    forbid(not(layers("store.sharding")), resideInAPackage("org.apache.pekko.cluster.sharding.."));
   }
 
   @Test

@@ -55,8 +55,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
 
   public sealed interface Command {}
 
-  /** Stops the parts one after another. Completes {@code stopped} within eight seconds. */
-  record Stop(CompletableFuture<Done> stopped) implements Command {}
+  /** Stops the parts one after another. Responds within eight seconds. */
+  record Stop(ActorRef<Done> replyTo) implements Command {}
 
   private record MembershipIs(Readiness readiness) implements Command {}
 
@@ -254,7 +254,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
                         : CompletableFuture.completedFuture(Done.getInstance()));
     dataPlaneStopped
         .thenCompose(done -> bounded(goodbye(), GOODBYE, "announcement to the peers"))
-        .whenComplete((done, failure) -> message.stopped().complete(Done.getInstance()));
+        .whenComplete((done, failure) -> message.replyTo().tell(Done.getInstance()));
     return this;
   }
 

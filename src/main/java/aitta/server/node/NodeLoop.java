@@ -34,6 +34,7 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.RemoteTransportException;
@@ -50,6 +51,10 @@ import org.slf4j.LoggerFactory;
 public final class NodeLoop {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
   private static final Duration TERMINATES = Duration.ofMillis(1500);
+
+  /** Limit for the orderly stop of the parts, which have shorter limits of their own. */
+  private static final Duration PARTS_STOP = Duration.ofSeconds(10);
+
   private static final Duration PORT_IS_FREED = Duration.ofSeconds(5);
 
   /**
@@ -368,10 +373,12 @@ public final class NodeLoop {
 
   private static void close(ActorSystem<Node.Command> system, boolean atOnce, Duration limit) {
     CompletableFuture<Done> terminated = system.getWhenTerminated().toCompletableFuture();
-    if (!atOnce) {
-      CompletableFuture<Done> stopped = new CompletableFuture<>();
-      system.tell(new Node.Stop(stopped));
-      CompletableFuture.anyOf(stopped, terminated).join();
+    if (!atOnce && !terminated.isDone()) {
+      CompletableFuture<Done> stopped =
+          AskPattern.<Node.Command, Done>ask(system, Node.Stop::new, PARTS_STOP, system.scheduler())
+              .toCompletableFuture();
+      await(
+          CompletableFuture.anyOf(stopped, terminated).exceptionally(failure -> null), PARTS_STOP);
     }
     system.terminate();
     try {
