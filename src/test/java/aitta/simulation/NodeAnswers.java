@@ -17,7 +17,7 @@ final class NodeAnswers implements LocalHandlers {
   private final SimulatedCluster cluster;
   private final BooleanSupplier dead;
   private ListingParts listings; // null in runs without listings
-  private final LocalAnswers all = new LocalAnswers(this::answerOther);
+  private final LocalAnswers all = new LocalAnswers();
 
   NodeAnswers(SimulatedNode node, SimulatedCluster cluster, BooleanSupplier dead) {
     this.node = node;
@@ -28,7 +28,7 @@ final class NodeAnswers implements LocalHandlers {
   /** Sets the parts that answer. To be called once. */
   void by(LocalAnswers.DataParts parts, ListingParts lists) {
     listings = lists;
-    all.by(parts);
+    all.open(parts, this::answerOther);
   }
 
   private void answerOther(

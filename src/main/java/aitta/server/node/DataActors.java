@@ -2,15 +2,12 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.restarting;
 
-import aitta.api.Json;
 import aitta.api.MetricsReport;
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
-import aitta.core.ring.Route;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.handoff.StrongHandoff;
@@ -26,15 +23,9 @@ import aitta.server.cluster.peer.Relays;
 import aitta.server.cluster.peer.Responders;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ChannelMessage;
-import aitta.server.cluster.peer.message.ControlMessage;
-import aitta.server.cluster.peer.message.FeedMessage;
-import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.NodeReport;
-import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
-import aitta.server.cluster.request.ExplainedReplica;
-import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.RuntimeSetting;
@@ -42,14 +33,18 @@ import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.cluster.settings.ThrottlingSources;
 import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.coordinator.CoordinatorContext;
-import aitta.server.eventual.coordinator.Explanation;
 import aitta.server.eventual.coordinator.ReadMemory;
 import aitta.server.eventual.hint.HintedHandoff;
 import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.persistence.state.StateSettings;
+import aitta.server.store.ClusterStore;
 import aitta.server.store.Engines;
+import aitta.server.store.KeyExplainer;
+import aitta.server.store.ServiceRequests;
+import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.ConsistencyChange;
+import aitta.server.store.admin.MetricsExchange;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.store.admin.RepairReports;
 import aitta.server.store.backup.BackupSource;
@@ -80,9 +75,7 @@ import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Settings;
 import java.security.SecureRandom;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -101,8 +94,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * constructor and those of {@link LocalData} and {@link Healing} show which part talks to which.
  */
 final class DataActors {
-  private static final String METRICS = "metrics";
-  private static final int METRICS_MILLIS = 4_000;
 
   /** More than there are threads, so that one long step delays few requests. */
   private static final int ACTORS_PER_PROCESSOR = 4;
@@ -133,7 +124,8 @@ final class DataActors {
   private final Healing healing;
   private final ControlPlane control;
   private final ConsistencyChange consistency;
-  private final StrongExplanation strongExplanation;
+  private final KeyExplainer explainer;
+  private final MetricsExchange metricsExchange;
   private final Backups backups;
   private final Reimporter reimporter;
 
@@ -151,7 +143,7 @@ final class DataActors {
     system = guardian.getSystem();
     Supplier<ClusterView> views = node.view();
     NodeId self = views.get().self();
-    LocalAnswers answers = new LocalAnswers(this::answer);
+    LocalAnswers answers = new LocalAnswers();
     Relays relays =
         new Relays(
             self,
@@ -200,17 +192,22 @@ final class DataActors {
             listings::list,
             ConsistencyChange.PATIENCE);
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-    strongExplanation = new StrongExplanation(control, logTables, blocking);
-    control.on(
-        METRICS,
-        count ->
-            CompletableFuture.supplyAsync(
-                () -> Json.text(metrics.apply(Integer.parseInt(count))), blocking));
+    explainer =
+        new KeyExplainer(peers, routes, new StrongExplanation(control, logTables, blocking));
+    metricsExchange = new MetricsExchange(control, metrics, blocking);
     deletions = startSharding(guardian);
     backups = createBackups(node, storage);
     reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
 
-    answers.by(answering());
+    answers.open(
+        answering(),
+        new ServiceRequests(
+            reports,
+            listings,
+            feeds,
+            control,
+            (from, question, deadline, replyTo) ->
+                channels.answer(from, (ChannelMessage.OfListeners) question, replyTo)));
     // Last, as peers can send questions from now on.
     Consumer<Envelope> receiver = envelope -> relays.received(envelope, peers::received);
     guardian.spawn(restarting(relays.prober()), "relay-prober");
@@ -378,25 +375,6 @@ final class DataActors {
         backups::needs);
   }
 
-  /** Answers questions that do not concern data. */
-  private void answer(
-      NodeId from,
-      PeerMessage.Question question,
-      long deadlineNanos,
-      ActorRef<PeerMessage.Reply> replyTo) {
-    if (question instanceof NodeReport report) {
-      reports.put(from, report);
-    } else if (question instanceof ListingMessage.ListRows list) {
-      listings.answer(list, deadlineNanos, replyTo);
-    } else if (question instanceof ChannelMessage.OfListeners ofListeners) {
-      channels.answer(from, ofListeners, replyTo);
-    } else if (question instanceof FeedMessage.OfFeeds ofFeeds) {
-      feeds.answer(from, ofFeeds, replyTo);
-    } else if (question instanceof ControlMessage.Ask ask) {
-      control.answer(ask, replyTo);
-    }
-  }
-
   /** Sends this node's status to all nodes, and compares ranges with those that are back. */
   void report(ClusterView view) {
     healing.compareReturned(reports.hinted(view).keySet());
@@ -415,22 +393,13 @@ final class DataActors {
     return local.isEmptied() && logHandoff.isDone(logs.running().keySet());
   }
 
-  /** Last readings of another node's metrics. */
-  CompletionStage<NodeReply<MetricsReport>> metrics(NodeId node, int count) {
-    return control
-        .ask(node, METRICS, Integer.toString(count), METRICS_MILLIS)
-        .thenApply(
-            report ->
-                report == null
-                    ? new NodeReply.NotReady<>("node " + node + " does not answer now")
-                    : new NodeReply.Given<>(Json.parse(report, MetricsReport.class)));
+  ClusterStore.Services storeServices() {
+    return new ClusterStore.Services(
+        engines, listings, feeds, deletions, consistency, explainer, throttling);
   }
 
-  /** Reads what each node has of a key; completes within the time. */
-  CompletableFuture<List<ExplainedReplica>> explain(Route route, Key key, int timeoutMillis) {
-    return buckets.propertiesOf(key.bucket()).strong()
-        ? strongExplanation.of(route, key, timeoutMillis)
-        : Explanation.of(shared.peers(), route, key, timeoutMillis);
+  ClusterAdministration.Services adminServices() {
+    return new ClusterAdministration.Services(routes, reports, repairs, backups, metricsExchange);
   }
 
   SharedContext shared() {
@@ -440,10 +409,6 @@ final class DataActors {
   /** Makes buckets strong, or eventual again. */
   ConsistencyChange consistency() {
     return consistency;
-  }
-
-  RouteTable routes() {
-    return routes;
   }
 
   /** Last status of each node. */
@@ -498,10 +463,6 @@ final class DataActors {
 
   RepairReports repairs() {
     return repairs;
-  }
-
-  Deletions deletions() {
-    return deletions;
   }
 
   Backups backups() {

@@ -8,9 +8,12 @@ import aitta.server.cluster.handoff.Decommission;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.persistence.Checkpointer;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.state.StateStore;
+import aitta.server.store.ClusterStore;
+import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.Settings;
@@ -19,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.setup.Setup;
@@ -42,6 +47,10 @@ public final class DataPlane implements Part {
   private final NodeStorage storage;
   private final NodeClock clock;
   private final IntFunction<MetricsReport> metrics;
+  private final AtomicReference<ClusterStore.Services> storeServices = new AtomicReference<>();
+  private final AtomicReference<ClusterAdministration.Services> adminServices =
+      new AtomicReference<>();
+  private final AtomicReference<Channels> channels = new AtomicReference<>();
   private volatile DataActors actors;
   private List<Cancellable> timers = List.of();
 
@@ -73,6 +82,9 @@ public final class DataPlane implements Part {
     storage.disk().look();
     DataActors started = new DataActors(guardian, context, storage, clock, metrics);
     actors = started;
+    storeServices.set(started.storeServices());
+    adminServices.set(started.adminServices());
+    channels.set(started.channels());
     LocalData local = started.local();
     JournalMonitor journal = JournalMonitor.get(system);
     Checkpointer checkpointer =
@@ -118,6 +130,20 @@ public final class DataPlane implements Part {
   /** Actors on the data; null before there is a ring. */
   DataActors actors() {
     return actors;
+  }
+
+  // The front ends start first. These suppliers return null until there is a ring.
+
+  Supplier<ClusterStore.Services> storeServices() {
+    return storeServices::get;
+  }
+
+  Supplier<ClusterAdministration.Services> adminServices() {
+    return adminServices::get;
+  }
+
+  Supplier<Channels> channels() {
+    return channels::get;
   }
 
   NodeClock clock() {

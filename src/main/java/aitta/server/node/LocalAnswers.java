@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Passes each question to the part of the node that answers it. Safe for use by many threads. */
+/**
+ * Passes each request of a node, which may be this one, to the actor that handles it: a replica,
+ * the hint store, a coordinator or a Raft replica. Thread-safe.
+ */
 public final class LocalAnswers implements LocalHandlers {
   /**
    * Parts that answer questions about data.
@@ -42,21 +45,16 @@ public final class LocalAnswers implements LocalHandlers {
       Runnable asked,
       Predicate<RangeMessage.ApproveCollection> saving) {}
 
-  private final LocalHandlers others;
+  private LocalHandlers others; // published by the write to data
   private volatile DataParts data;
 
   /**
-   * @param others answers all other questions
+   * Begins to pass requests on. Earlier ones got no response. To be called once.
+   *
+   * @param services handles the requests that concern none of the parts
    */
-  public LocalAnswers(LocalHandlers others) {
-    this.others = others;
-  }
-
-  /**
-   * Sets the parts that answer questions about data. To be called once. Earlier questions get no
-   * reply.
-   */
-  public void by(DataParts parts) {
+  public void open(DataParts parts, LocalHandlers services) {
+    others = services;
     data = parts;
   }
 

@@ -1,13 +1,15 @@
 /**
- * The running node: start, wiring of its parts, and reports about the cluster.
+ * Startup and wiring. No request passes through this package, and nothing in the server depends on
+ * it.
  *
- * <p>A process outlives its actor systems. A Pekko member that was removed, or is not admitted at
- * its address, can only return as another actor system; {@code NodeLoop} starts it on the same data
- * directory. {@code Node} is the guardian of one actor system, and each {@code Part} ends with it:
- * the HTTP server and the data plane.
+ * <p>A process outlives its actor systems, because a Pekko member that was removed can return only
+ * as a new one. {@code NodeProcess} is the process, {@code NodeLoop} starts each actor system on
+ * the same data directory, and {@code Node} is its guardian. The guardian starts {@code FrontEnds}
+ * at once, and {@code DataPlane} when there is a ring.
  *
- * <p>Three constructors show which part talks to which: {@code DataActors} for requests, {@code
- * LocalData} for the data on this node's disk, {@code Healing} for background work.
+ * <p>The constructor of {@code DataWiring} shows which part talks to which. It leaves the replicas
+ * of the two engines to {@code EventualWiring} and {@code StrongWiring}, and background work to
+ * {@code RepairWiring}.
  *
  * <p>Invariants: one process uses the data directory; nothing of an actor system is in use when the
  * next one starts; the process ends by itself only with a logged reason, and with an exit code

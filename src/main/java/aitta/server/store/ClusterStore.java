@@ -1,0 +1,186 @@
+package aitta.server.store;
+
+import aitta.api.BucketProperty;
+import aitta.api.DeletionReport;
+import aitta.api.ExplainReport;
+import aitta.core.feed.FeedCursors;
+import aitta.core.model.Key;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.version.ContextTokens;
+import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.NodeReply;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.cluster.settings.BucketUpdate;
+import aitta.server.cluster.settings.ThrottlingSources;
+import aitta.server.store.admin.Administration;
+import aitta.server.store.admin.ConsistencyChange;
+import aitta.server.store.feed.FeedOutcome;
+import aitta.server.store.feed.FeedRequest;
+import aitta.server.store.feed.FeedService;
+import aitta.server.store.listing.ListingService;
+import aitta.server.store.sharding.Deletions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * The {@link Store} of a running node. It exists from the start, so that the front ends can say why
+ * the node is not ready, and gets its {@link Services} once the node has joined a ring.
+ */
+public final class ClusterStore implements Store {
+  /** The parts of a node that work on data. */
+  public record Services(
+      Engines engines,
+      ListingService listings,
+      FeedService feeds,
+      Deletions deletions,
+      ConsistencyChange consistency,
+      KeyExplainer explainer,
+      ThrottlingSources throttling) {}
+
+  /** The codecs that sign with the secrets of the ring, kept until these change. */
+  private record Codecs(List<byte[]> secrets, ContextTokens tokens, FeedCursors cursors) {}
+
+  private final NodeContext node;
+  private final Supplier<Services> services;
+  private final Administration administration;
+  private final BiConsumer<Request, Outcome> onOutcome;
+  private volatile Codecs codecs;
+
+  /**
+   * @param services returns null until the node has a ring
+   * @param onOutcome counts each finished request of a client; must not block
+   */
+  public ClusterStore(
+      NodeContext node,
+      Supplier<Services> services,
+      Administration administration,
+      BiConsumer<Request, Outcome> onOutcome) {
+    this.node = node;
+    this.services = services;
+    this.administration = administration;
+    this.onOutcome = onOutcome;
+  }
+
+  @Override
+  public CompletionStage<Outcome> submit(Request request, Caller caller) {
+    Services started = services.get();
+    CompletionStage<Outcome> outcome;
+    if (started == null) {
+      outcome = CompletableFuture.completedFuture(new Outcome.NotReady("this node is starting"));
+    } else {
+      started.throttling().requested();
+      outcome = started.engines().submit(request, caller);
+    }
+    return outcome.thenApply(
+        result -> {
+          onOutcome.accept(request, result);
+          return result;
+        });
+  }
+
+  @Override
+  public void release(long client, boolean isGone) {
+    Services started = services.get();
+    if (started != null) {
+      started.engines().release(client, isGone);
+    }
+  }
+
+  @Override
+  public CompletionStage<ListOutcome> list(ListRequest request) {
+    return services.get().listings().list(request);
+  }
+
+  @Override
+  public CompletionStage<FeedOutcome> follow(FeedRequest request) {
+    return services.get().feeds().follow(request);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<DeletionReport>> startDeletion(
+      String bucket, String prefix, String to) {
+    return services.get().deletions().start(bucket, prefix, to);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<DeletionReport>> deletion(String id) {
+    return services.get().deletions().progress(id);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ExplainReport>> explain(Key key, Duration timeout) {
+    String reason = notReadyBecause();
+    return reason != null
+        ? CompletableFuture.completedFuture(new NodeReply.NotReady<>(reason))
+        : services.get().explainer().explain(key, properties(key.bucket()), timeout);
+  }
+
+  @Override
+  public BucketProperties properties(String bucket) {
+    return node.buckets().propertiesOf(bucket);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<BucketProperties>> changeProperties(
+      String bucket, BucketUpdate change) {
+    BucketProperty unknown = change.unknownAt(node.view().get().level());
+    if (unknown != null) {
+      return CompletableFuture.completedFuture(
+          new NodeReply.NotReady<>(
+              "some nodes do not know the property '" + unknown.label() + "' yet; upgrade them"));
+    }
+    ConsistencyChange consistency = services.get().consistency();
+    return consistency.isFor(bucket, change)
+        ? consistency.run(bucket, change)
+        : node.buckets().change(bucket, change).thenApply(NodeReply.Given::new);
+  }
+
+  @Override
+  public ContextTokens tokens() {
+    return codecs().tokens();
+  }
+
+  @Override
+  public FeedCursors feedCursors() {
+    return codecs().cursors();
+  }
+
+  private Codecs codecs() {
+    List<byte[]> secrets = node.view().get().secrets();
+    Codecs known = codecs;
+    if (known == null || known.secrets() != secrets) {
+      known =
+          new Codecs(
+              secrets,
+              new ContextTokens(secrets, node.settings().limits().maxContextBytes()),
+              new FeedCursors(secrets.get(0)));
+      codecs = known;
+    }
+    return known;
+  }
+
+  @Override
+  public String notReadyBecause() {
+    Readiness readiness = node.readiness().get();
+    return readiness.ready() ? null : readiness.reason();
+  }
+
+  @Override
+  public int ranges() {
+    return node.settings().ring().ranges();
+  }
+
+  @Override
+  public Administration administration() {
+    return administration;
+  }
+}

@@ -1,0 +1,50 @@
+package aitta.server.store;
+
+import aitta.api.ExplainReport;
+import aitta.core.model.Key;
+import aitta.core.ring.Route;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.request.NodeReply;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.eventual.coordinator.Explanation;
+import aitta.server.store.admin.Reports;
+import aitta.server.strong.routing.StrongExplanation;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+
+/** Reports what each node holds of a key, in whichever engine. Thread-safe. */
+public final class KeyExplainer {
+  /** Limit of keys being explained, each of which takes the memory of all its replicas' values. */
+  private static final int MAX_RUNNING = 4;
+
+  private final Semaphore running = new Semaphore(MAX_RUNNING);
+  private final Peers peers;
+  private final Route.Routes routes;
+  private final StrongExplanation strong;
+
+  public KeyExplainer(Peers peers, Route.Routes routes, StrongExplanation strong) {
+    this.peers = peers;
+    this.routes = routes;
+    this.strong = strong;
+  }
+
+  CompletionStage<NodeReply<ExplainReport>> explain(
+      Key key, BucketProperties bucket, Duration timeout) {
+    if (!running.tryAcquire()) {
+      return CompletableFuture.completedFuture(
+          new NodeReply.NotReady<>(
+              "this node explains " + MAX_RUNNING + " keys already; try again"));
+    }
+    Route route = routes.of(key);
+    int millis = (int) timeout.toMillis();
+    long expiryMillis = bucket.expiryMillis(System.currentTimeMillis());
+    return (bucket.strong()
+            ? strong.of(route, key, millis)
+            : Explanation.of(peers, route, key, millis))
+        .thenApply(replicas -> Reports.explain(key, route, replicas, expiryMillis))
+        .whenComplete((report, failure) -> running.release())
+        .thenApply(NodeReply.Given::new);
+  }
+}

@@ -1,0 +1,48 @@
+package aitta.server.store;
+
+import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlPlane;
+import aitta.server.cluster.peer.LocalHandlers;
+import aitta.server.cluster.peer.message.ChannelMessage;
+import aitta.server.cluster.peer.message.ControlMessage;
+import aitta.server.cluster.peer.message.FeedMessage;
+import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.cluster.peer.message.NodeReport;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.store.admin.NodeReports;
+import aitta.server.store.feed.FeedService;
+import aitta.server.store.listing.ListingService;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Passes the requests of other nodes that concern no replica to the services that span both
+ * engines.
+ *
+ * @param channels handles Pub/Sub requests, which belong to a front end
+ */
+public record ServiceRequests(
+    NodeReports reports,
+    ListingService listings,
+    FeedService feeds,
+    ControlPlane control,
+    LocalHandlers channels)
+    implements LocalHandlers {
+  @Override
+  public void answer(
+      NodeId from,
+      PeerMessage.Question question,
+      long deadlineNanos,
+      ActorRef<PeerMessage.Reply> replyTo) {
+    if (question instanceof NodeReport report) {
+      reports.put(from, report);
+    } else if (question instanceof ListingMessage.ListRows list) {
+      listings.answer(list, deadlineNanos, replyTo);
+    } else if (question instanceof ChannelMessage.OfListeners) {
+      channels.answer(from, question, deadlineNanos, replyTo);
+    } else if (question instanceof FeedMessage.OfFeeds ofFeeds) {
+      feeds.answer(from, ofFeeds, replyTo);
+    } else if (question instanceof ControlMessage.Ask ask) {
+      control.answer(ask, replyTo);
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package aitta.server.store.admin;
+
+import aitta.api.BackupReport;
+import aitta.api.BackupSchedule;
+import aitta.api.ClusterReport;
+import aitta.api.LocateReport;
+import aitta.api.LossReport;
+import aitta.api.MetricsReport;
+import aitta.api.RepairReport;
+import aitta.api.RingReport;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Route;
+import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.cluster.request.NodeReply;
+import aitta.server.cluster.settings.SettingsClient;
+import aitta.server.store.backup.Backups;
+import aitta.server.store.backup.full.BackupCoordinator;
+import aitta.server.store.backup.restore.RestoreBatch;
+import aitta.server.store.backup.restore.RestoreIntake;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** The {@link Administration} of a running node. Any node serves every request of an operator. */
+public final class ClusterAdministration implements Administration {
+  /** The parts of a node that exist only once it has a ring. */
+  public record Services(
+      Route.Routes routes,
+      NodeReports reports,
+      RepairReports repairs,
+      Backups backups,
+      MetricsExchange metrics) {}
+
+  private final NodeContext node;
+  private final Supplier<Services> services;
+  private final IntFunction<MetricsReport> ownMetrics;
+  private final MemberAdmin members;
+  private final SettingsClient settings;
+  private final Map<String, String> startScripts;
+
+  /**
+   * @param services called only while the node is ready
+   * @param ownMetrics returns this many of the last readings of this node's metrics
+   */
+  public ClusterAdministration(
+      ActorSystem<?> system,
+      NodeContext node,
+      Supplier<Services> services,
+      IntFunction<MetricsReport> ownMetrics) {
+    this.node = node;
+    this.services = services;
+    this.ownMetrics = ownMetrics;
+    this.members = new MemberAdmin(node, system);
+    this.settings =
+        new SettingsClient(node.runtimeSettings(), node.settingsKeeper(), system.scheduler());
+    this.startScripts = StartScripts.beside(node.settings().node().dataDir());
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ClusterReport>> cluster() {
+    return report(view -> Reports.cluster(view, services.get().reports(), startScripts));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<RingReport>> ring() {
+    return report(Reports::ring);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<LocateReport>> locate(Key key) {
+    return report(view -> Reports.locate(key, services.get().routes().of(key)));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MetricsReport>> metrics(String id, int count) {
+    ClusterView view = node.view().get();
+    if (id == null || id.equals(view.self().value())) {
+      return CompletableFuture.completedFuture(new NodeReply.Given<>(ownMetrics.apply(count)));
+    }
+    Optional<NodeId> peer =
+        view.peers().keySet().stream().filter(one -> one.value().equals(id)).findFirst();
+    return peer.isEmpty()
+        ? report(any -> null)
+        : unlessNotReady(() -> services.get().metrics().of(peer.get(), count));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MemberOutcome>> leave(String id, boolean force, boolean dryRun) {
+    return whenReady(() -> members.leave(id, force, dryRun));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<MemberOutcome>> remove(
+      String id, boolean force, boolean dryRun) {
+    return whenReady(() -> members.remove(id, force, dryRun));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<Done>> repair(int range) {
+    return report(
+        view -> {
+          services.get().repairs().repair(range);
+          return Done.getInstance();
+        });
+  }
+
+  @Override
+  public CompletionStage<NodeReply<LossReport>> acceptLoss(int range) {
+    return whenReady(() -> services.get().repairs().acceptLoss(range));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<RepairReport>> lostRanges(int range) {
+    return whenReady(() -> services.get().repairs().lost(range));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<RepairReport>> repairs() {
+    return whenReady(() -> services.get().repairs().report());
+  }
+
+  @Override
+  public CompletionStage<BackupCoordinator.Started> startBackup(String name) {
+    return services.get().backups().startBackup(name);
+  }
+
+  @Override
+  public CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule) {
+    return services.get().backups().schedule(name, schedule);
+  }
+
+  @Override
+  public CompletionStage<BackupReport> backup(String name) {
+    return services.get().backups().backup(name);
+  }
+
+  @Override
+  public Map<String, String> settings() {
+    return node.runtimeSettings().values();
+  }
+
+  @Override
+  public CompletionStage<Map<String, String>> changeSettings(Map<String, String> changes) {
+    return settings.change(changes);
+  }
+
+  @Override
+  public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch, boolean merge) {
+    return services.get().backups().restore(batch, merge);
+  }
+
+  private <T> CompletionStage<NodeReply<T>> report(Function<ClusterView, T> report) {
+    return whenReady(() -> CompletableFuture.completedFuture(report.apply(node.view().get())));
+  }
+
+  private <T> CompletionStage<NodeReply<T>> whenReady(Supplier<CompletionStage<T>> result) {
+    return unlessNotReady(() -> result.get().thenApply(NodeReply.Given::new));
+  }
+
+  private <T> CompletionStage<NodeReply<T>> unlessNotReady(
+      Supplier<CompletionStage<NodeReply<T>>> reply) {
+    Readiness readiness = node.readiness().get();
+    return readiness.ready()
+        ? reply.get()
+        : CompletableFuture.completedFuture(new NodeReply.NotReady<>(readiness.reason()));
+  }
+}

@@ -1,0 +1,43 @@
+package aitta.server.store.admin;
+
+import aitta.api.Json;
+import aitta.api.MetricsReport;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.control.ControlPlane;
+import aitta.server.cluster.request.NodeReply;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.IntFunction;
+
+/** Lets any node show the recent metrics of any other, for the console. Thread-safe. */
+public final class MetricsExchange {
+  private static final String TOPIC = "metrics";
+  private static final int TIMEOUT_MILLIS = 4_000;
+
+  private final ControlPlane control;
+
+  /**
+   * Begins to serve this node's metrics to the others.
+   *
+   * @param own returns this many of the last readings; runs on {@code blocking}
+   */
+  public MetricsExchange(ControlPlane control, IntFunction<MetricsReport> own, Executor blocking) {
+    this.control = control;
+    control.on(
+        TOPIC,
+        count ->
+            CompletableFuture.supplyAsync(
+                () -> Json.text(own.apply(Integer.parseInt(count))), blocking));
+  }
+
+  CompletionStage<NodeReply<MetricsReport>> of(NodeId node, int count) {
+    return control
+        .ask(node, TOPIC, Integer.toString(count), TIMEOUT_MILLIS)
+        .thenApply(
+            report ->
+                report == null
+                    ? new NodeReply.NotReady<>("node " + node + " does not answer now")
+                    : new NodeReply.Given<>(Json.parse(report, MetricsReport.class)));
+  }
+}
