@@ -5,7 +5,7 @@ import aitta.core.raft.Message;
 import aitta.server.cluster.peer.LocalHandlers;
 import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.node.LocalAnswers;
+import aitta.server.store.PeerRequests;
 import aitta.server.strong.table.RaftMessages;
 import aitta.testing.DirectRef;
 import java.util.function.BooleanSupplier;
@@ -17,7 +17,7 @@ final class NodeAnswers implements LocalHandlers {
   private final SimulatedCluster cluster;
   private final BooleanSupplier dead;
   private ListingParts listings; // null in runs without listings
-  private final LocalAnswers all = new LocalAnswers();
+  private final PeerRequests all = new PeerRequests();
 
   NodeAnswers(SimulatedNode node, SimulatedCluster cluster, BooleanSupplier dead) {
     this.node = node;
@@ -26,7 +26,7 @@ final class NodeAnswers implements LocalHandlers {
   }
 
   /** Sets the parts that answer. To be called once. */
-  void by(LocalAnswers.DataParts parts, ListingParts lists) {
+  void by(PeerRequests.DataParts parts, ListingParts lists) {
     listings = lists;
     all.open(parts, this::answerOther);
   }

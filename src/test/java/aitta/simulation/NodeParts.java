@@ -35,10 +35,10 @@ import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaSetup;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RowCache;
-import aitta.server.node.LocalAnswers;
 import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.Engines;
+import aitta.server.store.PeerRequests;
 import aitta.server.store.admin.RepairAnswers;
 import aitta.server.store.feed.Watchers;
 import aitta.server.store.sharding.RangeSteward;
@@ -135,12 +135,12 @@ final class NodeParts {
    */
   ActorRef<Nothing> start(
       ActorContext<Machine.Order> guardian,
-      BiConsumer<LocalAnswers.DataParts, ListingParts> answers) {
+      BiConsumer<PeerRequests.DataParts, ListingParts> answers) {
     return guardian.spawnAnonymous(Behaviors.setup(context -> parts(context, answers)));
   }
 
   private Behavior<Nothing> parts(
-      ActorContext<Nothing> context, BiConsumer<LocalAnswers.DataParts, ListingParts> answers) {
+      ActorContext<Nothing> context, BiConsumer<PeerRequests.DataParts, ListingParts> answers) {
     ReplicaSetup shared = sharedByReplicas();
     startReplicas(context, shared);
     startLogs(context);
@@ -177,8 +177,8 @@ final class NodeParts {
     return feeds;
   }
 
-  private LocalAnswers.DataParts answering() {
-    return new LocalAnswers.DataParts(
+  private PeerRequests.DataParts answering() {
+    return new PeerRequests.DataParts(
         SimulatedCluster.RANGES,
         local,
         logs,

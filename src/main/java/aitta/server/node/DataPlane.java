@@ -51,7 +51,7 @@ public final class DataPlane implements Part {
   private final AtomicReference<ClusterAdministration.Services> adminServices =
       new AtomicReference<>();
   private final AtomicReference<Channels> channels = new AtomicReference<>();
-  private volatile DataActors actors;
+  private volatile DataWiring actors;
   private List<Cancellable> timers = List.of();
 
   /**
@@ -80,12 +80,12 @@ public final class DataPlane implements Part {
   public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
     ActorSystem<?> system = guardian.getSystem();
     storage.disk().look();
-    DataActors started = new DataActors(guardian, context, storage, clock, metrics);
+    DataWiring started = new DataWiring(guardian, context, storage, clock, metrics);
     actors = started;
     storeServices.set(started.storeServices());
     adminServices.set(started.adminServices());
     channels.set(started.channels());
-    LocalData local = started.local();
+    EventualWiring local = started.local();
     JournalMonitor journal = JournalMonitor.get(system);
     Checkpointer checkpointer =
         new Checkpointer(storage.store(), journal, settings.journal().maxBytes());
@@ -128,7 +128,7 @@ public final class DataPlane implements Part {
   }
 
   /** Actors on the data; null before there is a ring. */
-  DataActors actors() {
+  DataWiring actors() {
     return actors;
   }
 

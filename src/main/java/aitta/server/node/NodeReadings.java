@@ -66,7 +66,7 @@ final class NodeReadings extends Readings {
     }
   }
 
-  private void actors(DataActors data, NodeReport own) {
+  private void actors(DataWiring data, NodeReport own) {
     gauge("aitta_ring_transfers", "Ranges being transferred to this node", own.transfers().size());
     gauges("aitta_hint_held", "Hints stored for each node", "target", own.hintsFor());
     messages(data.shared().peers());

@@ -38,7 +38,7 @@ public record Parts(
     return new Parts(
         (settings, directory) -> {
           kept.compareAndSet(null, new NodeMetrics(settings.log().slowRequest(), credentials));
-          return new HttpFront(settings, made::get, kept.get(), protection);
+          return new FrontEnds(settings, made::get, kept.get(), protection);
         },
         (settings, directory) -> {
           DataPlane dataPlane =

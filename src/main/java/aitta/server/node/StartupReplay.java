@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class StartupReplay {
   private final JournalMonitor journal;
   private final Owners owners;
-  private final LocalData local;
+  private final EventualWiring local;
   private final RaftRouter logs;
   private final RaftTables logTables;
   private volatile boolean hasEnded;
@@ -25,7 +25,7 @@ public final class StartupReplay {
   StartupReplay(
       ActorSystem<?> system,
       Owners owners,
-      LocalData local,
+      EventualWiring local,
       RaftRouter logs,
       RaftTables logTables) {
     this.journal = JournalMonitor.get(system);

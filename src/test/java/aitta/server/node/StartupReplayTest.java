@@ -166,7 +166,7 @@ class StartupReplayTest {
   }
 
   private boolean areReplicasRead() {
-    DataActors actors = data == null ? null : data.actors();
+    DataWiring actors = data == null ? null : data.actors();
     return actors != null && actors.local().router().areRead();
   }
 

@@ -1,4 +1,4 @@
-package aitta.server.node;
+package aitta.server.store;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.LocalHandlers;
@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Passes each request of a node, which may be this one, to the actor that handles it: a replica,
  * the hint store, a coordinator or a Raft replica. Thread-safe.
  */
-public final class LocalAnswers implements LocalHandlers {
+public final class PeerRequests implements LocalHandlers {
   /**
    * Parts that answer questions about data.
    *

@@ -37,11 +37,11 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Creates the actors for the logs of ranges, in which strong buckets live. */
-final class RaftPlane {
+final class StrongWiring {
   /** Part of the heap for entries that some owner lacks. */
   private static final long MAX_LOG_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-  private RaftPlane() {}
+  private StrongWiring() {}
 
   static RaftRouter start(
       ActorContext<?> guardian,

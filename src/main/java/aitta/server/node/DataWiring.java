@@ -41,6 +41,7 @@ import aitta.server.persistence.state.StateSettings;
 import aitta.server.store.ClusterStore;
 import aitta.server.store.Engines;
 import aitta.server.store.KeyExplainer;
+import aitta.server.store.PeerRequests;
 import aitta.server.store.ServiceRequests;
 import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.ConsistencyChange;
@@ -91,9 +92,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Creates everything that works on data in one actor system, in the order of its dependencies. This
- * constructor and those of {@link LocalData} and {@link Healing} show which part talks to which.
+ * constructor and those of {@link EventualWiring} and {@link RepairWiring} show which part talks to
+ * which.
  */
-final class DataActors {
+final class DataWiring {
 
   /** More than there are threads, so that one long step delays few requests. */
   private static final int ACTORS_PER_PROCESSOR = 4;
@@ -109,7 +111,7 @@ final class DataActors {
   private final NodeReports reports;
   private final RepairReports repairs;
   private final ThrottlingSources throttling;
-  private final LocalData local;
+  private final EventualWiring local;
   private final RaftStatistics logStatistics = new RaftStatistics();
   private final Channels channels;
   private final LostRaftLogs lostLogs;
@@ -121,7 +123,7 @@ final class DataActors {
   private final ListingService listings;
   private final Deletions deletions;
   private final FeedService feeds;
-  private final Healing healing;
+  private final RepairWiring healing;
   private final ControlPlane control;
   private final ConsistencyChange consistency;
   private final KeyExplainer explainer;
@@ -132,7 +134,7 @@ final class DataActors {
   /**
    * @param metrics last readings of this node's metrics, for other nodes
    */
-  DataActors(
+  DataWiring(
       ActorContext<?> guardian,
       NodeContext node,
       NodeStorage storage,
@@ -143,7 +145,7 @@ final class DataActors {
     system = guardian.getSystem();
     Supplier<ClusterView> views = node.view();
     NodeId self = views.get().self();
-    LocalAnswers answers = new LocalAnswers();
+    PeerRequests answers = new PeerRequests();
     Relays relays =
         new Relays(
             self,
@@ -160,13 +162,14 @@ final class DataActors {
     repairs = new RepairReports(peers, owners, () -> reports.awaited(views.get()));
     throttling = new ThrottlingSources(system, clock, node.runtimeSettings());
     local =
-        new LocalData(guardian, node, shared, storage, routes, throttling.hints(), this::mayVote);
+        new EventualWiring(
+            guardian, node, shared, storage, routes, throttling.hints(), this::mayVote);
     logTables = new RaftTables(storage.store(), storage::logTable);
     logHandoff = new StrongHandoff(owners, peers::request);
-    channels = ChannelPlane.start(system, node, peers);
+    channels = ChannelWiring.start(system, node, peers);
     lostLogs = storage.lostLogs(owners);
     logs =
-        RaftPlane.start(
+        StrongWiring.start(
             guardian, node, shared, storage, channels, lostLogs, logStatistics, local.signals());
     replay = new StartupReplay(system, owners, local, logs, logTables);
     engines = startEngines(guardian);
@@ -180,7 +183,7 @@ final class DataActors {
             () -> reports.lacking(views.get()),
             node.buckets(),
             local.signals());
-    healing = new Healing(guardian, node, shared, storage, throttling, local, logs);
+    healing = new RepairWiring(guardian, node, shared, storage, throttling, local, logs);
     control = new ControlPlane(shared);
     consistency =
         new ConsistencyChange(
@@ -361,8 +364,8 @@ final class DataActors {
         () -> shared.clock().millis() - keptMillis);
   }
 
-  private LocalAnswers.DataParts answering() {
-    return new LocalAnswers.DataParts(
+  private PeerRequests.DataParts answering() {
+    return new PeerRequests.DataParts(
         settings.ring().ranges(),
         local.router(),
         logs,
@@ -420,7 +423,7 @@ final class DataActors {
     return throttling;
   }
 
-  LocalData local() {
+  EventualWiring local() {
     return local;
   }
 
@@ -457,7 +460,7 @@ final class DataActors {
     return feeds;
   }
 
-  Healing healing() {
+  RepairWiring healing() {
     return healing;
   }
 

@@ -26,7 +26,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Starts and stops the HTTP and Redis servers, and connects them to the {@link Store}. */
-public final class HttpFront implements Part {
+public final class FrontEnds implements Part {
   private static final Duration STOPS = Duration.ofMillis(3500);
 
   private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(3);
@@ -41,7 +41,7 @@ public final class HttpFront implements Part {
   /**
    * @param dataPlane current data plane; null before it is made
    */
-  public HttpFront(
+  public FrontEnds(
       Settings settings,
       Supplier<DataPlane> dataPlane,
       NodeMetrics metrics,
@@ -104,7 +104,7 @@ public final class HttpFront implements Part {
             });
   }
 
-  private static List<NodeId> leaders(DataActors data) {
+  private static List<NodeId> leaders(DataWiring data) {
     return data == null ? List.of() : data.leadership().ofAllRanges();
   }
 

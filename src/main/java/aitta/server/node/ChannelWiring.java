@@ -17,13 +17,13 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Makes the channels of clients of Redis. With tokens each database has its own. */
-final class ChannelPlane {
+final class ChannelWiring {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** Database whose channels all share. */
   private static final String FIRST = "redis-0";
 
-  private ChannelPlane() {}
+  private ChannelWiring() {}
 
   static Channels start(ActorSystem<?> system, NodeContext node, Peers peers) {
     boolean hasTokens = node.settings().security().tokensFile().isPresent();

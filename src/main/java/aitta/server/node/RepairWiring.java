@@ -37,7 +37,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * Creates the actors that work on this node's replicas in the background: anti-entropy, recovery of
  * replicas that must catch up, tombstone garbage collection, and handoff of ranges.
  */
-final class Healing {
+final class RepairWiring {
 
   private final Settings settings;
   private final RuntimeSettings runtimeSettings;
@@ -50,13 +50,13 @@ final class Healing {
   private final ComparedEpochs comparedEpochs = new ComparedEpochs();
   private volatile List<RangeTransfer> transfers = List.of();
 
-  Healing(
+  RepairWiring(
       ActorContext<?> guardian,
       NodeContext node,
       SharedContext shared,
       NodeStorage storage,
       ThrottlingSources rates,
-      LocalData local,
+      EventualWiring local,
       RaftRouter logs) {
     this.settings = node.settings();
     this.runtimeSettings = node.runtimeSettings();

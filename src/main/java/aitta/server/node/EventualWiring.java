@@ -49,7 +49,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Creates the actors for the data on this node's disk: a replica per range, and the hint store. */
-final class LocalData {
+final class EventualWiring {
   private final Settings settings;
   private final DataDirectory directory;
   private final NodeStorage storage;
@@ -66,7 +66,7 @@ final class LocalData {
   /* @param rate limit for the delivery of hints
    * @param mayVote see {@link ReplicaSetup.Ownership}
    */
-  LocalData(
+  EventualWiring(
       ActorContext<?> guardian,
       NodeContext node,
       SharedContext shared,
