@@ -59,7 +59,7 @@ public final class ClusterAdministration implements Administration {
     this.node = node;
     this.services = services;
     this.ownMetrics = ownMetrics;
-    this.members = new MemberAdmin(node, system);
+    this.members = new MemberAdmin(node.view(), node.keeper(), system);
     this.settings =
         new SettingsClient(node.runtimeSettings(), node.settingsKeeper(), system.scheduler());
     this.startScripts = StartScripts.beside(node.settings().node().dataDir());
