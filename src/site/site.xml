@@ -16,6 +16,7 @@
       <item name="Troubleshooting" href="troubleshooting.html"/>
       <item name="Benchmarks" href="benchmarks.html"/>
       <item name="Architecture" href="architecture.html"/>
+      <item name="How Aitta uses Pekko" href="pekko.html"/>
       <item name="Glossary" href="glossary.html"/>
       <item name="Contributing" href="contributing.html"/>
     </menu>
