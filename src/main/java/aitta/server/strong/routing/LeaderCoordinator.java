@@ -89,7 +89,14 @@ final class LeaderCoordinator implements Coordinator {
     int budget = running.millisUntil(deadlineNanos);
     Request sent =
         isRepeatedChange() ? ((Request.RunCommands) request).at(place().repeated()) : request;
-    running.send(asked, new PeerMessage.AskLeader(id, route.range(), sent), budget);
+    PeerMessage.AskLeader question = new PeerMessage.AskLeader(id, route.range(), sent);
+    if (request instanceof Request.RunCommands commands && commands.waiter() != null) {
+      // The leader later wakes a blocked client through the same replyTo, under an id of
+      // WaitingClients. Only Peers knows that id, so even a local leader must respond through it.
+      shared.peers().ask(asked, question, budget);
+    } else {
+      running.send(asked, question, budget);
+    }
     phase = new Asking(route, asked);
     wakeAfter(CHECK_INTERVAL.toNanos());
   }

@@ -209,6 +209,7 @@ final class FakeReplicas implements AutoCloseable {
       } else if (question instanceof PeerMessage.AskLeader ask) {
         if (id.equals(leader)) {
           executedBy.add(id.value());
+          leadersReplyTo = reply;
           reply.tell(new PeerMessage.Forwarded(ask.id(), LEADERS_OUTCOME));
         } else {
           reply.tell(new PeerMessage.LeaderIs(ask.id(), Stream.ofNullable(leader).toList()));
@@ -304,6 +305,7 @@ final class FakeReplicas implements AutoCloseable {
   final AtomicInteger asked = new AtomicInteger();
   final AtomicInteger answers = new AtomicInteger(); // callbacks, at most one per request
   final List<String> executedBy = new CopyOnWriteArrayList<>(); // one leader per execution
+  volatile ActorRef<PeerMessage.Reply> leadersReplyTo; // of the last executed request
   private final AtomicLong skippedNanos = new AtomicLong();
   private final int maxRunning;
   private final Duration fallbackAfter;

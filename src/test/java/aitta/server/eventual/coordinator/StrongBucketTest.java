@@ -18,6 +18,7 @@ import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.Precondition;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.RequestActor;
+import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +105,22 @@ class StrongBucketTest {
     cluster.network.holdWhere((to, envelope) -> to.equals(d.id));
     assertThat(b.ask(WRITE)).isEqualTo(LEADERS_OUTCOME);
     assertThat(cluster.network.heldCount()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a", "d"})
+  void theLeaderCanWakeABlockedClientAtAnyNode(String through) {
+    FakeReplicas.Node node = cluster.node(through);
+    CompletableFuture<PeerMessage.Reply> woken = new CompletableFuture<>();
+    long back =
+        node.peers.open(DirectRef.<PeerMessage.Reply>of(woken::complete), (from, reply) -> reply);
+    Request.Waiter client = new Request.Waiter(1, 1, Request.Waiter.FOR_EVER, 0, back);
+    node.ask(new Request.RunCommands(STRONG_KEY, new byte[] {1}, false, TIMEOUT, client));
+
+    cluster.leadersReplyTo.tell(new PeerMessage.Forwarded(back, LEADERS_OUTCOME));
+
+    assertThat(cluster.get(woken)).isEqualTo(new PeerMessage.Forwarded(back, LEADERS_OUTCOME));
+    node.peers.close(back);
   }
 
   @Test
