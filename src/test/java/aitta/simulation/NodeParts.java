@@ -9,7 +9,6 @@ import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.handoff.Rebalancer;
 import aitta.server.cluster.membership.view.RouteTable;
-import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.request.CoordinatorStatistics;
@@ -47,7 +46,6 @@ import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftSetup;
 import aitta.server.strong.replica.RaftStates;
 import aitta.server.strong.replica.RaftStatistics;
-import aitta.server.strong.replica.RaftSupervisor;
 import aitta.server.strong.routing.Leaders;
 import aitta.server.support.concurrent.Spawner;
 import aitta.server.support.config.TombstoneSettings;
@@ -58,7 +56,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -285,16 +282,20 @@ final class NodeParts {
             starts(),
             new RaftStatistics(),
             strongSignals);
-    ConcurrentHashMap<Integer, Inbox<RaftReplica.Command>> running = new ConcurrentHashMap<>();
-    ActorRef<RaftSupervisor.Command> supervisor =
-        part(context, RaftSupervisor.create(running, range -> storage.replica(range, setup)));
+    logs =
+        RaftRouter.start(
+            setup,
+            storage::table,
+            storage::replicaFailed,
+            supervisor -> part(context, supervisor),
+            context.getSystem().scheduler());
     for (TableId table : disk.tables()) {
       if (table.kind() == TableId.LOG) {
-        supervisor.tell(new RaftSupervisor.Begin(table.range(), null));
+        logs.begin(table.range());
       }
     }
-    storage.withoutTable().forEach(range -> supervisor.tell(new RaftSupervisor.Begin(range, null)));
-    logs = new RaftRouter(running, states, supervisor);
+    storage.withoutTable().forEach(logs::begin);
+
     tellReachable();
   }
 
@@ -450,11 +451,11 @@ final class NodeParts {
   private void tellLog(int range) {
     Members members = RaftSetup.membersOf(owners, range);
     Members told = cluster.bug().members(members);
-    Inbox<RaftReplica.Command> log = logs.running().get(range);
-    if (log == null || told.equals(members)) {
+
+    if (!logs.running().containsKey(range) || told.equals(members)) {
       logs.learn(owners, range);
     } else {
-      log.tell(new RaftReplica.Learn(told));
+      logs.tell(range, new RaftReplica.OwnersChanged(told));
     }
   }
 

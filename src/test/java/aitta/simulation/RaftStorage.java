@@ -4,12 +4,9 @@ import aitta.core.ring.Owners;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftCapacity;
-import aitta.server.strong.replica.RaftReplica;
-import aitta.server.strong.replica.RaftSetup;
 import aitta.server.strong.table.LostRaftLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -17,18 +14,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.BehaviorInterceptor;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.TypedActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.ActorInitializationException;
 
 /** Tables, memory and losses of the logs of one process, as production's storage keeps them. */
 final class RaftStorage {
   private static final long KEEP_NANOS = 3_000_000_000L;
   private static final long[] MAX_BYTES = {0, 400, 3_000, 1 << 20};
-  private static final SupervisorStrategy RESTART =
-      SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0);
 
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
@@ -69,45 +60,22 @@ final class RaftStorage {
     return directory.logFaults.room != RaftDisk.Room.ENOUGH;
   }
 
-  /** Behavior of a range's log. Damage that it cannot get rid of restarts it; all else is a bug. */
-  Behavior<RaftReplica.Command> replica(int range, RaftSetup setup) {
-    if (!hasFaults) {
-      return RaftReplica.create(TableId.log(range), setup);
-    }
-    Behavior<RaftReplica.Command> replica =
-        Behaviors.setup(
-            again ->
-                RaftReplica.create(
-                    tables.computeIfAbsent(range, one -> tableOf(disk, one)), setup));
-    return Behaviors.supervise(
-            Behaviors.intercept(Failures::new, replica.<Object>unsafeCast())
-                .<RaftReplica.Command>narrow())
-        .onFailure(RESTART);
+  TableId table(int range) {
+    return tables.computeIfAbsent(range, one -> tableOf(disk, one));
   }
 
-  private final class Failures extends BehaviorInterceptor<Object, Object> {
-    Failures() {
-      super(Object.class);
-    }
-
-    @Override
-    public Behavior<Object> aroundReceive(
-        TypedActorContext<Object> context, Object message, ReceiveTarget<Object> log) {
-      try {
-        return log.apply(context, message);
-      } catch (CorruptionException | UncheckedIOException e) {
-        cluster.tell(() -> node.id + " restarts a log: " + e.getMessage());
-        throw e;
-      } catch (RuntimeException e) {
-        if (!disk.isClosed()) {
-          cluster
-              .audit()
-              .fail(
-                  Check.NO_ACTOR_FAILURE,
-                  "a log of " + node.id + " has failed: " + e + " at " + e.getStackTrace()[0]);
-        }
-        throw e;
-      }
+  /** A full disk may make a replica throw while it replaces its table. Anything else is a bug. */
+  void replicaFailed(Throwable failure) {
+    Throwable cause =
+        failure instanceof ActorInitializationException ? failure.getCause() : failure;
+    if (hasFaults
+        && (cause instanceof CorruptionException || cause instanceof UncheckedIOException)) {
+      cluster.tell(() -> node.id + " restarts a Raft replica: " + cause.getMessage());
+    } else if (!disk.isClosed()) {
+      String detail = cause + " at " + cause.getStackTrace()[0];
+      cluster
+          .audit()
+          .fail(Check.NO_ACTOR_FAILURE, "a Raft replica of " + node.id + " has failed: " + detail);
     }
   }
 

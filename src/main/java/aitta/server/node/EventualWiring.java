@@ -5,6 +5,7 @@ import static aitta.server.support.concurrent.Supervision.restarting;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
+import aitta.core.strong.BucketSize;
 import aitta.core.version.Dot;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.changes.ChangeSignals;
@@ -216,7 +217,9 @@ final class EventualWiring {
       RaftTables logTables) {
     Map<NodeId, Long> counted = hintStatistics.counts();
     ReplicaStatistics statistics = router.statistics();
-    RangeStatistics held = statistics.total().plus(logTables.size(logs.running().keySet()));
+    BucketSize strong = logTables.size(logs.running().keySet());
+    RangeStatistics held =
+        statistics.total().plus(new RangeStatistics(strong.keys(), strong.bytes()));
     return new NodeReport(
         0,
         held.keys(),

@@ -2,7 +2,6 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 import static aitta.server.support.concurrent.Supervision.restarting;
-import static aitta.server.support.concurrent.Supervision.restartingAlone;
 
 import aitta.core.model.NodeId;
 import aitta.core.strong.request.RequestExecutor;
@@ -12,7 +11,6 @@ import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.view.ClusterView;
-import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.execution.CombinedExecutor;
@@ -20,19 +18,15 @@ import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftCapacity;
-import aitta.server.strong.replica.RaftReplica;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftSetup;
 import aitta.server.strong.replica.RaftStates;
 import aitta.server.strong.replica.RaftStatistics;
-import aitta.server.strong.replica.RaftSupervisor;
 import aitta.server.strong.table.LostRaftLogs;
 import java.util.Collection;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -72,19 +66,13 @@ final class StrongWiring {
             new LogStarts(shared.self(), Dot.drawWriter(shared.random())),
             statistics,
             signals);
-    ConcurrentHashMap<Integer, Inbox<RaftReplica.Command>> running = new ConcurrentHashMap<>();
-    ActorRef<RaftSupervisor.Command> supervisor =
-        guardian.spawn(
-            restartingAlone(
-                RaftSupervisor.create(
-                    running,
-                    range ->
-                        restarting(
-                            Behaviors.<RaftReplica.Command>setup(
-                                again -> RaftReplica.create(storage.logTable(range), setup))))),
-            "logs",
-            STORAGE);
-    RaftRouter logs = new RaftRouter(running, states, supervisor);
+    RaftRouter logs =
+        RaftRouter.start(
+            setup,
+            storage::logTable,
+            failure -> {},
+            supervisor -> guardian.spawn(restarting(supervisor), "raft", STORAGE),
+            guardian.getSystem().scheduler());
     guardian.spawnAnonymous(
         Behaviors.<ClusterView>setup(
             context -> {
@@ -99,7 +87,7 @@ final class StrongWiring {
     Stream.of(storage.tables().ranges(TableId.LOG), storage.tables().droppedLogs(), lost.ranges())
         .flatMap(Collection::stream)
         .distinct()
-        .forEach(range -> supervisor.tell(new RaftSupervisor.Begin(range, null)));
+        .forEach(logs::begin);
     return logs;
   }
 

@@ -79,7 +79,7 @@ public final class PeerRequests implements LocalHandlers {
           range, new ReplicaGuardian.PeerRequest(from, question, deadlineNanos, replyTo));
     } else if (question instanceof PeerMessage.Forward forward) {
       parts.coordinators.accept(new CoordinatorActor.Accept(forward, deadlineNanos, replyTo));
-    } else if (parts.logs.answer(from, question, deadlineNanos, replyTo::tell)) {
+    } else if (parts.logs.answer(from, question, deadlineNanos, replyTo)) {
       return;
     } else if (question instanceof RangeMessage.HintsAbout about) {
       parts.hints.tell(new HintedHandoff.PeerRequest(about, deadlineNanos, replyTo));

@@ -8,7 +8,7 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.Transaction;
 import aitta.server.persistence.state.table.CorruptionException;
-import aitta.server.strong.replica.RaftCapacity;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * @param n owners of the range
  * @param damage told of rows that cannot be read
  */
-record AllOrNothing(int n, RaftCapacity room, Consumer<CorruptionException> damage) {
+record AllOrNothing(int n, BooleanSupplier isDiskFull, Consumer<CorruptionException> damage) {
   private static final Outcome TOO_LARGE =
       new Outcome.Overloaded(
           "the change needs more than " + (Transaction.MAX_BYTES >> 20) + " MiB in one entry");
@@ -32,7 +32,7 @@ record AllOrNothing(int n, RaftCapacity room, Consumer<CorruptionException> dama
     boolean isAlone = objects.isUnchanged();
     try {
       return objects.atomically(
-          room.isDiskFull() ? () -> unlessItGrows(request, objects, work) : work);
+          isDiskFull.getAsBoolean() ? () -> unlessItGrows(request, objects, work) : work);
     } catch (EntryFullException e) {
       if (isAlone) {
         return TOO_LARGE;

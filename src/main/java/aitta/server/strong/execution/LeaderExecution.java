@@ -11,11 +11,8 @@ import aitta.core.strong.request.TakesLongException;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.Transaction;
+import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.strong.execution.PendingAnswers.Answer;
-import aitta.server.strong.replica.LeaderRequest;
-import aitta.server.strong.replica.RaftReplica;
-import aitta.server.strong.replica.RaftSetup;
-import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.table.DecidedRows;
 import aitta.server.support.clock.NodeClock;
 import java.util.ArrayDeque;
@@ -25,9 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Requests at the leader of a range. Those that wait run one after the other, and each sees what
@@ -58,6 +53,29 @@ public final class LeaderExecution {
   /** Have this node confirmed as the leader. */
   public record Confirm(long read) implements Step {}
 
+  /** What the execution needs from the Raft replica that runs it. */
+  public interface Host {
+    /** May be called on any thread. */
+    boolean isDiskFull();
+
+    /** Returns a new id for a term in which this node leads, for the cursors of change feeds. */
+    long nextFeedStart();
+
+    /** Returns a new writer id for the versions that this node creates in a term. */
+    long nextWriterId();
+
+    void executed(int requests);
+
+    /** Has {@link LeaderExecution#silent} called after a delay, in place of an earlier timer. */
+    void startLivenessTimer(long millis);
+
+    /** Reports rows that cannot be read. May be called on any thread. */
+    void damageFound(CorruptionException cause);
+
+    /** Has {@link LeaderExecution#ran} called on the replica's thread. Called on another thread. */
+    void longRunFinished(long run, @Nullable Outcome outcome);
+  }
+
   private final NodeId self;
   private final RequestExecutor judge;
   private final PendingAnswers pending;
@@ -65,53 +83,44 @@ public final class LeaderExecution {
   private final AtMostOnce once;
   private final Cleaning cleaning;
   private final Waiters waiters;
-  private final RaftStatistics statistics;
   private final NodeClock clock;
-  private final LongSupplier terms;
-  private final LongSupplier writers;
-  private final Consumer<RaftReplica.Command> log;
+  private final Host host;
   private final Deque<LeaderRequest> waiting = new ArrayDeque<>();
   private final Deque<LeaderRequest> held = new ArrayDeque<>(); // behind those who came before
   private LeaderRequest slow; // which takes too long for this thread; null for none
   private LongRun aside; // null for none
+  private long longRuns; // counts the long runs; the number identifies the present one
   private long termOfChanges; // the last in which this node has changed something
   private long termOfWriter = -1;
   private long writer; // writer id of the versions that this node creates in that term
 
   /**
-   * @param n owners of the range
-   * @param pending given the answers
-   * @param terms names a term in which this node leads, for readers of changes
-   * @param silence sets the time in ms until {@link #silent}
-   * @param log told by other threads
+   * @param n number of owners of the range
+   * @param pending holds the responses until they are certain
    */
   public LeaderExecution(
-      RaftSetup shared,
+      NodeId self,
       int n,
+      RequestExecutor judge,
+      NodeClock clock,
       PendingAnswers pending,
       Cleaning cleaning,
-      LongSupplier terms,
-      LongConsumer silence,
-      Consumer<RaftReplica.Command> log) {
-    this.whole =
-        new AllOrNothing(n, shared.room(), why -> log.accept(new RaftReplica.Damaged(why)));
-    this.once = new AtMostOnce(shared.judge(), n, whole);
-    this.self = shared.self();
-    this.log = log;
-    this.cleaning = cleaning;
-    this.statistics = shared.statistics();
-    this.clock = shared.clock();
-    this.terms = terms;
-    this.writers = shared.starts()::nextWriter;
-    this.judge = shared.judge();
+      Host host) {
+    this.self = self;
+    this.judge = judge;
+    this.clock = clock;
     this.pending = pending;
+    this.cleaning = cleaning;
+    this.host = host;
+    this.whole = new AllOrNothing(n, host::isDiskFull, host::damageFound);
+    this.once = new AtMostOnce(judge, n, whole);
     this.waiters =
         new Waiters(
-            shared.self(),
+            self,
             (request, objects) -> judge.run(request, objects, n),
             whole,
             clock,
-            silence);
+            host::startLivenessTimer);
   }
 
   public void add(LeaderRequest request) {
@@ -194,9 +203,9 @@ public final class LeaderExecution {
   }
 
   /** Takes the outcome of a request that has run in a thread of its own, if it still counts. */
-  public void ran(LongRun run, Outcome outcome) {
-    if (run == aside) {
-      run.ended(outcome);
+  public void ran(long run, @Nullable Outcome outcome) {
+    if (aside != null && run == longRuns) {
+      aside.ended(outcome);
     }
   }
 
@@ -252,10 +261,20 @@ public final class LeaderExecution {
   public Step run(Position turn, DecidedRows rows, long millis) {
     if (turn.term() != termOfWriter) {
       termOfWriter = turn.term();
-      writer = writers.getAsLong();
+      writer = host.nextWriterId();
     }
     if (aside == null && slow != null && slow == waiting.peek()) {
-      aside = LongRun.begin(waiting.remove(), turn, rows.copy(), millis, writer, judge, whole, log);
+      long run = ++longRuns;
+      aside =
+          LongRun.begin(
+              waiting.remove(),
+              turn,
+              rows.copy(),
+              millis,
+              writer,
+              judge,
+              whole,
+              outcome -> host.longRunFinished(run, outcome));
       slow = null;
       waiting.removeIf(aside::answers);
     }
@@ -292,7 +311,7 @@ public final class LeaderExecution {
   }
 
   private Step end(Position turn, Transaction entry, ObjectStore objects, List<Answer> answers) {
-    statistics.judged(answers.size());
+    host.executed(answers.size());
     if (cleaning.isDue() && (answers.isEmpty() || !entry.isEmpty())) {
       cleaning.run(objects);
     }
@@ -304,7 +323,7 @@ public final class LeaderExecution {
     }
     if (turn.term() != termOfChanges) {
       termOfChanges = turn.term();
-      ChangeIndex.begin(entry, terms.getAsLong());
+      ChangeIndex.begin(entry, host.nextFeedStart());
     }
     ChangeIndex.end(entry);
     pending.decide(turn, answers, objects.takeNotices());

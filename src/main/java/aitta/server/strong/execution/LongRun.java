@@ -5,8 +5,6 @@ import aitta.core.raft.Position;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.Transaction;
-import aitta.server.strong.replica.LeaderRequest;
-import aitta.server.strong.replica.RaftReplica;
 import aitta.server.strong.table.DecidedRows;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -15,7 +13,7 @@ import java.util.function.Supplier;
  * Request that takes long, and so runs in a thread of its own, with the entry for its changes.
  * Other requests of the log wait for it; the log itself goes on. For the log's thread.
  */
-public final class LongRun {
+final class LongRun {
   private final LeaderRequest request;
   private final Position turn;
   private final DecidedRows rows;
@@ -36,7 +34,7 @@ public final class LongRun {
 
   /**
    * @param rows for this request alone
-   * @param log told of the end
+   * @param finished called on the thread of the request; with null if it was stopped
    */
   static LongRun begin(
       LeaderRequest request,
@@ -46,7 +44,7 @@ public final class LongRun {
       long writer,
       RequestExecutor judge,
       AllOrNothing whole,
-      Consumer<RaftReplica.Command> log) {
+      Consumer<Outcome> finished) {
     LongRun run = new LongRun(request, turn, rows, millis, writer);
     run.aside =
         judge.runAside(
@@ -55,7 +53,7 @@ public final class LongRun {
             work -> whole.run(request.request(), run.objects, () -> run.keepingAnswer(work)),
             outcome -> {
               rows.rest();
-              log.accept(new RaftReplica.Ran(run, outcome));
+              finished.accept(outcome);
             });
     return run;
   }

@@ -5,7 +5,6 @@ import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.Notice;
-import aitta.server.strong.replica.LeaderRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -6,7 +6,6 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.EntryFullException;
-import aitta.server.strong.replica.LeaderRequest;
 import aitta.server.support.clock.NodeClock;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,6 +2,9 @@ package aitta.server.strong.replica;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
 import aitta.core.raft.Effects;
 import aitta.core.raft.Entry;
 import aitta.core.raft.Fact;
@@ -11,413 +14,525 @@ import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.RaftProtocol;
 import aitta.core.strong.ChangeIndex;
+import aitta.core.strong.row.EntryEffects;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.persistence.RowLog;
-import aitta.server.persistence.RowsChanged;
+import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.execution.Cleaning;
 import aitta.server.strong.execution.EntryClock;
 import aitta.server.strong.execution.LeaderExecution;
+import aitta.server.strong.execution.LeaderRequest;
 import aitta.server.strong.execution.PendingAnswers;
+import aitta.server.strong.replica.RaftReplica.AcceptLoss;
+import aitta.server.strong.replica.RaftReplica.Applied;
+import aitta.server.strong.replica.RaftReplica.AwaitApplied;
+import aitta.server.strong.replica.RaftReplica.AwaitResponse;
+import aitta.server.strong.replica.RaftReplica.Command;
+import aitta.server.strong.replica.RaftReplica.DamageFound;
+import aitta.server.strong.replica.RaftReplica.EventBatch;
+import aitta.server.strong.replica.RaftReplica.Execute;
+import aitta.server.strong.replica.RaftReplica.FetchChanges;
+import aitta.server.strong.replica.RaftReplica.FetchSnapshotChunk;
+import aitta.server.strong.replica.RaftReplica.LeaderSuspected;
+import aitta.server.strong.replica.RaftReplica.LongRunFinished;
+import aitta.server.strong.replica.RaftReplica.NotLeader;
+import aitta.server.strong.replica.RaftReplica.OwnersChanged;
+import aitta.server.strong.replica.RaftReplica.RaftMessage;
+import aitta.server.strong.replica.RaftReplica.ReachabilityChanged;
+import aitta.server.strong.replica.RaftReplica.SnapshotChunkReceived;
+import aitta.server.strong.replica.RaftReplica.State;
+import aitta.server.strong.replica.RaftReplica.Timeout;
+import aitta.server.strong.replica.RaftReplica.TransferLeadership;
 import aitta.server.strong.table.Change;
 import aitta.server.strong.table.DecidedRows;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.StoredRows;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.TimerScheduler;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A log whose table has all events: does what {@link RaftProtocol} wants, and where it leads, has
- * {@link LeaderExecution} run what waits. For the thread of its {@link RaftReplica}.
+ * The phase of a {@link RaftReplica} after its recovery. It feeds commands to {@link RaftProtocol}
+ * and carries out the resulting effects. On the leader it also has {@link LeaderExecution} run the
+ * waiting requests. Confined to the replica's actor.
  */
 final class ActiveRaftReplica {
-  /** Time in which decided entries find company on their way to the table. */
-  private static final Duration APPLY_DELAY = Duration.ofMillis(200);
+  private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
 
-  private static final Duration COPY_LIFE = Duration.ofSeconds(30);
+  /** How long committed entries wait to be applied together with another write. */
+  private static final long APPLY_DELAY_MILLIS = 200;
 
-  /** Time between two looks at requests that wait for a long one. */
-  private static final long REFUSE_MILLIS = 50;
+  /** How long an unfinished snapshot stays open for a follower that has stopped fetching it. */
+  private static final long SNAPSHOT_IDLE_MILLIS = 30_000;
+
+  /** Interval at which requests that wait behind a script are checked for their deadlines. */
+  private static final long LONG_RUN_CHECK_MILLIS = 50;
 
   private static final long HAND_OVER_MILLIS = 2_000;
 
+  /** A read that any leader answers as soon as a majority has confirmed its leadership. */
+  private static final Request ANY_READ =
+      new Request.Read(Key.of("any", "any"), ConsistencyLevel.ONE, false, Duration.ZERO);
+
+  /** An {@link AwaitApplied} that is answered once the table has the entry at {@code index}. */
+  private record Barrier(long index, long logMillis, ActorRef<AwaitResponse> replyTo) {}
+
   private final TableId table;
-  private final RaftSetup shared;
-  private final ActorContext<RaftReplica.Command> context;
-  private final TimerScheduler<RaftReplica.Command> timers;
-  private final RowLog events;
-  private final RaftProtocol log;
+  private final int range;
+  private final RaftSetup setup;
+  private final ActorRef<Object> self;
+  private final TimerScheduler timers;
+  private final RaftProtocol raft;
   private final RaftTable rows;
-  private final TableEvents writes;
+  private final PendingEvents events;
   private final EntryClock clock;
   private final PendingAnswers pending;
-  private final LeaderExecution judging;
-  private final SnapshotReceiver copied;
-  private final SnapshotSender served;
-  private final AppliedEntries applied;
-  private DecidedRows decided;
-  private NodeId doubted; // leader that did not answer somebody, nor this node since; null for none
-  private NodeId lastLeader; // null for none
+  private final LeaderExecution execution;
+  private final SnapshotReceiver snapshotReceiver;
+  private final SnapshotSender snapshotSender;
+  private final Map<Long, Command> awaitingLeadership = new HashMap<>(); // by the id of the check
+  private final Deque<Barrier> barriers = new ArrayDeque<>(); // in the order of their indexes
+
+  private State state;
+  private DecidedRows committed;
+  private Set<NodeId> reachable;
+  private @Nullable NodeId suspected; // a leader that has been silent since it was suspected
+  private @Nullable NodeId lastLeader;
   private boolean isDiskFull;
+  private long lastLeadershipCheck;
   private long handOverAtMillis = Long.MIN_VALUE;
   private long tickAtMillis = RaftProtocol.NEVER;
 
   /**
-   * @param members of the range's newest epoch
-   * @param saved what {@code rows} have read
+   * @param members the voters in the newest epoch of the range
+   * @param stored what the table holds in {@code state}
    */
   ActiveRaftReplica(
       TableId table,
-      RaftSetup shared,
-      ActorContext<RaftReplica.Command> context,
-      TimerScheduler<RaftReplica.Command> timers,
-      RowLog events,
+      RaftSetup setup,
       Members members,
-      RaftTable rows,
-      PersistentState saved) {
+      PersistentState stored,
+      State state,
+      ActorRef<Object> self,
+      TimerScheduler timers) {
     this.table = table;
-    this.shared = shared;
-    this.context = context;
+    this.range = table.range();
+    this.setup = setup;
+    this.state = state;
+    this.self = self;
     this.timers = timers;
-    this.events = events;
-    this.rows = rows;
-    log = new RaftProtocol(shared.self(), members, saved, shared.random());
-    writes = new TableEvents(table, shared.store(), rows, saved.applied());
-    decided = new DecidedRows(new StoredRows(table, shared.store()), saved.applied());
-    clock = new EntryClock(shared.clock());
+    reachable = setup.states().reachable();
+    rows = new RaftTable(table, setup.store());
+    events = new PendingEvents(table, setup.store(), stored);
+    long loss = setup.lost().loss();
+    boolean isLost = setup.lost().has(range) && !rows.hasRecordedLoss(loss);
+    if (isLost) {
+      events.recordLoss(loss);
+    } else {
+      setup.lost().noted(range);
+    }
+    raft = new RaftProtocol(setup.self(), members, isLost ? stored.lost() : stored, setup.random());
+    committed = new DecidedRows(new StoredRows(table, setup.store()), stored.applied());
+    clock = new EntryClock(setup.clock());
     clock.decided(rows.lastMillis());
+    int owners = members.owners().size();
+    pending = new PendingAnswers(setup.executor(), owners);
     Cleaning cleaning =
-        new Cleaning(
-            shared.grace().toMillis(), millis -> startTimer(RaftReplica.Due.CLEAN, millis));
-    pending = new PendingAnswers(shared.judge(), members.owners().size());
-    judging =
+        new Cleaning(setup.grace().toMillis(), millis -> startTimer(Timeout.CLEANUP, millis));
+    execution =
         new LeaderExecution(
-            shared,
-            members.owners().size(),
-            pending,
-            cleaning,
-            () -> shared.starts().next(table.range()),
-            millis -> startTimer(RaftReplica.Due.SILENT, millis),
-            context.getSelf()::tell);
-    served = new SnapshotSender(table, shared.store());
-    applied = new AppliedEntries(saved.applied());
-    ActorRef<RaftReplica.Command> self = context.getSelf();
-    copied =
+            setup.self(), owners, setup.executor(), setup.clock(), pending, cleaning, new Host());
+    snapshotSender = new SnapshotSender(table, setup.store());
+    snapshotReceiver =
         new SnapshotReceiver(
-            table.range(),
-            shared.peers(),
-            (from, reply) -> self.tell(new RaftReplica.Given(from, reply)),
-            () -> startTimer(RaftReplica.Due.COPY, SnapshotReceiver.PART_MILLIS));
+            range,
+            setup.peers(),
+            self.narrow(),
+            () -> startTimer(Timeout.SNAPSHOT_CHUNK, SnapshotReceiver.PART_MILLIS));
   }
 
-  /** Begins to vote, and perhaps to lead. */
-  void begin(Set<NodeId> reachable) {
-    tell(Fact.Signal.TICK);
-    for (NodeId owner : shared.members().apply(table.range()).all()) {
+  /** Starts to take part in elections. */
+  void begin() {
+    step(Fact.Signal.TICK);
+    for (NodeId owner : setup.members().apply(range).all()) {
       if (!reachable.contains(owner)) {
-        tell(new Fact.PeerGone(owner));
+        step(new Fact.PeerGone(owner));
       }
     }
-    goOn();
   }
 
-  /** Learns which nodes can be reached, and perhaps of new owners. */
-  void reach(Set<NodeId> before, Set<NodeId> nodes) {
-    Members members = shared.members().apply(table.range());
-    tell(new Fact.Reconfigured(members));
+  /** Takes in a command. Requests only queue up here; {@link #advance} runs them. */
+  void handle(Command command) {
+    if (command instanceof Execute execute) {
+      execution.add(execute.request());
+    } else if (command instanceof RaftMessage received) {
+      suspected = received.from().equals(suspected) ? null : suspected;
+      step(new Fact.Received(received.from(), received.message()));
+    } else if (command instanceof Timeout timeout) {
+      onTimeout(timeout);
+    } else if (command instanceof FetchChanges fetch) {
+      if (isLeader()) {
+        checkLeadership(fetch, fetch.deadlineNanos());
+      } else {
+        RaftReplica.refuse(fetch); // the feed tries every owner, so it need not wait for a leader
+      }
+    } else if (command instanceof AwaitApplied await) {
+      checkLeadership(await, await.deadlineNanos());
+    } else if (command instanceof ReachabilityChanged changed) {
+      onReachabilityChanged(changed.nodes());
+    } else if (command instanceof LeaderSuspected suspicion) {
+      if (raft.leader().filter(suspicion.leader()::equals).isPresent()) {
+        suspected = suspicion.leader();
+        step(Fact.Signal.LEADER_SILENT);
+      }
+    } else if (command instanceof OwnersChanged changed) {
+      step(new Fact.Reconfigured(changed.members()));
+    } else if (command == TransferLeadership.INSTANCE) {
+      step(Fact.Signal.HAND_OVER);
+    } else if (command == AcceptLoss.INSTANCE) {
+      step(Fact.Signal.LOSS_ACCEPTED);
+    } else if (command instanceof FetchSnapshotChunk fetch) {
+      snapshotSender.add(fetch);
+      events.applyCommitted();
+    } else if (command instanceof SnapshotChunkReceived received) {
+      snapshotReceiver.take(received.response());
+    } else if (command instanceof LongRunFinished finished) {
+      execution.ran(finished.run(), finished.outcome());
+    } else {
+      throw new IllegalArgumentException("an active replica does not handle " + command);
+    }
+  }
+
+  private void onTimeout(Timeout timeout) {
+    switch (timeout) {
+      case RAFT_TICK -> {
+        tickAtMillis = RaftProtocol.NEVER;
+        step(Fact.Signal.TICK);
+      }
+      case APPLY_COMMITTED -> events.applyCommitted();
+      case SNAPSHOT_CHUNK -> snapshotReceiver.retry();
+      case SNAPSHOT_IDLE -> snapshotSender.close();
+      case CLEANUP -> execution.clean();
+      case LONG_RUN -> submit(execution.refuseLate(committed));
+      case LIVENESS_CHECK -> execution.silent();
+      default -> throw new IllegalArgumentException("an active replica has no timer " + timeout);
+    }
+  }
+
+  /** A change of the cluster view can also bring new owners, or the departure of a former one. */
+  private void onReachabilityChanged(Set<NodeId> nodes) {
+    Set<NodeId> before = reachable;
+    reachable = nodes;
+    Members members = setup.members().apply(range);
+    step(new Fact.Reconfigured(members));
     for (NodeId owner : members.all()) {
       if (before.contains(owner) != nodes.contains(owner)) {
-        tell(nodes.contains(owner) ? new Fact.PeerBack(owner) : new Fact.PeerGone(owner));
+        step(nodes.contains(owner) ? new Fact.PeerBack(owner) : new Fact.PeerGone(owner));
       }
     }
-    judging.reach(before, nodes);
+    execution.reach(before, nodes);
   }
 
-  void take(RaftReplica.Command message) {
-    if (message instanceof LeaderRequest request) {
-      judging.add(request);
-    } else if (message instanceof RaftReplica.Hear hear) {
-      doubted = hear.from().equals(doubted) ? null : doubted;
-      tell(new Fact.Received(hear.from(), hear.message()));
-    } else if (message instanceof RaftReplica.Doubt doubt) {
-      if (log.leader().filter(doubt.leader()::equals).isPresent()) {
-        doubted = doubt.leader();
-        tell(Fact.Signal.LEADER_SILENT);
-      }
-    } else if (message == RaftReplica.Order.HAND_OVER) {
-      tell(Fact.Signal.HAND_OVER);
-    } else if (message == RaftReplica.Order.ACCEPT_LOSS) {
-      tell(Fact.Signal.LOSS_ACCEPTED);
-    } else if (message == RaftReplica.Due.TICK) {
-      tickAtMillis = RaftProtocol.NEVER;
-      tell(Fact.Signal.TICK);
-    } else if (message == RaftReplica.Due.APPLY) {
-      writes.apply();
-    } else if (message instanceof RaftReplica.Learn learn) {
-      tell(new Fact.Reconfigured(learn.members()));
-    } else if (message instanceof RaftReplica.Serve serve) {
-      served.add(serve);
-      writes.apply();
-    } else if (message instanceof RaftReplica.Apply apply) {
-      applied.await(decided.decided(), clock.millis(), apply.then());
-      writes.apply();
-    } else if (message instanceof RaftReplica.Follow follow) {
-      serveFeed(follow);
-    } else if (message instanceof RaftReplica.Given given) {
-      copied.take(given.from(), given.reply());
-    } else if (message == RaftReplica.Due.COPY) {
-      copied.retry();
-    } else if (message == RaftReplica.Due.CLEAN) {
-      judging.clean();
-    } else if (message == RaftReplica.Due.SILENT) {
-      judging.silent();
-    } else if (message instanceof RaftReplica.Ran ran) {
-      judging.ran(ran.run(), ran.outcome());
-    } else if (message == RaftReplica.Due.BUSY) {
-      follow(judging.refuseLate(decided));
-    } else if (message == RaftReplica.Due.REST) {
-      served.close();
-    }
+  /** Defers a command until a linearizable read has shown whether this node is the leader. */
+  private void checkLeadership(Command command, long deadlineNanos) {
+    awaitingLeadership.put(++lastLeadershipCheck, command);
+    execution.add(
+        new LeaderRequest(lastLeadershipCheck, null, ANY_READ, deadlineNanos, self.narrow()));
   }
 
-  /**
-   * Serves a feed once a majority has confirmed this node as the leader. Any other owner refuses
-   * immediately rather than wait for a leader, because the feed tries all owners anyway.
-   */
-  private void serveFeed(RaftReplica.Follow follow) {
-    if (log.leader().filter(shared.self()::equals).isEmpty()) {
-      follow.refuse();
-    } else if (follow.isConfirmed()) {
-      follow.reply().accept(FeedPages.answer(follow.fetch(), decided));
+  /** Takes the response to the read of {@link #checkLeadership}. */
+  void leadershipChecked(PeerMessage.Reply response) {
+    Command command = awaitingLeadership.remove(response.id());
+    boolean isConfirmed =
+        response instanceof PeerMessage.Forwarded read && !(read.outcome() instanceof Outcome.Busy);
+    if (isConfirmed && command instanceof AwaitApplied await) {
+      // The log time is taken now, because a later entry may extend a TTL.
+      barriers.add(new Barrier(committed.decided(), clock.millis(), await.replyTo()));
+      releaseBarriers();
+      events.applyCommitted();
+    } else if (isConfirmed && command instanceof FetchChanges fetch && isLeader()) {
+      fetch.replyTo().tell(FeedPages.answer(fetch.request(), committed));
     } else {
-      ActorRef<RaftReplica.Command> self = context.getSelf();
-      judging.add(
-          RaftRouter.confirmation(
-              follow.deadlineNanos(), () -> self.tell(follow.confirmed()), follow::refuse));
+      RaftReplica.refuse(command);
     }
   }
 
-  private void tell(Fact fact) {
-    boolean wasWhole = log.isWhole();
-    Effects effects = log.on(fact, nowMillis());
-    if (!wasWhole && log.isWhole()) { // also by an accepted loss: no late part may overwrite it
-      copied.end();
-      writes.clear(false);
+  private void releaseBarriers() {
+    while (!barriers.isEmpty() && barriers.peek().index() <= state.applied()) {
+      Barrier barrier = barriers.remove();
+      barrier.replyTo().tell(new Applied(barrier.logMillis()));
     }
-    log.keepAtMost(shared.room().allow(table.range(), log.bytes(), log.isOwnerAway()));
-    follow(effects);
+  }
+
+  private boolean isLeader() {
+    return raft.leader().filter(setup.self()::equals).isPresent();
+  }
+
+  /** Passes a fact to the protocol and carries out its effects. */
+  private void step(Fact fact) {
+    boolean wasWhole = raft.isWhole();
+    Effects effects = raft.on(fact, nowMillis());
+    if (!wasWhole && raft.isWhole()) {
+      // An accepted loss also makes the table whole, and no late chunk may overwrite it then.
+      snapshotReceiver.end();
+      events.discardObjects(false);
+    }
+    raft.keepAtMost(setup.capacity().allow(range, raft.bytes(), raft.isOwnerAway()));
+    if (effects.write() != null) {
+      events.add(effects.write());
+    }
+    send(effects.messages());
+    setup.statistics().decided(effects.decided().size());
+    effects.decided().forEach(this::onCommitted);
+    effects.answers().forEach(this::onAnswer);
+    if (effects.wakeAtMillis() < tickAtMillis) { // an early tick does no harm
+      tickAtMillis = effects.wakeAtMillis();
+      startTimer(Timeout.RAFT_TICK, Math.max(0, tickAtMillis - nowMillis()));
+    }
+  }
+
+  private void send(List<Effects.OutgoingMessage> messages) {
+    Message last = null;
+    byte[] encoded = null;
+    for (Effects.OutgoingMessage outgoing : messages) {
+      if (!outgoing.message().equals(last)) { // followers usually get the same message
+        last = outgoing.message();
+        encoded = RaftFormat.encode(last);
+      }
+      setup.peers().ask(outgoing.to(), new PeerMessage.OfRaft(0, range, encoded), 0);
+    }
+  }
+
+  private void onCommitted(Entry entry) {
+    EntryEffects changes = entry.content() instanceof Change change ? change.takeEffects() : null;
+    committed.add(entry.at().index(), changes);
+    if (changes != null) {
+      clock.decided(changes.millis());
+      if (setup.signals().isListenedTo()) {
+        for (Key key : ChangeIndex.in(changes)) {
+          setup.signals().changed(range, key);
+        }
+      }
+    }
+    execution.decided();
+    pending.decided(entry.at());
+  }
+
+  private void onAnswer(Effects.Answer answer) {
+    NodeId leader = raft.leader().orElse(null);
+    if (answer instanceof Effects.ReadConfirmed read) {
+      pending.confirmed(read.number());
+    } else if (answer instanceof Effects.ReadRejected read) {
+      pending.unconfirmed(read.number(), leader);
+    } else if (answer instanceof Effects.ProposalRejected proposal) {
+      pending.lost(proposal.at(), false, leader);
+    } else if (answer instanceof Effects.ProposalUncertain proposal) {
+      pending.lost(proposal.at(), true, leader);
+    } else if (answer instanceof Effects.OwnershipEnded) {
+      snapshotReceiver.end();
+      events.discardObjects(true);
+    } else {
+      events.discardObjects(false);
+      snapshotReceiver.begin(((Effects.FetchSnapshot) answer).leader());
+    }
   }
 
   private long nowMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(shared.clock().nanos());
+    return TimeUnit.NANOSECONDS.toMillis(setup.clock().nanos());
   }
 
-  private void follow(Effects effects) {
-    if (effects.write() != null) {
-      writes.add(effects.write());
-    }
-    Message last = null;
-    byte[] encoded = null;
-    for (Effects.OutgoingMessage one : effects.messages()) {
-      if (!one.message().equals(last)) { // followers mostly get the same
-        last = one.message();
-        encoded = RaftFormat.encode(last);
+  private void startTimer(Timeout timeout, long millis) {
+    timers.startSingleTimer(timeout, timeout, Duration.ofMillis(millis));
+  }
+
+  /**
+   * Executes the waiting requests if this node leads, or redirects them.
+   *
+   * @return the events to persist now; null if there are none, or if a batch is in flight
+   */
+  @Nullable EventBatch advance() {
+    yieldWhileDiskIsFull();
+    Optional<Position> turn = raft.turn();
+    execution.keepTurn(isLeader(), turn.orElse(null));
+    while (execution.isWaiting() && turn.isPresent()) {
+      execution.forget(setup.clock().nanos());
+      if (execution.isWaiting()) {
+        submit(execution.run(turn.get(), committed, clock.millis()));
       }
-      shared.peers().ask(one.to(), new PeerMessage.OfRaft(0, table.range(), encoded), 0);
+      turn = raft.turn();
     }
-    shared.statistics().decided(effects.decided().size());
-    for (Entry entry : effects.decided()) {
-      aitta.core.strong.row.EntryEffects changes =
-          entry.content() instanceof Change change ? change.takeEffects() : null;
-      decided.add(entry.at().index(), changes);
-      if (changes != null) {
-        clock.decided(changes.millis());
-        tell(changes);
-      }
-      judging.decided();
-      pending.decided(entry.at());
-    }
-    effects.answers().forEach(this::answer);
-    long wakeAt = effects.wakeAtMillis();
-    if (wakeAt < tickAtMillis) { // a tick that comes too early does no harm
-      tickAtMillis = wakeAt;
-      startTimer(RaftReplica.Due.TICK, Math.max(0, wakeAt - nowMillis()));
-    }
-  }
-
-  private void tell(aitta.core.strong.row.EntryEffects changes) {
-    if (shared.signals().isListenedTo()) {
-      for (Key key : ChangeIndex.in(changes)) {
-        shared.signals().changed(table.range(), key);
-      }
-    }
-  }
-
-  private void startTimer(RaftReplica.Due due, long millis) {
-    timers.startSingleTimer(due, Duration.ofMillis(millis));
-  }
-
-  private void answer(Effects.Answer answer) {
-    NodeId leader = log.leader().orElse(null);
-    if (answer instanceof Effects.ReadConfirmed fresh) {
-      pending.confirmed(fresh.number());
-    } else if (answer instanceof Effects.ReadRejected reads) {
-      pending.unconfirmed(reads.number(), leader);
-    } else if (answer instanceof Effects.ProposalRejected not) {
-      pending.lost(not.at(), false, leader);
-    } else if (answer instanceof Effects.ProposalUncertain may) {
-      pending.lost(may.at(), true, leader);
-    } else if (answer instanceof Effects.OwnershipEnded) {
-      copied.end();
-      writes.clear(true);
-    } else {
-      writes.clear(false);
-      copied.begin(((Effects.FetchSnapshot) answer).leader());
-    }
-  }
-
-  /** Runs what waits, if this node leads, and writes what there is to write. */
-  void goOn() {
-    followDisk();
-    Optional<Position> turn = log.turn();
-    judging.keepTurn(log.leader().filter(shared.self()::equals).isPresent(), turn.orElse(null));
-    while (judging.isWaiting() && turn.isPresent()) {
-      judging.forget(shared.clock().nanos());
-      if (judging.isWaiting()) {
-        follow(judging.run(turn.get(), decided, clock.millis()));
-      }
-      turn = log.turn();
-    }
-    NodeId leader = log.leader().orElse(null);
+    NodeId leader = raft.leader().orElse(null);
     if (!Objects.equals(leader, lastLeader)) {
-      context.getLog().debug("range {} is led by {}", table.range(), leader);
+      LOG.debug("range {} is led by {}", range, leader);
       lastLeader = leader;
     }
-    if (leader != null && !leader.equals(shared.self()) && !leader.equals(doubted)) {
-      judging.refer(leader); // else they wait until there is one
+    if (leader != null && !leader.equals(setup.self()) && !leader.equals(suspected)) {
+      execution.refer(leader); // otherwise the requests wait for an election
     }
-    if (judging.isHeldUp() && !timers.isTimerActive(RaftReplica.Due.BUSY)) {
-      startTimer(RaftReplica.Due.BUSY, REFUSE_MILLIS);
+    if (execution.isHeldUp() && !timers.isTimerActive(Timeout.LONG_RUN)) {
+      startTimer(Timeout.LONG_RUN, LONG_RUN_CHECK_MILLIS);
     }
-    write();
-    serve();
-    if (shared.self().equals(leader)) {
-      shared.statistics().leads(table.range(), judging.open());
-    } else if (leader != null) { // until then, those that wait here can be sent nowhere
-      shared.statistics().leadsNot(table.range());
+    EventBatch batch = nextBatch();
+    serveSnapshots();
+    if (setup.self().equals(leader)) {
+      setup.statistics().leads(range, execution.open());
+    } else if (leader != null) { // without a successor, the waiting requests are still open here
+      setup.statistics().leadsNot(range);
     }
-    shared
-        .states()
-        .note(
-            table.range(), log.canReconfigure() ? log.epoch() : 0, log.isWaiting(), !log.isWhole());
+    int settledEpoch = raft.canReconfigure() ? raft.epoch() : 0;
+    setup.states().note(range, settledEpoch, raft.isWaiting(), !raft.isWhole());
+    return batch;
   }
 
-  /** Leaves the lead to others while the disk is full. Theirs may be, too: so it asks again. */
-  private void followDisk() {
-    if (isDiskFull != shared.room().isDiskFull()) {
+  /** Offers the leadership repeatedly, because the other owners' disks may be full too. */
+  private void yieldWhileDiskIsFull() {
+    if (isDiskFull != setup.capacity().isDiskFull()) {
       isDiskFull = !isDiskFull;
-      tell(isDiskFull ? Fact.Signal.HAND_OVER : Fact.Signal.MAY_LEAD);
-    } else if (isDiskFull && log.turn().isPresent() && nowMillis() >= handOverAtMillis) {
+      step(isDiskFull ? Fact.Signal.HAND_OVER : Fact.Signal.MAY_LEAD);
+    } else if (isDiskFull && raft.turn().isPresent() && nowMillis() >= handOverAtMillis) {
       handOverAtMillis = nowMillis() + HAND_OVER_MILLIS;
-      tell(Fact.Signal.HAND_OVER);
+      step(Fact.Signal.HAND_OVER);
     }
   }
 
-  /**
-   * @param step null for none
-   */
-  private void follow(LeaderExecution.Step step) {
-    if (step instanceof LeaderExecution.Decide decide) {
-      tell(new Fact.Propose(decide.at(), new Change(decide.effects())));
-    } else if (step instanceof LeaderExecution.Confirm confirm) {
-      tell(new Fact.Read(confirm.read()));
+  private void submit(LeaderExecution.@Nullable Step executed) {
+    if (executed instanceof LeaderExecution.Decide write) {
+      step(new Fact.Propose(write.at(), new Change(write.effects())));
+    } else if (executed instanceof LeaderExecution.Confirm read) {
+      step(new Fact.Read(read.read()));
     }
   }
 
-  /**
-   * Writes the next event. Decided entries reach the table with it; where there is none, with one
-   * of their own, after a while.
-   */
-  private void write() {
-    if (writes.isWriting()) {
-      return;
+  /** Committed entries are applied with the next write, or by themselves after a delay. */
+  private @Nullable EventBatch nextBatch() {
+    if (events.isInFlight()) {
+      return null;
     }
-    RowsChanged event = writes.next(decided.decided(), copied.part(), log.promises());
-    if (event != null) {
-      timers.cancel(RaftReplica.Due.APPLY);
-      events.append(event);
-    } else if (decided.decided() > writes.applied()
-        && !timers.isTimerActive(RaftReplica.Due.APPLY)) {
-      timers.startSingleTimer(RaftReplica.Due.APPLY, APPLY_DELAY);
+    EventBatch batch =
+        events.next(state, committed.decided(), snapshotReceiver.part(), raft.promises());
+    if (batch != null) {
+      timers.cancel(Timeout.APPLY_COMMITTED);
+    } else if (committed.decided() > state.applied()
+        && !timers.isTimerActive(Timeout.APPLY_COMMITTED)) {
+      startTimer(Timeout.APPLY_COMMITTED, APPLY_DELAY_MILLIS);
     }
-    decided.rest();
+    committed.rest();
+    return batch;
   }
 
   /**
-   * Answers questions for a copy as soon as the table has everything that is decided. One that is
-   * not whole any more refuses: A led and was asked by the new owner D, but has left the range
-   * since and deletes its rows. D would take what is left for everything.
+   * Serves snapshot chunks once the table has every committed entry. An incomplete table is never
+   * served. For example, the new owner D asks the leader A, but A has left the range since and is
+   * deleting its rows. D would mistake the remaining rows for the whole range.
    */
-  private void serve() {
-    if (!log.hasItsTable()) {
-      served.refuse();
-    } else if (served.isAsked() && !writes.isWriting() && writes.applied() == decided.decided()) {
-      served.answer(log.applied());
-      timers.startSingleTimer(RaftReplica.Due.REST, COPY_LIFE);
+  private void serveSnapshots() {
+    if (!raft.hasItsTable()) {
+      snapshotSender.refuse();
+    } else if (snapshotSender.isAsked()
+        && !events.isInFlight()
+        && state.applied() == committed.decided()) {
+      snapshotSender.answer(raft.applied());
+      startTimer(Timeout.SNAPSHOT_IDLE, SNAPSHOT_IDLE_MILLIS);
     }
   }
 
   /** See {@link RaftProtocol#isReplicated}. */
   boolean isReplicated() {
-    return log.isReplicated();
+    return raft.isReplicated();
   }
 
-  /** What a decided entry does that the table lacks; null if that is not known any more. */
-  aitta.core.strong.row.EntryEffects effects(long index) {
-    return decided.effects(index);
+  /** Returns the effects of a committed entry that the table lacks, if they are in memory. */
+  @Nullable EntryEffects cachedEffects(long index) {
+    return committed.effects(index);
   }
 
-  /** Goes on after an event is on disk; false if the log has to be read from its table again. */
-  boolean written() {
-    TableEvents.Writing written = writes.written();
-    if (copied.hasGivenUpLast(written.part())) {
+  /**
+   * Continues after the batch in flight has reached the journal and the table.
+   *
+   * @return false if the batch completed a snapshot that was abandoned meanwhile, so that the log
+   *     in memory no longer matches the table
+   */
+  boolean written(State next) {
+    state = next;
+    PendingEvents.InFlight written = events.written();
+    if (snapshotReceiver.hasGivenUpLast(written.part())) {
       return false;
     }
-    decided.stored(writes.applied());
-    applied.reached(writes.applied());
-    if (written.part() != null && copied.isCompleteWith(written.part())) {
-      replaced(written.part().at());
+    committed.stored(state.applied());
+    releaseBarriers();
+    if (written.part() != null && snapshotReceiver.isCompleteWith(written.part())) {
+      Position at = written.part().at();
+      clock.decided(rows.lastMillis());
+      committed = new DecidedRows(new StoredRows(table, setup.store()), at.index());
+      step(new Fact.SnapshotInstalled(at));
     }
     if (written.write() != null) {
-      shared.lost().noted(table.range());
-      tell(new Fact.Persisted(written.write().number()));
+      setup.lost().noted(range);
+      step(new Fact.Persisted(written.write().number()));
     }
-    goOn();
     return true;
   }
 
-  /** Goes on with the table that was copied from the leader, as of an entry. */
-  private void replaced(Position at) {
-    clock.decided(rows.lastMillis());
-    decided = new DecidedRows(new StoredRows(table, shared.store()), at.index());
-    tell(new Fact.SnapshotInstalled(at));
+  /** Responds to every open request. A proposed entry may still be committed by other owners. */
+  void close() {
+    pending.fail();
+    execution.fail();
+    awaitingLeadership.values().forEach(RaftReplica::refuse);
+    barriers.forEach(barrier -> barrier.replyTo().tell(NotLeader.INSTANCE));
+    setup.statistics().leadsNot(range);
+    setup.capacity().release(range);
+    committed.rest();
+    snapshotSender.close();
+    snapshotReceiver.end();
   }
 
-  /** Fails what waits: whether the last event is on disk is unknown. */
-  void fail() {
-    pending.fail();
-    judging.fail();
-    shared.statistics().leadsNot(table.range());
-    shared.room().release(table.range());
-    decided.rest();
-    served.close();
-    copied.end();
+  private final class Host implements LeaderExecution.Host {
+    @Override
+    public boolean isDiskFull() {
+      return setup.capacity().isDiskFull();
+    }
+
+    @Override
+    public long nextFeedStart() {
+      return setup.starts().next(range);
+    }
+
+    @Override
+    public long nextWriterId() {
+      return setup.starts().nextWriter();
+    }
+
+    @Override
+    public void executed(int requests) {
+      setup.statistics().judged(requests);
+    }
+
+    @Override
+    public void startLivenessTimer(long millis) {
+      startTimer(Timeout.LIVENESS_CHECK, millis);
+    }
+
+    @Override
+    public void damageFound(CorruptionException cause) {
+      self.tell(new DamageFound(cause));
+    }
+
+    @Override
+    public void longRunFinished(long run, @Nullable Outcome outcome) {
+      self.tell(new LongRunFinished(run, outcome));
+    }
   }
 }

@@ -1,414 +1,610 @@
 package aitta.server.strong.replica;
 
 import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
+import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
 import aitta.core.raft.PersistentState;
-import aitta.server.cluster.peer.Inbox;
+import aitta.core.raft.Position;
+import aitta.core.raft.Promise;
+import aitta.core.raft.RaftProtocol;
+import aitta.core.strong.row.EntryEffects;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.persistence.Damage;
-import aitta.server.persistence.RowLog;
-import aitta.server.persistence.RowsChanged;
+import aitta.server.persistence.journal.segment.JournalCorruptException;
 import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.execution.LongRun;
+import aitta.server.strong.execution.LeaderRequest;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.PreRestart;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import java.util.function.LongFunction;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.persistence.AbstractPersistentActorWithTimers;
+import org.apache.pekko.persistence.RecoveryCompleted;
+import org.apache.pekko.persistence.SnapshotOffer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.Option;
 
 /**
- * Persistent actor of one owner's log of a range, with the objects of strong buckets in its table.
- * Its events are replayed first, then {@link ActiveRaftReplica} does the work. Runs on the storage
- * dispatcher, whose threads may wait for the disk.
+ * One owner's replica of the Raft log of one key range, together with the objects that the log has
+ * produced. Ongaro, chapter 3.
+ *
+ * <p>Commands drive the pure {@link RaftProtocol} through {@link ActiveRaftReplica}. Whatever the
+ * protocol needs on disk is persisted as {@link Event}s, and {@link State#apply} derives the rows
+ * of the range's table from them. The flushed table is the snapshot.
+ *
+ * <p>This is a classic persistent actor because it needs {@code persistAsync}. A typed {@code
+ * EventSourcedBehavior} stashes commands during a write, but Raft must keep running then. A leader
+ * collects its followers' acknowledgements while its own disk writes the entry, and serves reads
+ * while it applies entries. A replica whose disk stalls must still confirm the leader, notice a
+ * newer term and step down. The protocol itself holds back every message that depends on an
+ * unfinished write.
+ *
+ * <p>One batch of events is in flight at a time, and what accumulates meanwhile becomes the next
+ * batch. After any failure the actor stops, and {@link RaftSupervisor} has it restarted with
+ * backoff. It runs on the storage dispatcher, whose threads may block on the disk.
  */
-public final class RaftReplica extends AbstractBehavior<RaftReplica.Command>
-    implements RowLog.Owner {
-  public sealed interface Command
-      permits Hear,
-          LeaderRequest,
-          Arrived,
-          Reach,
-          Doubt,
-          Learn,
-          Serve,
-          Apply,
-          Follow,
-          Given,
-          Ran,
-          Damaged,
-          Due,
-          Order {}
+public final class RaftReplica extends AbstractPersistentActorWithTimers {
 
-  /** A message of another owner's log. */
-  public record Hear(NodeId from, Message message) implements Command {}
+  // ---- Commands
 
-  /** Messages have arrived. What they change becomes one entry. */
-  public record Arrived(Inbox<Command> inbox) implements Command {}
+  public sealed interface Command {}
 
-  /** Reports which nodes can be reached now. */
-  public record Reach(Set<NodeId> nodes) implements Command {}
+  /**
+   * Executes a client's request if this node leads the range. The response is {@link
+   * PeerMessage.Forwarded} with the outcome, or the redirect {@link PeerMessage.LeaderIs}.
+   */
+  public record Execute(LeaderRequest request) implements Command {}
 
-  /** Reports that somebody waits in vain for this leader. */
-  public record Doubt(NodeId leader) implements Command {}
+  /** A protocol message from another owner's replica. */
+  public record RaftMessage(NodeId from, Message message) implements Command {}
 
-  /** Reports that the range has new owners. */
-  public record Learn(Members members) implements Command {}
-
-  /** A question for a part of the objects. */
-  public record Serve(
-      NodeId from, PeerMessage.FetchObjects question, Consumer<PeerMessage.Reply> reply)
+  /** Reads a chunk of a snapshot. The response is {@link PeerMessage.Objects} or a refusal. */
+  public record FetchSnapshotChunk(
+      NodeId from, PeerMessage.FetchObjects request, ActorRef<PeerMessage.Reply> replyTo)
       implements Command {}
 
-  /** Tells {@code then} the log's time, once the table has all entries that are decided now. */
-  public record Apply(LongConsumer then) implements Command {}
+  /**
+   * Reads a page of a change feed if this node leads the range. The response is {@link
+   * RangeMessage.Changes} or a refusal.
+   */
+  public record FetchChanges(
+      RangeMessage.FetchChanges request, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
+      implements Command {}
+
+  /** Waits until the table can be read linearizably, as a listing does. Ongaro, section 6.4. */
+  public record AwaitApplied(long deadlineNanos, ActorRef<AwaitResponse> replyTo)
+      implements Command {}
+
+  /** The failure detector's view has changed; {@code nodes} are reachable now. */
+  public record ReachabilityChanged(Set<NodeId> nodes) implements Command {}
+
+  /** A request to this leader has timed out on some node. */
+  public record LeaderSuspected(NodeId leader) implements Command {}
+
+  public record OwnersChanged(Members members) implements Command {}
+
+  /** Hands the leadership to another owner, because this node is about to stop. */
+  public enum TransferLeadership implements Command {
+    INSTANCE
+  }
+
+  /** Resumes although acknowledged writes may be lost. Only an operator asks for this. */
+  public enum AcceptLoss implements Command {
+    INSTANCE
+  }
+
+  /** The leader's response to this replica's request for a snapshot chunk. */
+  record SnapshotChunkReceived(PeerMessage.Reply response) implements Command {}
+
+  /** A script has finished on its own thread. It has no outcome if it was stopped. */
+  record LongRunFinished(long run, @Nullable Outcome outcome) implements Command {}
+
+  /** A request has hit rows that cannot be read. */
+  record DamageFound(CorruptionException cause) implements Command {}
+
+  /** Executes all requests that arrived before it as one Raft entry: the group commit. */
+  private enum Flush implements Command {
+    INSTANCE
+  }
+
+  /** Timers. Each is its own key. */
+  enum Timeout implements Command {
+    RAFT_TICK,
+    APPLY_COMMITTED,
+    SNAPSHOT_CHUNK,
+    SNAPSHOT_IDLE,
+    CLEANUP,
+    LONG_RUN,
+    LIVENESS_CHECK,
+    RETRY_ACTIVATION,
+    RETRY_TABLE_WRITE
+  }
+
+  // ---- Responses other than peer messages
+
+  public sealed interface AwaitResponse {}
 
   /**
-   * A feed's request for changes.
+   * The table has every write that was acknowledged before the request.
    *
-   * @param isConfirmed whether a majority has confirmed this node as the leader since it arrived
+   * @param logMillis the Raft log's time, by which the reader has to evaluate expiry
    */
-  record Follow(
-      RangeMessage.FetchChanges fetch,
-      long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply,
-      boolean isConfirmed)
-      implements Command {
-    Follow confirmed() {
-      return new Follow(fetch, deadlineNanos, reply, true);
-    }
+  public record Applied(long logMillis) implements AwaitResponse {}
 
-    /** Makes the feed try another owner. */
-    void refuse() {
-      String detail = "this node cannot serve range " + fetch.range() + " as its leader now";
-      reply.accept(new PeerMessage.Refused(fetch.id(), PeerMessage.Reason.NOT_CAUGHT_UP, detail));
-    }
+  public enum NotLeader implements AwaitResponse {
+    INSTANCE
   }
 
-  /** Orders of the node. */
-  public enum Order implements Command {
-    /** Lets another owner lead: this node is about to stop. */
-    HAND_OVER,
-    /** Goes on though acknowledged writes may be lost: an operator has said so. */
-    ACCEPT_LOSS
-  }
+  // ---- Events
 
-  /** A part of the leader's objects, or a refusal. */
-  record Given(byte[] from, PeerMessage.Reply reply) implements Command {}
+  public sealed interface Event {}
+
+  public record TermAndVoteRecorded(HardState state) implements Event {}
+
+  public record EntriesAppended(List<Entry> entries) implements Event {}
+
+  /** The entries after index {@code keep} conflicted with the leader's and were removed. */
+  public record EntriesTruncated(long keep) implements Event {}
 
   /**
-   * Tells of the end of a request that has run in a thread of its own.
-   *
-   * @param outcome null if it was stopped
+   * The entries up to index {@code upTo} were committed and applied to the objects. The event does
+   * not repeat their content, so the journal holds the bytes of each entry once.
    */
-  public record Ran(LongRun run, Outcome outcome) implements Command {}
+  public record EntriesApplied(long upTo) implements Event {}
 
-  /** Reports that a request has met rows that cannot be read. */
-  public record Damaged(CorruptionException why) implements Command {}
+  /** The applied entries up to {@code base} were removed. */
+  public record LogCompacted(Position base) implements Event {}
 
-  enum Due implements Command {
-    REFUSE,
-    TICK,
-    APPLY,
-    COPY,
-    CLEAN,
-    BUSY,
-    SILENT,
-    START,
-    REST
+  /** The other owners' votes and acknowledgements, kept in case they lose their disks. */
+  public record PromisesRecorded(Map<NodeId, Promise> promises) implements Event {}
+
+  /** The recorded term and vote account for this loss of data; see {@link LostRaftLogs}. */
+  public record LossRecorded(long loss) implements Event {}
+
+  /** A chunk of the leader's snapshot arrived and differed from the local objects in these rows. */
+  public record SnapshotChunkInstalled(List<RowChange> differences) implements Event {}
+
+  /** All chunks of the snapshot as of {@code at} were installed. It replaces the whole log. */
+  public record SnapshotCompleted(Position at) implements Event {}
+
+  /** These rows of objects were deleted because the range has moved to other owners. */
+  public record ObjectsDiscarded(List<byte[]> rows) implements Event {}
+
+  /** {@link RaftSalvage} began to fill this table. The log restarts after {@code base}. */
+  public record SalvageStarted(Position base, long logMillis) implements Event {}
+
+  public record ObjectsSalvaged(List<RowChange> rows) implements Event {}
+
+  public record SalvageCompleted(HardState state) implements Event {}
+
+  /**
+   * Events that are journalled and written to the table atomically. Backups read the table at any
+   * moment, and must not find a log that is truncated but not yet appended to.
+   */
+  public record EventBatch(List<Event> events) {
+    public EventBatch {
+      events = List.copyOf(events);
+    }
   }
 
-  private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
+  // ---- State and event handler
 
-  /** Limit of messages that wait for the replay of events. */
-  private static final int MAX_EARLY = 256;
+  /**
+   * The extent of the stored log. The rest of the state is in the table's rows, which {@link
+   * RaftTable} describes.
+   *
+   * @param applied index of the last entry whose effects the objects have
+   * @param first index of the first stored entry
+   * @param last index of the last stored entry, or {@code first - 1} if there is none
+   */
+  public record State(long applied, long first, long last) {
+    static final State EMPTY = after(0);
 
-  /** Time for which requests wait for it: a new log needs no more. */
-  private static final Duration REPLAY = Duration.ofMillis(200);
+    private static State after(long index) {
+      return new State(index, index + 1, index);
+    }
 
-  private static final String DAMAGED =
-      "the only copy of range %d is damaged; restore a backup, or repair with accept-loss=true";
+    static State of(TableMark mark) {
+      if (mark.note().length == 0) {
+        return EMPTY;
+      }
+      Input note = new Input(mark.note());
+      return new State(note.getVarint(), note.getVarint(), note.getVarint());
+    }
 
-  private final RaftSetup shared;
-  private final TimerScheduler<Command> timers;
-  private final RowLog events;
-  private TableId table;
-  private Set<NodeId> reachable;
-  private ActiveRaftReplica log; // null while the events are replayed, or damage has stopped it
-  private RaftSalvage salvage; // null for none
-  private final List<Command> early = new ArrayList<>(); // what has come meanwhile
+    private byte[] toNote() {
+      return new Output(24).putVarint(applied).putVarint(first).putVarint(last).toBytes();
+    }
 
-  private RaftReplica(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      TableId table,
-      RaftSetup shared,
-      RowLog events) {
-    super(context);
-    context.setLoggerName(RaftReplica.class);
-    this.table = RaftSalvage.tableInUse(shared.store(), table);
-    this.shared = shared;
-    this.timers = timers;
-    this.events = events;
-    reachable = shared.states().reachable();
-    events.start(this.table, this);
+    /**
+     * Writes the rows that a batch of events changes, and returns the next state.
+     *
+     * @param effects looks up the effects of a stored entry by its index; null if it has none
+     */
+    State apply(
+        EventBatch batch,
+        long seqNr,
+        RowStore store,
+        TableId table,
+        LongFunction<@Nullable EntryEffects> effects) {
+      List<RowChange> rows = new ArrayList<>();
+      State next = this;
+      for (Event event : batch.events()) {
+        next = next.apply(event, effects, rows);
+      }
+      store.apply(table, seqNr, rows, next.toNote());
+      return next;
+    }
+
+    private State apply(
+        Event event, LongFunction<@Nullable EntryEffects> effects, List<RowChange> rows) {
+      if (event instanceof EntriesAppended appended) {
+        appended.entries().forEach(entry -> rows.add(RaftTable.putEntry(entry)));
+        Entry newest = appended.entries().get(appended.entries().size() - 1);
+        return new State(applied, first, newest.at().index());
+      } else if (event instanceof EntriesApplied committed) {
+        applyEntries(committed.upTo(), effects, rows);
+        return new State(committed.upTo(), first, last);
+      } else if (event instanceof EntriesTruncated truncated) {
+        deleteEntries(truncated.keep() + 1, last, rows);
+        return new State(applied, first, truncated.keep());
+      } else if (event instanceof LogCompacted compacted) {
+        long base = compacted.base().index();
+        deleteEntries(first, Math.min(base, last), rows);
+        rows.add(RaftTable.putBase(compacted.base()));
+        return new State(applied, base + 1, Math.max(base, last));
+      } else if (event instanceof SnapshotCompleted snapshot) {
+        deleteEntries(first, last, rows);
+        rows.add(RaftTable.putBase(snapshot.at()));
+        return after(snapshot.at().index());
+      } else if (event instanceof SalvageStarted salvage) {
+        rows.addAll(RaftTable.beginSalvage(salvage.base(), salvage.logMillis()));
+        return after(salvage.base().index());
+      } else if (event instanceof TermAndVoteRecorded recorded) {
+        rows.add(RaftTable.putHardState(recorded.state()));
+      } else if (event instanceof PromisesRecorded recorded) {
+        rows.add(RaftTable.putPromises(recorded.promises()));
+      } else if (event instanceof LossRecorded recorded) {
+        rows.add(RaftTable.putLoss(recorded.loss()));
+      } else if (event instanceof SnapshotChunkInstalled chunk) {
+        rows.addAll(chunk.differences());
+      } else if (event instanceof ObjectsDiscarded discarded) {
+        discarded.rows().forEach(row -> rows.add(RowChange.delete(row)));
+      } else if (event instanceof ObjectsSalvaged salvaged) {
+        rows.addAll(salvaged.rows());
+      } else {
+        rows.add(RaftTable.putHardState(((SalvageCompleted) event).state()));
+        rows.add(RowChange.delete(RaftTable.SALVAGED));
+      }
+      return this;
+    }
+
+    private void applyEntries(
+        long upTo, LongFunction<@Nullable EntryEffects> effects, List<RowChange> rows) {
+      long millis = 0;
+      for (long index = applied + 1; index <= upTo; index++) {
+        EntryEffects entry = effects.apply(index);
+        if (entry != null) {
+          millis = entry.millis();
+          entry.rows().forEach(row -> rows.add(new RowChange(row.name(), row.value())));
+        }
+      }
+      if (millis != 0) {
+        rows.add(RaftTable.putMillis(millis));
+      }
+    }
+
+    private static void deleteEntries(long from, long to, List<RowChange> rows) {
+      for (long index = from; index <= to; index++) {
+        rows.add(RowChange.delete(RaftTable.row(index)));
+      }
+    }
   }
 
-  public static Behavior<Command> create(TableId table, RaftSetup shared) {
-    return RowLog.of(
-        Command.class,
-        shared.store(),
-        (context, timers, events) -> new RaftReplica(context, timers, table, shared, events));
+  // ---- The actor
+
+  private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final int range;
+  private final TableId table;
+  private final RaftSetup setup;
+  private final DamagedTables damage;
+  private final ActorRef<RaftSupervisor.Command> supervisor;
+  private final RaftTable rows;
+
+  private State state = State.EMPTY;
+  private long seqNr; // of the last batch that the table has
+  private @Nullable EventBatch unwritten; // journalled, but the table has had no room for it
+  private @Nullable RaftSalvage salvage;
+  private @Nullable ActiveRaftReplica active;
+  private boolean isFlushScheduled;
+
+  RaftReplica(
+      int range,
+      RaftSetup setup,
+      DamagedTables damage,
+      ActorRef<RaftSupervisor.Command> supervisor) {
+    this.range = range;
+    this.table = damage.tableInUse(range);
+    this.setup = setup;
+    this.damage = damage;
+    this.supervisor = supervisor;
+    this.rows = new RaftTable(table, setup.store());
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(Command.class, this::on)
-        .onSignal(PreRestart.class, signal -> onEnd())
-        .onSignal(PostStop.class, signal -> onEnd())
+  public String persistenceId() {
+    return table.persistenceId();
+  }
+
+  @Override
+  public String snapshotPluginId() {
+    return "aitta.state-snapshots";
+  }
+
+  @Override
+  public Receive createReceiveRecover() {
+    return receiveBuilder()
+        .match(
+            SnapshotOffer.class,
+            offer -> {
+              state = State.of((TableMark) offer.snapshot());
+              seqNr = offer.metadata().sequenceNr();
+            })
+        .match(
+            EventBatch.class,
+            batch -> {
+              requireNoGap(seqNr + 1);
+              writeToTable(batch);
+            })
+        .match(RecoveryCompleted.class, completed -> stopOnStorageFailure(this::onRecovered))
         .build();
   }
 
-  /** Sends what waits here to other owners. */
-  private Behavior<Command> onEnd() {
-    if (log != null) {
-      log.fail();
-    }
-    refuse();
-    shared.states().note(table.range(), 0, false, true);
-    return this;
-  }
-
-  private Behavior<Command> on(Command message) {
-    try {
-      take(message);
-      if (log != null) {
-        log.goOn();
-      }
-    } catch (CorruptionException e) {
-      if (startsAnew(e)) {
-        return this;
-      } else if (!isDamaged()) {
-        throw e;
-      }
-      stop();
-    }
-    return this;
-  }
-
-  /** Whether it goes on with another table, as this one is damaged. */
-  private boolean startsAnew(CorruptionException why) {
-    boolean isReplaced = why.tables().contains(table) && replaces(why);
-    if (isReplaced) {
-      stop();
-      events.start(table, this);
-    }
-    return isReplaced;
-  }
-
-  private void take(Command message) {
-    if (message instanceof Arrived arrived) {
-      arrived.inbox().take().forEach(this::take);
-    } else if (message instanceof Damaged damaged) {
-      startsAnew(damaged.why());
-    } else if (message == Due.START) {
-      events.start(table, this);
-    } else if (message == Order.ACCEPT_LOSS && isDamaged() && hasOnlyCopy()) {
-      getContext().getLog().warn("{}: an operator has accepted the loss of what is damaged", table);
-      stop();
-      shared.states().noteDamage(table.range(), false);
-      shared.states().noteOpened(table.range(), false);
-      table = table.next();
-      salvage = new RaftSalvage(table, shared);
-      events.start(table, this);
-    } else if (message instanceof Reach reach) {
-      Set<NodeId> before = reachable;
-      reachable = reach.nodes();
-      if (log != null) {
-        log.reach(before, reachable);
-      }
-      if (isDamaged() && !hasOnlyCopy()) {
-        shared.states().noteDamage(table.range(), false);
-        if (log == null) {
-          events.start(table, this);
-        }
-      }
-    } else if (log != null) {
-      log.take(message);
-    } else if (message instanceof LeaderRequest request && isDamaged()) {
-      request.answer(new Outcome.QuorumNotMet(1, 0, DAMAGED.formatted(table.range())));
-    } else if (message instanceof Follow follow) {
-      follow.refuse();
-    } else if (message == Due.REFUSE) {
-      refuse();
-    } else if (message instanceof LeaderRequest || message instanceof Hear) {
-      if (early.size() >= MAX_EARLY) {
-        refuse();
-      }
-      early.add(message); // a candidate that got no answer would wait before it asks again
-      if (message instanceof LeaderRequest && !timers.isTimerActive(Due.REFUSE)) {
-        timers.startSingleTimer(Due.REFUSE, REPLAY);
-      }
+  /** Fails if the journal has lost events that the table lacks too. */
+  private void requireNoGap(long expected) {
+    if (lastSequenceNr() != expected) {
+      throw new JournalCorruptException(persistenceId(), expected - 1, lastSequenceNr() - 1);
     }
   }
 
-  /** Sends requests that have waited for the replay to other owners. */
-  private void refuse() {
-    for (Command one : early) {
-      if (one instanceof LeaderRequest request) {
-        request.refer(null);
-      }
-    }
-    early.clear();
-  }
-
-  @Override
-  public void onReady(TableMark mark) {
-    if (salvage != null && mark.seqNr() == 0 || RaftSalvage.isUnfinished(shared.store(), table)) {
-      stop();
-      salvage = new RaftSalvage(table, shared);
-      events.append(salvage.next());
-      return;
-    }
-    salvage = null;
-    shared.states().noteOpened(table.range(), true);
-    RaftTable rows = new RaftTable(table, shared.store());
-    PersistentState saved = rows.read(mark);
-    Members members = shared.members().apply(table.range());
-    if (members.epoch() < saved.state().epoch()) {
-      // The node has restarted, and will hear from others who the owners are now. If all have
-      // forgotten that, they vote again, and come to the same: so this must not keep it from
-      // voting, nor those who wait for it to begin the old epoch.
-      shared.states().note(table.range(), saved.state().epoch() - 1, false, false);
-      tellOfEpoch(saved.state().epoch(), members.owners());
-      timers.startSingleTimer(Due.START, RESTART_DELAY);
-      return;
-    }
-    if (shared.lost().has(table.range()) && rows.note(shared.lost().loss())) {
-      saved = saved.lost();
+  private void onRecovered() {
+    if (lastSequenceNr() != seqNr) {
+      fail(new JournalCorruptException(persistenceId(), seqNr, lastSequenceNr()));
+    } else if (seqNr == 0 && damage.isSalvageTarget(table)
+        || RaftSalvage.isUnfinished(setup.store(), table)) {
+      salvage = new RaftSalvage(table, setup);
+      continueSalvage();
     } else {
-      shared.lost().noted(table.range());
+      activate();
     }
-    log = new ActiveRaftReplica(table, shared, getContext(), timers, events, members, rows, saved);
-    log.begin(reachable);
-    timers.cancel(Due.REFUSE);
-    early.forEach(log::take);
-    early.clear();
-    log.goOn();
   }
 
-  private void tellOfEpoch(int epoch, List<NodeId> owners) {
-    Message news = new Message(epoch, 0, Message.Signal.NEWER_TERM);
-    PeerMessage.OfRaft told = new PeerMessage.OfRaft(0, table.range(), RaftFormat.encode(news));
-    owners.stream()
-        .filter(owner -> !owner.equals(shared.self()))
-        .forEach(owner -> shared.peers().ask(owner, told, 0));
-  }
-
-  @Override
-  public List<RowChange> changesOf(RowsChanged event, TableMark before) {
-    return RaftTable.changesOf(
-        event, table, shared.store(), index -> log == null ? null : log.effects(index));
-  }
-
-  /** Fails what waits, and starts the log again: whether the last event is on disk is unknown. */
-  @Override
-  public void onLogFailed(Throwable why) {
-    boolean isReplaced = replaces(why);
-    stop();
-    if (isDamaged() && Damage.isDamageOfDisk(why)) {
-      return; // it would meet the same again
-    } else if (!isReplaced) {
-      getContext().getLog().error("{}: its events have stopped; starting again", table, why);
+  private void continueSalvage() {
+    Event next = salvage.next();
+    if (next != null) {
+      persistBatch(new EventBatch(List.of(next)));
+    } else {
+      salvage = null;
+      activate();
     }
-    timers.startSingleTimer(Due.START, RESTART_DELAY);
+  }
+
+  /** Starts the protocol from the recovered table. */
+  private void activate() {
+    setup.states().noteOpened(range, true);
+    PersistentState stored = rows.read(state.applied());
+    Members members = setup.members().apply(range);
+    if (members.epoch() < stored.state().epoch()) {
+      awaitEpoch(stored.state().epoch(), members.owners());
+      return;
+    }
+    active =
+        new ActiveRaftReplica(
+            table, setup, members, stored, state, Adapter.toTyped(getSelf()), timers());
+    active.begin();
+    supervisor.tell(new RaftSupervisor.ReplicaReady(range, Adapter.toTyped(getSelf())));
+    advance();
   }
 
   /**
-   * Goes on with an empty table if this one is damaged: the leader fills that. Who has the only
-   * copy keeps what it can still read; a single owner then waits for an operator's word.
+   * Waits until this node learns the epoch that its log had reached before a restart. If all nodes
+   * have forgotten that epoch, the owners vote again and reach the same result. So this replica
+   * must block neither its own node's vote nor the votes of the other owners.
    */
-  private boolean replaces(Throwable why) {
-    if (!Damage.isDamageOfDisk(why)) {
-      return false;
-    } else if (log == null ? hasOnlyCopy() : !log.isReplicated()) {
-      if (hasOnlyCopy() && !isDamaged()) {
-        getContext().getLog().error(DAMAGED.formatted(table.range()), why);
-        shared.states().noteDamage(table.range(), true);
+  private void awaitEpoch(int epoch, List<NodeId> owners) {
+    setup.states().note(range, epoch - 1, false, false);
+    byte[] message = RaftFormat.encode(new Message(epoch, 0, Message.Signal.NEWER_TERM));
+    for (NodeId owner : owners) {
+      if (!owner.equals(setup.self())) {
+        setup.peers().ask(owner, new PeerMessage.OfRaft(0, range, message), 0);
       }
-      return false;
     }
-    getContext()
-        .getLog()
-        .error(
-            "range {}: this node's log, table {}, is dropped and rebuilt from the other owners: {}",
-            table.range(),
-            table,
-            why.getMessage());
-    table = shared.lost().replace(table, next -> RaftTable.beginLost(next, shared.store()));
-    shared.store().flush();
-    return true;
+    timers().startSingleTimer(Timeout.RETRY_ACTIVATION, Timeout.RETRY_ACTIVATION, RETRY_DELAY);
   }
 
-  private boolean isDamaged() {
-    return shared.states().isDamaged(table.range());
+  /** Other actors learn this actor's address only after {@link #activate}. */
+  @Override
+  public Receive createReceive() {
+    return receiveBuilder()
+        .matchEquals(Timeout.RETRY_ACTIVATION, retry -> stopOnStorageFailure(this::activate))
+        .matchEquals(Timeout.RETRY_TABLE_WRITE, retry -> onPersisted(unwritten))
+        .matchEquals(Flush.INSTANCE, flush -> stopOnStorageFailure(this::onFlush))
+        .match(DamageFound.class, found -> onDamageFound(found.cause()))
+        .match(Command.class, command -> handle(() -> active.handle(command)))
+        .match(PeerMessage.Reply.class, reply -> handle(() -> active.leadershipChecked(reply)))
+        .build();
   }
 
-  private boolean hasOnlyCopy() {
-    return shared.members().apply(table.range()).owners().equals(List.of(shared.self()))
-        && RaftSalvage.exists(shared.store(), table)
-        && !isHalfCopied();
+  private void handle(Runnable command) {
+    stopOnStorageFailure(command);
+    if (!isFlushScheduled) {
+      isFlushScheduled = true;
+      getSelf().tell(Flush.INSTANCE, getSelf());
+    }
   }
 
-  /** Whether the table is known to be on its way from another owner, who has all of it. */
-  private boolean isHalfCopied() {
+  private void onFlush() {
+    isFlushScheduled = false;
+    advance();
+  }
+
+  private void advance() {
+    EventBatch batch = active.advance();
+    if (batch != null) {
+      persistBatch(batch);
+    }
+  }
+
+  private void persistBatch(EventBatch batch) {
+    persistAsync(batch, this::onPersisted);
+  }
+
+  /**
+   * The journal allocates its space in advance, but the table does not. On a full disk the batch
+   * waits here, and the replica keeps serving reads.
+   */
+  private void onPersisted(EventBatch batch) {
     try {
-      byte[] row = shared.store().get(table, RaftTable.STATE);
-      return row != null
-          && RaftFormat.readState(new Input(row)).table() == HardState.Table.COPYING
-          && !RaftSalvage.isUnfinished(shared.store(), table);
-    } catch (CorruptionException e) { // a first copy counts as applied only with its last part
-      return !shared.members().apply(table.range()).before().isEmpty()
-          && RaftSalvage.applied(shared.store(), table) == 0;
+      writeToTable(batch);
+      unwritten = null;
+    } catch (DiskFullException e) {
+      unwritten = batch;
+      timers().startSingleTimer(Timeout.RETRY_TABLE_WRITE, Timeout.RETRY_TABLE_WRITE, RETRY_DELAY);
+      return;
+    } catch (StorageException | MalformedException e) {
+      restart(e); // the replay of this batch shows whether the table is damaged
+      return;
+    }
+    stopOnStorageFailure(this::onWritten);
+  }
+
+  private void writeToTable(EventBatch batch) {
+    state = state.apply(batch, seqNr + 1, setup.store(), table, this::effectsOf);
+    seqNr++;
+  }
+
+  private @Nullable EntryEffects effectsOf(long index) {
+    EntryEffects cached = active == null ? null : active.cachedEffects(index);
+    return cached != null ? cached : rows.effectsOf(index);
+  }
+
+  private void onWritten() {
+    if (salvage != null) {
+      continueSalvage();
+    } else if (active.written(state)) {
+      advance();
+    } else {
+      getContext().stop(getSelf()); // the next incarnation reads the replaced log from the table
     }
   }
 
-  private void stop() {
-    shared.states().note(table.range(), 0, false, true);
-    if (log != null) {
-      log.fail();
-      log = null;
+  // ---- Failures
+
+  /** A replica that has the only copy of damaged data keeps serving the rows that it can read. */
+  private void onDamageFound(CorruptionException cause) {
+    if (cause.tables().contains(table) && damage.replace(table, cause, this::isExpendable)) {
+      getContext().stop(getSelf());
     }
-    refuse();
-    timers.cancelAll();
+  }
+
+  private void stopOnStorageFailure(Runnable work) {
+    try {
+      work.run();
+    } catch (CorruptionException e) {
+      if (active == null || e.tables().contains(table)) {
+        fail(e);
+      } else {
+        restart(e);
+      }
+    } catch (StorageException e) {
+      restart(e);
+    }
   }
 
   @Override
-  public void onWritten(long seqNr) {
-    RowsChanged salvaged = salvage == null ? null : salvage.next();
-    if (salvaged != null) {
-      events.append(salvaged);
-    } else if (salvage != null || log != null && !log.written()) {
-      stop();
-      events.start(table, this);
+  public void onRecoveryFailure(Throwable cause, Option<Object> event) {
+    fail(cause);
+  }
+
+  /** Only the next recovery can tell whether the batch has reached the journal. */
+  @Override
+  public void onPersistFailure(Throwable cause, Object event, long sequenceNr) {
+    restart(cause);
+  }
+
+  @Override
+  public void onPersistRejected(Throwable cause, Object event, long sequenceNr) {
+    restart(cause);
+  }
+
+  /** Stops after a failure that may have been caused by damage to this replica's table. */
+  private void fail(Throwable cause) {
+    if (damage.replace(table, cause, this::isExpendable)) {
+      getContext().stop(getSelf());
+    } else if (setup.states().isDamaged(range) && Damage.isDamageOfDisk(cause)) {
+      supervisor.tell(new RaftSupervisor.ReplicaUnreadable(range));
+      getContext().stop(getSelf());
+    } else {
+      restart(cause);
     }
+  }
+
+  /** Whether other owners can rebuild this replica. */
+  private boolean isExpendable() {
+    return active == null ? !damage.isOnlyCopy(table) : active.isReplicated();
+  }
+
+  private void restart(Throwable cause) {
+    LOG.error("The Raft replica of table {} has failed and will be restarted", table, cause);
+    getContext().stop(getSelf());
+  }
+
+  @Override
+  public void postStop() throws Exception {
+    if (active != null) {
+      active.close();
+    }
+    setup.states().note(range, 0, false, true);
+    super.postStop();
+  }
+
+  /** Tells the sender of a command that it was not executed. Notifications need no response. */
+  static void refuse(Command command) {
+    if (command instanceof Execute execute) {
+      execute.request().refer(null);
+    } else if (command instanceof AwaitApplied await) {
+      await.replyTo().tell(NotLeader.INSTANCE);
+    } else if (command instanceof FetchChanges fetch) {
+      fetch.replyTo().tell(notReady(fetch.request().id(), fetch.request().range()));
+    } else if (command instanceof FetchSnapshotChunk fetch) {
+      fetch.replyTo().tell(notReady(fetch.request().id(), fetch.request().range()));
+    }
+  }
+
+  private static PeerMessage.Refused notReady(long id, int range) {
+    String detail = "this node cannot serve range " + range + " as its leader now";
+    return new PeerMessage.Refused(id, PeerMessage.Reason.NOT_CAUGHT_UP, detail);
   }
 }

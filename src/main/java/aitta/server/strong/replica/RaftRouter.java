@@ -1,45 +1,66 @@
 package aitta.server.strong.replica;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
 import aitta.core.raft.Message;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
-import aitta.server.cluster.peer.Inbox;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.execution.LeaderRequest;
 import aitta.server.strong.table.RaftFormat;
+import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * Passes messages to the logs of this node's ranges. Safe for use by many threads.
+ * Passes commands to the {@link RaftReplica}s of this node: directly if the replica is ready,
+ * otherwise through the {@link RaftSupervisor}. Thread-safe.
  *
- * @param running logs by range, as the supervisor has them
- * @param states what the logs say of themselves
+ * @param running the started ranges, each with its replica while that is ready
  */
 public record RaftRouter(
-    ConcurrentHashMap<Integer, Inbox<RaftReplica.Command>> running,
-    RaftStates states,
-    ActorRef<RaftSupervisor.Command> supervisor) {
+    RaftSetup setup,
+    Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running,
+    ActorRef<RaftSupervisor.Command> supervisor,
+    Scheduler scheduler) {
 
-  /** Read that any leader answers as soon as others have confirmed it. */
-  private static final Request ANY_READ =
-      new Request.Read(Key.of("any", "any"), ConsistencyLevel.ONE, false, Duration.ZERO);
+  /**
+   * Spawns the supervisor of a node's Raft replicas and returns a router for them.
+   *
+   * @param tables returns the current table of a range
+   * @param failures observes the exceptions that replicas throw, in addition to Pekko's logging
+   */
+  public static RaftRouter start(
+      RaftSetup setup,
+      IntFunction<TableId> tables,
+      Consumer<Throwable> failures,
+      Function<Behavior<RaftSupervisor.Command>, ActorRef<RaftSupervisor.Command>> spawn,
+      Scheduler scheduler) {
+    Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running = new ConcurrentHashMap<>();
+    ActorRef<RaftSupervisor.Command> supervisor =
+        spawn.apply(RaftSupervisor.create(setup, tables, running, failures));
+    return new RaftRouter(setup, running, supervisor, scheduler);
+  }
+
+  public RaftStates states() {
+    return setup.states();
+  }
 
   /**
    * Whether this node may vote for the next replica set of a range: its log has begun the present
@@ -47,21 +68,20 @@ public record RaftRouter(
    */
   public boolean isSettled(Owners owners, int range) {
     begin(range);
-    return states.isSettled(range, owners.replicaSet(range).epoch());
+    return states().isSettled(range, owners.replicaSet(range).epoch());
   }
 
   /** Starts the log of a range, unless it runs. */
   public void begin(int range) {
     if (!running.containsKey(range)) {
-      supervisor.tell(new RaftSupervisor.Begin(range, null));
+      supervisor.tell(new RaftSupervisor.Start(range));
     }
   }
 
-  /** Tells a log of its range's new owners. */
+  /** Notifies the replica of a range that the range has new owners. */
   public void learn(Owners owners, int range) {
-    Inbox<RaftReplica.Command> log = running.get(range);
-    if (log != null) {
-      log.tell(new RaftReplica.Learn(RaftSetup.membersOf(owners, range)));
+    if (running.containsKey(range)) {
+      tell(range, new RaftReplica.OwnersChanged(RaftSetup.membersOf(owners, range)));
     } else {
       beginIfUrgent(owners, range);
     }
@@ -69,8 +89,8 @@ public record RaftRouter(
 
   /** Tells all logs that the ring has changed, or which nodes can be reached. */
   public void viewChanged(Owners owners, Set<NodeId> reachable) {
-    states.reach(reachable);
-    supervisor.tell(new RaftSupervisor.Reach(reachable));
+    states().reach(reachable);
+    supervisor.tell(new RaftSupervisor.ViewChanged(reachable));
     for (int range = 0; range < owners.ranges(); range++) {
       if (!running.containsKey(range)) {
         beginIfUrgent(owners, range);
@@ -92,74 +112,58 @@ public record RaftRouter(
                 .anyMatch(former -> ring.isLeaving(former) || !ring.members().containsKey(former))
             || !RaftSetup.membersOf(owners, range).keepsMajority();
     if (isUrgent && set.isOwner(owners.self())) {
-      supervisor.tell(new RaftSupervisor.Begin(range, null));
+      supervisor.tell(new RaftSupervisor.Start(range));
     }
   }
 
-  /** Lets another owner lead a range, as far as one can. */
+  /** Transfers the leadership of a range to another owner, if one can take it. */
   public void handOver(int range) {
-    Inbox<RaftReplica.Command> log = running.get(range);
-    if (log != null) {
-      log.tell(RaftReplica.Order.HAND_OVER);
+    if (running.containsKey(range)) {
+      tell(range, RaftReplica.TransferLeadership.INSTANCE);
     }
   }
 
   /** Ranges whose logs wait to be told what they have forgotten. */
   public int[] waiting() {
-    return states.waiting();
+    return states().waiting();
   }
 
-  /** Lets the log of a range go on without what it has forgotten, if it waits for that. */
+  /** Lets the replica of a range resume without its lost data, if it waits for an operator. */
   public void acceptLoss(int range) {
-    Inbox<RaftReplica.Command> log = running.get(range);
-    if (log != null) {
-      log.tell(RaftReplica.Order.ACCEPT_LOSS);
+    if (running.containsKey(range)) { // the supervisor handles a damaged only copy
+      supervisor.tell(new RaftSupervisor.Deliver(range, RaftReplica.AcceptLoss.INSTANCE));
     }
   }
 
   /**
-   * Finds out which ranges this node leads now, and has everything in their tables that was
-   * acknowledged before.
+   * Finds out which of these ranges this node leads, and waits until their tables have every write
+   * that was acknowledged before the call.
    *
-   * @return the time of the log, by range; may never complete, if the time ends before a range has
-   *     a leader
+   * @return the log time of each range whose leadership was confirmed before the deadline
    */
   public CompletionStage<Map<Integer, Long>> led(List<Integer> ranges, long deadlineNanos) {
-    List<CompletableFuture<Long>> answers = new ArrayList<>();
+    Duration timeout =
+        Duration.ofMillis(1).plusNanos(Math.max(0, deadlineNanos - setup.clock().nanos()));
+    Map<Integer, CompletableFuture<Long>> times = new HashMap<>();
     for (int range : ranges) {
-      CompletableFuture<Long> answer = new CompletableFuture<>();
-      answers.add(answer);
-      tell(
-          range,
-          confirmation(
-              deadlineNanos,
-              () -> tell(range, new RaftReplica.Apply(answer::complete)),
-              () -> answer.complete(null)));
+      CompletionStage<RaftReplica.AwaitResponse> response =
+          AskPattern.ask(
+              supervisor,
+              replyTo ->
+                  new RaftSupervisor.Deliver(
+                      range, new RaftReplica.AwaitApplied(deadlineNanos, replyTo)),
+              timeout,
+              scheduler);
+      CompletableFuture<Long> time = new CompletableFuture<>();
+      times.put(range, time);
+      // Without an executor, Pekko would run this step on the common pool.
+      response.whenCompleteAsync(
+          (result, timedOut) ->
+              time.complete(
+                  result instanceof RaftReplica.Applied applied ? applied.logMillis() : null),
+          Runnable::run);
     }
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                IntStream.range(0, ranges.size())
-                    .filter(i -> answers.get(i).join() != null)
-                    .boxed()
-                    .collect(Collectors.toMap(ranges::get, i -> answers.get(i).join())));
-  }
-
-  /**
-   * Returns a request that finds out whether this node leads a range.
-   *
-   * @param then run if it leads, and knows all entries that were committed before
-   * @param otherwise run if it does not lead, or cannot respond now
-   */
-  static LeaderRequest confirmation(long deadlineNanos, Runnable then, Runnable otherwise) {
-    Consumer<PeerMessage.Reply> answered =
-        reply -> {
-          boolean leads =
-              reply instanceof PeerMessage.Forwarded read
-                  && !(read.outcome() instanceof Outcome.Busy);
-          (leads ? then : otherwise).run();
-        };
-    return new LeaderRequest(0, null, ANY_READ, deadlineNanos, answered);
+    return Stages.given(times);
   }
 
   /**
@@ -172,33 +176,36 @@ public record RaftRouter(
       NodeId from,
       PeerMessage.Question question,
       long deadlineNanos,
-      Consumer<PeerMessage.Reply> reply) {
+      ActorRef<PeerMessage.Reply> replyTo) {
     if (question instanceof PeerMessage.AskLeader ask) {
-      tell(ask.range(), new LeaderRequest(ask.id(), from, ask.request(), deadlineNanos, reply));
-    } else if (question instanceof PeerMessage.OfRaft ofLog) {
-      Message message = RaftFormat.decodeMessage(ofLog.message());
+      LeaderRequest request =
+          new LeaderRequest(ask.id(), from, ask.request(), deadlineNanos, replyTo);
+      tell(ask.range(), new RaftReplica.Execute(request));
+    } else if (question instanceof PeerMessage.OfRaft raft) {
+      Message message = RaftFormat.decodeMessage(raft.message());
       if (message.body() == Message.Signal.NEWER_TERM) {
-        states.noteDecided(ofLog.range(), message.epoch());
+        states().noteDecided(raft.range(), message.epoch());
       }
-      tell(ofLog.range(), new RaftReplica.Hear(from, message));
+      tell(raft.range(), new RaftReplica.RaftMessage(from, message));
     } else if (question instanceof PeerMessage.FetchObjects fetch) {
-      tell(fetch.range(), new RaftReplica.Serve(from, fetch, reply));
-    } else if (question instanceof PeerMessage.LeaderSuspected doubt) {
-      tell(doubt.range(), new RaftReplica.Doubt(doubt.leader()));
+      tell(fetch.range(), new RaftReplica.FetchSnapshotChunk(from, fetch, replyTo));
+    } else if (question instanceof PeerMessage.LeaderSuspected suspicion) {
+      tell(suspicion.range(), new RaftReplica.LeaderSuspected(suspicion.leader()));
     } else if (question instanceof RangeMessage.FetchChanges fetch && fetch.strong()) {
-      tell(fetch.range(), new RaftReplica.Follow(fetch, deadlineNanos, reply, false));
+      tell(fetch.range(), new RaftReplica.FetchChanges(fetch, deadlineNanos, replyTo));
     } else {
       return false;
     }
     return true;
   }
 
-  private void tell(int range, RaftReplica.Command message) {
-    Inbox<RaftReplica.Command> log = running.get(range);
-    if (log == null) {
-      supervisor.tell(new RaftSupervisor.Begin(range, message));
+  /** Sends a command to the replica of a range, and starts the replica if necessary. */
+  public void tell(int range, RaftReplica.Command command) {
+    Optional<ActorRef<RaftReplica.Command>> replica = running.getOrDefault(range, Optional.empty());
+    if (replica.isPresent()) {
+      replica.get().tell(command);
     } else {
-      log.tell(message);
+      supervisor.tell(new RaftSupervisor.Deliver(range, command));
     }
   }
 }

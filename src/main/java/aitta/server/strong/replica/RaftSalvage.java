@@ -2,27 +2,26 @@ package aitta.server.strong.replica;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
-import aitta.core.codec.Output;
-import aitta.core.feed.Place;
-import aitta.core.raft.HardState;
 import aitta.core.raft.Position;
-import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.Salvage;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Overlay;
-import aitta.core.strong.row.Rows.Row;
-import aitta.server.persistence.RowsChanged;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
+import aitta.server.strong.replica.RaftReplica.Event;
+import aitta.server.strong.replica.RaftReplica.ObjectsSalvaged;
+import aitta.server.strong.replica.RaftReplica.SalvageCompleted;
+import aitta.server.strong.replica.RaftReplica.SalvageStarted;
 import aitta.server.strong.table.Change;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.StoredRows;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fills a log's table with what can be read of the damaged one before it, event by event. That one
@@ -67,22 +66,13 @@ final class RaftSalvage {
     phase = exists(store, damaged) ? Phase.BEGIN : Phase.COPY;
   }
 
-  /** The table after this one if a salvage is known to have begun: that is not taken back. */
-  static TableId tableInUse(RowStore store, TableId table) {
-    try {
-      return store.mark(table.next()).isPresent() ? table.next() : table;
-    } catch (CorruptionException e) {
-      return table;
-    }
-  }
-
   /** Whether a table is being filled in this way. */
   static boolean isUnfinished(RowStore store, TableId table) {
     return store.get(table, RaftTable.SALVAGED) != null;
   }
 
-  /** Makes the next event, once the table has the one before; null after the last one. */
-  RowsChanged next() {
+  /** Returns the next event once the table has the previous one; null after the last event. */
+  @Nullable Event next() {
     try (stored;
         StoredRows copy = new StoredRows(table, store)) {
       if (phase == Phase.OVER) {
@@ -91,26 +81,23 @@ final class RaftSalvage {
         phase = Phase.FLUSH;
         return first();
       } else if (phase == Phase.FLUSH) {
-        store.flush(); // else a crash brings the damaged table back into use
+        store.flush(); // otherwise a crash brings the damaged table back into use
         phase = Phase.COPY;
       }
-      List<RowChange> changes = new ArrayList<>();
       if (objects.isOver()) {
         shared.lost().replace(damaged, filled -> {});
-        store.flush(); // else a crash brings it back, and nobody drops it again
-        changes.add(RowChange.put(RaftTable.STATE, copy.get(RaftTable.SALVAGED)));
-        changes.add(RowChange.delete(RaftTable.SALVAGED));
+        store.flush(); // otherwise a crash brings the damaged table back, and nothing drops it
         phase = Phase.OVER;
-      } else {
-        objects.next(copy).forEach(row -> changes.add(new RowChange(row.name(), row.value())));
+        return new SalvageCompleted(RaftFormat.readState(new Input(copy.get(RaftTable.SALVAGED))));
       }
-      long applied = RaftTable.appliedAt(store.mark(table).orElseThrow());
-      return RaftTable.event(changes, applied, applied);
+      List<RowChange> changes = new ArrayList<>();
+      objects.next(copy).forEach(row -> changes.add(new RowChange(row.name(), row.value())));
+      return new ObjectsSalvaged(changes);
     }
   }
 
   /** A single owner has decided all entries on its disk: those that can be read count. */
-  private RowsChanged first() {
+  private Event first() {
     long last = applied(store, damaged);
     long millis = RaftTable.millisIn(readable(RaftTable.MILLIS));
     for (byte[] entry; (entry = readable(RaftTable.row(last + 1))) != null; last++) {
@@ -127,20 +114,7 @@ final class RaftSalvage {
             : RaftFormat.readState(new Input(state)).term() + TERMS_SKIPPED;
     int epoch = shared.members().apply(table.range()).epoch();
     Position base = new Position(epoch, term, last + ENTRIES_SKIPPED);
-    Row places = ChangeIndex.forgetBefore(Place.behind(base.index())); // no delete tells of a loss
-    List<RowChange> changes =
-        List.of(
-            RowChange.put(places.name(), places.value()),
-            RowChange.put(RaftTable.STATE, state(base, HardState.Table.COPYING)),
-            RowChange.put(RaftTable.SALVAGED, state(base, HardState.Table.WHOLE)),
-            RowChange.put(RaftTable.BASE, RaftFormat.encode(base)),
-            RowChange.put(RaftTable.MILLIS, new Output(10).putVarint(millis).toBytes()));
-    return RaftTable.event(changes, base.index(), base.index());
-  }
-
-  private static byte[] state(Position base, HardState.Table table) {
-    return RaftFormat.encode(
-        new HardState(base.epoch(), base.term(), null, Position.START, table, false));
+    return new SalvageStarted(base, millis);
   }
 
   /** Whether a table has had an event, even if its mark cannot be read. */

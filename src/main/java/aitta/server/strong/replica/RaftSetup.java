@@ -18,17 +18,16 @@ import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * Settings and collaborators that the logs of a node share.
+ * Settings and collaborators that the Raft replicas of a node share.
  *
- * @param members owners of a range in its newest epoch that this node knows
- * @param judge runs requests where this node leads
- * @param lost logs that may have forgotten something
- * @param states told by each log how it is
- * @param room for entries, and on the disk
- * @param grace time for which deleted objects are remembered for readers of changes
- * @param starts names each term in which this node leads a range, for readers of changes
- * @param statistics told what the logs do
- * @param signals told of each change
+ * @param members returns the voters of a range in the newest epoch that this node knows
+ * @param executor runs requests on the ranges that this node leads
+ * @param lost the ranges whose Raft logs may have lost votes or entries
+ * @param states where each replica publishes its status
+ * @param capacity the memory for entries, and whether the disk is full
+ * @param grace how long deleted objects are remembered for change feeds
+ * @param starts identifies, for change feeds, each term in which this node leads a range
+ * @param signals notified of each committed change
  */
 public record RaftSetup(
     NodeId self,
@@ -37,10 +36,10 @@ public record RaftSetup(
     Peers peers,
     RandomGenerator random,
     IntFunction<Members> members,
-    RequestExecutor judge,
+    RequestExecutor executor,
     LostRaftLogs lost,
     RaftStates states,
-    RaftCapacity room,
+    RaftCapacity capacity,
     Duration grace,
     LogStarts starts,
     RaftStatistics statistics,

@@ -1,96 +1,308 @@
 package aitta.server.strong.replica;
 
 import aitta.core.model.NodeId;
-import aitta.server.cluster.peer.Inbox;
+import aitta.core.quorum.Outcome;
+import aitta.server.persistence.state.table.TableId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.apache.pekko.actor.DeadLetter;
+import org.apache.pekko.actor.OneForOneStrategy;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.SupervisorStrategy;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.japi.pf.DeciderBuilder;
+import org.apache.pekko.pattern.BackoffOpts;
+import org.apache.pekko.pattern.BackoffSupervisor;
+import org.jspecify.annotations.Nullable;
+import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Starts the logs of this node's ranges, each when somebody needs it, and tells all of them which
- * nodes can be reached. Ranges without strong objects have no log, and cost nothing.
+ * Parent of a node's {@link RaftReplica}s. It starts each one on first use, so that ranges without
+ * strong objects cost nothing, under a Pekko {@code BackoffSupervisor} that restarts it whenever it
+ * stops.
+ *
+ * <p>{@link RaftRouter} sends commands directly to a replica that is ready. This actor stands in
+ * for a replica that is recovering or stopped: it holds a bounded number of commands for a short
+ * time, and refuses the rest. So no request waits in Pekko's stash or vanishes in a restart.
  */
 public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Command> {
   public sealed interface Command {}
 
-  /**
-   * Starts the log of a range, unless it runs, and passes a message on.
-   *
-   * @param message null for none
-   */
-  public record Begin(int range, RaftReplica.Command message) implements Command {}
+  /** Starts the replica of a range unless it has been started. */
+  record Start(int range) implements Command {}
 
-  /** Reports that the view of the cluster has changed, and which nodes can be reached now. */
-  public record Reach(Set<NodeId> nodes) implements Command {}
+  /** Passes a command to the replica of a range, and starts the replica if necessary. */
+  record Deliver(int range, RaftReplica.Command command) implements Command {}
 
-  private record Ended(int range) implements Command {}
+  /** The ring or the set of reachable nodes has changed. */
+  record ViewChanged(Set<NodeId> reachable) implements Command {}
 
-  private final Map<Integer, Inbox<RaftReplica.Command>> logs;
-  private final IntFunction<Behavior<RaftReplica.Command>> replica;
+  record ReplicaReady(int range, ActorRef<RaftReplica.Command> replica) implements Command {}
+
+  /** The only copy of a range is damaged, and a restart would hit the same damage. */
+  record ReplicaUnreadable(int range) implements Command {}
+
+  private record ReplicaStopped(int range, ActorRef<RaftReplica.Command> replica)
+      implements Command {}
+
+  private record BackoffStopped(int range) implements Command {}
+
+  private record HoldExpired(int range) implements Command {}
+
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(100);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+  private static final FiniteDuration BACKOFF_RESET = FiniteDuration.create(2, TimeUnit.SECONDS);
+
+  /** How long requests wait for a recovery. A replica without events needs less. */
+  private static final Duration HOLD = Duration.ofMillis(200);
+
+  private static final int MAX_HELD = 256;
+
+  private static final class Range {
+    final List<RaftReplica.Command> held = new ArrayList<>();
+    @Nullable ActorRef<Void> backoff; // absent while the only copy is unreadable
+    boolean isLossAccepted; // takes effect once the present replica has stopped
+  }
+
+  private final RaftSetup setup;
+  private final DamagedTables damage;
+  private final Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running;
+  private final Consumer<Throwable> failures;
+  private final TimerScheduler<Command> timers;
+  private final Map<Integer, Range> ranges = new HashMap<>();
 
   private RaftSupervisor(
       ActorContext<Command> context,
-      Map<Integer, Inbox<RaftReplica.Command>> logs,
-      IntFunction<Behavior<RaftReplica.Command>> replica) {
+      TimerScheduler<Command> timers,
+      RaftSetup setup,
+      DamagedTables damage,
+      Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running,
+      Consumer<Throwable> failures) {
     super(context);
-    this.logs = logs;
-    this.replica = replica;
+    this.timers = timers;
+    this.setup = setup;
+    this.damage = damage;
+    this.running = running;
+    this.failures = failures;
+    context.spawn(refusingDeadLetters(), "dead-letters");
+    Set.copyOf(running.keySet()).forEach(this::start); // this actor itself has been restarted
   }
 
   /**
-   * @param logs running logs by range; only this actor changes the map
-   * @param replica behavior of a range's log
+   * @param tables returns the current table of a range
+   * @param running the started ranges, each with its replica while that is ready; only this actor
+   *     changes the map
+   * @param failures observes the exceptions that replicas throw, in addition to Pekko's logging
    */
-  public static Behavior<Command> create(
-      ConcurrentHashMap<Integer, Inbox<RaftReplica.Command>> logs,
-      IntFunction<Behavior<RaftReplica.Command>> replica) {
-    return Behaviors.setup(context -> new RaftSupervisor(context, logs, replica));
+  static Behavior<Command> create(
+      RaftSetup setup,
+      IntFunction<TableId> tables,
+      Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running,
+      Consumer<Throwable> failures) {
+    DamagedTables damage = new DamagedTables(setup, tables);
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new RaftSupervisor(context, timers, setup, damage, running, failures)));
+  }
+
+  /** Refuses the requests that were in the mailbox of a replica when it stopped. */
+  private static Behavior<DeadLetter> refusingDeadLetters() {
+    return Behaviors.setup(
+        context -> {
+          context
+              .getSystem()
+              .eventStream()
+              .tell(new EventStream.Subscribe<>(DeadLetter.class, context.getSelf()));
+          return Behaviors.receiveMessage(
+              letter -> {
+                if (letter.message() instanceof RaftReplica.Command command) {
+                  RaftReplica.refuse(command);
+                }
+                return Behaviors.same();
+              });
+        });
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Begin.class, this::onBegin)
-        .onMessage(Reach.class, this::onReach)
-        .onMessage(Ended.class, this::onEnded)
+        .onMessage(Start.class, this::onStart)
+        .onMessage(Deliver.class, this::onDeliver)
+        .onMessage(ViewChanged.class, this::onViewChanged)
+        .onMessage(ReplicaReady.class, this::onReplicaReady)
+        .onMessage(ReplicaStopped.class, this::onReplicaStopped)
+        .onMessage(ReplicaUnreadable.class, this::onReplicaUnreadable)
+        .onMessage(BackoffStopped.class, this::onBackoffStopped)
+        .onMessage(HoldExpired.class, this::onHoldExpired)
         .build();
   }
 
-  private Behavior<Command> onBegin(Begin message) {
-    Inbox<RaftReplica.Command> log = logs.get(message.range());
-    if (log == null) {
-      log =
-          new Inbox<>(
-              getContext()
-                  .spawn(
-                      replica.apply(message.range()),
-                      "log-" + message.range(),
-                      DispatcherSelector.sameAsParent()),
-              RaftReplica.Arrived::new);
-      getContext().watchWith(log.actor(), new Ended(message.range()));
-      logs.put(message.range(), log);
+  private Behavior<Command> onStart(Start start) {
+    started(start.range());
+    return this;
+  }
+
+  private Range started(int range) {
+    if (!ranges.containsKey(range)) {
+      start(range);
     }
-    if (message.message() != null) {
-      log.tell(message.message());
+    return ranges.get(range);
+  }
+
+  private void start(int range) {
+    ActorRef<Command> self = getContext().getSelf();
+    Props replica =
+        Props.create(RaftReplica.class, () -> new RaftReplica(range, setup, damage, self))
+            .withDispatcher("aitta.storage-dispatcher");
+    OneForOneStrategy stopOnException =
+        new OneForOneStrategy(
+            DeciderBuilder.match(
+                    Exception.class,
+                    cause -> {
+                      failures.accept(cause);
+                      return SupervisorStrategy.stop();
+                    })
+                .build());
+    Props backoff =
+        BackoffSupervisor.props(
+            BackoffOpts.onStop(replica, "raft-" + range, MIN_BACKOFF, MAX_BACKOFF, 0)
+                .withAutoReset(BACKOFF_RESET)
+                .withSupervisorStrategy(stopOnException));
+    ActorRef<Void> child = Adapter.toTyped(Adapter.actorOf(getContext(), backoff));
+    getContext().watchWith(child, new BackoffStopped(range));
+    ranges.computeIfAbsent(range, any -> new Range()).backoff = child;
+    running.put(range, Optional.empty());
+  }
+
+  private Behavior<Command> onDeliver(Deliver deliver) {
+    int range = deliver.range();
+    RaftReplica.Command command = deliver.command();
+    Range state = started(range);
+    Optional<ActorRef<RaftReplica.Command>> replica = running.get(range);
+    if (command == RaftReplica.AcceptLoss.INSTANCE && damage.isDamagedOnlyCopy(range)) {
+      state.isLossAccepted = true;
+      if (state.backoff == null) {
+        resume(range);
+      } else {
+        getContext().stop(state.backoff);
+      }
+    } else if (replica.isPresent()) {
+      replica.get().tell(command);
+    } else if (command instanceof RaftReplica.Execute execute && setup.states().isDamaged(range)) {
+      refuseAsDamaged(range, execute);
+    } else {
+      hold(range, command);
     }
     return this;
   }
 
-  /** Forgets a log that a defect has ended: the next message starts it from its disk. */
-  private Behavior<Command> onEnded(Ended message) {
-    logs.remove(message.range());
+  private static void refuseAsDamaged(int range, RaftReplica.Execute execute) {
+    execute.request().answer(new Outcome.QuorumNotMet(1, 0, DamagedTables.describe(range)));
+  }
+
+  /**
+   * Holds requests for the leader, and Raft messages, because a candidate that gets no response
+   * waits before it asks again. A replica reads the owners and the reachable nodes when it starts.
+   */
+  private void hold(int range, RaftReplica.Command command) {
+    boolean isRequest =
+        command instanceof RaftReplica.Execute || command instanceof RaftReplica.AwaitApplied;
+    if (!isRequest && !(command instanceof RaftReplica.RaftMessage)) {
+      RaftReplica.refuse(command);
+      return;
+    }
+    List<RaftReplica.Command> held = ranges.get(range).held;
+    if (held.size() >= MAX_HELD) {
+      refuseHeld(range);
+    }
+    held.add(command);
+    HoldExpired expired = new HoldExpired(range);
+    if (isRequest && !timers.isTimerActive(expired)) {
+      timers.startSingleTimer(expired, HOLD);
+    }
+  }
+
+  private Behavior<Command> onHoldExpired(HoldExpired expired) {
+    refuseHeld(expired.range());
     return this;
   }
 
-  private Behavior<Command> onReach(Reach message) {
-    logs.values().forEach(log -> log.tell(new RaftReplica.Reach(message.nodes())));
+  private void refuseHeld(int range) {
+    List<RaftReplica.Command> held = ranges.get(range).held;
+    held.forEach(RaftReplica::refuse);
+    held.clear();
+  }
+
+  private Behavior<Command> onReplicaReady(ReplicaReady ready) {
+    ActorRef<RaftReplica.Command> replica = ready.replica();
+    getContext().watchWith(replica, new ReplicaStopped(ready.range(), replica));
+    // The view may have changed after the replica read it.
+    replica.tell(new RaftReplica.ReachabilityChanged(setup.states().reachable()));
+    List<RaftReplica.Command> held = ranges.get(ready.range()).held;
+    held.forEach(replica::tell);
+    held.clear();
+    timers.cancel(new HoldExpired(ready.range()));
+    running.put(ready.range(), Optional.of(replica));
+    return this;
+  }
+
+  private Behavior<Command> onReplicaStopped(ReplicaStopped stopped) {
+    running.replace(stopped.range(), Optional.of(stopped.replica()), Optional.empty());
+    return this;
+  }
+
+  private Behavior<Command> onReplicaUnreadable(ReplicaUnreadable unreadable) {
+    getContext().stop(ranges.get(unreadable.range()).backoff);
+    return this;
+  }
+
+  private Behavior<Command> onBackoffStopped(BackoffStopped stopped) {
+    ranges.get(stopped.range()).backoff = null;
+    resume(stopped.range());
+    return this;
+  }
+
+  /** Starts a stopped range again, unless it still waits for an operator. */
+  private void resume(int range) {
+    Range state = ranges.get(range);
+    if (state.isLossAccepted) {
+      state.isLossAccepted = false;
+      damage.acceptLoss(range);
+    }
+    if (!setup.states().isDamaged(range)) {
+      start(range);
+    }
+  }
+
+  private Behavior<Command> onViewChanged(ViewChanged changed) {
+    RaftReplica.Command notice = new RaftReplica.ReachabilityChanged(changed.reachable());
+    ranges.forEach(
+        (range, state) -> {
+          running.get(range).ifPresent(replica -> replica.tell(notice));
+          if (setup.states().isDamaged(range) && !damage.isDamagedOnlyCopy(range)) {
+            setup.states().noteDamage(range, false); // the range has other owners now
+            if (state.backoff == null) {
+              resume(range);
+            }
+          }
+        });
     return this;
   }
 }

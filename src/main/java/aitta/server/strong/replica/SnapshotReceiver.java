@@ -7,13 +7,13 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.SnapshotChunk;
-import java.util.function.BiConsumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A copy of the leader's objects on its way here, part by part. Each is written before the next one
- * is asked for. For the log's thread.
+ * Fetches a snapshot of the leader's objects chunk by chunk. Each chunk is persisted before the
+ * next one is requested. Ongaro, section 5.1. Confined to the replica's actor.
  */
-public final class SnapshotReceiver {
+final class SnapshotReceiver {
   /** Time after which an unanswered question for a part is asked again. */
   static final int PART_MILLIS = 3_000;
 
@@ -23,7 +23,7 @@ public final class SnapshotReceiver {
    * @param at entry as of which all parts are
    * @param from row with which it begins
    */
-  public record Part(Position at, byte[] from, SnapshotChunk rows) {
+  record Part(Position at, byte[] from, SnapshotChunk rows) {
     boolean isLast() {
       return rows.next().length == 0;
     }
@@ -35,7 +35,7 @@ public final class SnapshotReceiver {
 
   private final int range;
   private final Peers peers;
-  private final BiConsumer<byte[], PeerMessage.Reply> replies;
+  private final ActorRef<RaftReplica.Command> replica;
   private final Runnable alarm;
   private NodeId leader; // null while nothing is copied
   private Position at; // entry as of which the parts are; null before the first one
@@ -44,15 +44,13 @@ public final class SnapshotReceiver {
   private long question; // the last one for a part
 
   /**
-   * @param replies gets the row that was asked for, and the reply, from any thread: for {@link
-   *     #take}
-   * @param alarm sets the time until {@link #retry}, see {@link #PART_MILLIS}
+   * @param replica receives the leader's responses, and passes them to {@link #take}
+   * @param alarm starts the timer for {@link #retry}; see {@link #PART_MILLIS}
    */
-  SnapshotReceiver(
-      int range, Peers peers, BiConsumer<byte[], PeerMessage.Reply> replies, Runnable alarm) {
+  SnapshotReceiver(int range, Peers peers, ActorRef<RaftReplica.Command> replica, Runnable alarm) {
     this.range = range;
     this.peers = peers;
-    this.replies = replies;
+    this.replica = replica;
     this.alarm = alarm;
   }
 
@@ -70,25 +68,19 @@ public final class SnapshotReceiver {
   }
 
   private void fetch() {
-    peers.close(question); // it may have had no answer
-    byte[] asked = from;
-    long[] id = new long[1];
-    id[0] =
-        peers.open(
-            (node, reply) -> {
-              peers.close(id[0]);
-              replies.accept(asked, reply);
-            });
-    question = id[0];
-    peers.ask(leader, new PeerMessage.FetchObjects(question, range, asked), PART_MILLIS);
+    peers.close(question); // the previous request may have had no response
+    question = peers.open(replica, (node, reply) -> new RaftReplica.SnapshotChunkReceived(reply));
+    peers.ask(leader, new PeerMessage.FetchObjects(question, range, from), PART_MILLIS);
     alarm.run();
   }
 
   /** Takes in a reply. A refusal, or a part of a newer copy, begins it again after a pause. */
-  void take(byte[] asked, PeerMessage.Reply reply) {
-    if (leader == null || part != null || asked != from) {
-      return; // of an earlier copy, or asked for twice
+  void take(PeerMessage.Reply reply) {
+    if (leader == null || part != null || reply.id() != question) {
+      return; // a late or duplicated response
     }
+    peers.close(question);
+    question = 0;
     SnapshotChunk rows =
         reply instanceof PeerMessage.Objects objects ? SnapshotChunk.decode(objects.part()) : null;
     if (rows != null && (at == null || at.equals(rows.at()))) {

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parts of this owner's objects for others, who copy all of them as of one entry. An open copy
- * keeps deleted rows on disk, so {@link #close} them when nobody asks any more. For the log's
- * thread.
+ * Serves snapshots to owners that lack compacted entries. Ongaro, section 5.1.
+ *
+ * <p>A snapshot is an open scan of the objects as of one entry. It keeps deleted rows on disk, so
+ * it must be closed when the follower stops fetching. Confined to the replica's actor.
  */
 final class SnapshotSender {
   private record Copy(RowScan scan, Position at) {}
@@ -23,7 +24,7 @@ final class SnapshotSender {
   private final TableId table;
   private final RowStore store;
   private final Map<NodeId, Copy> copies = new HashMap<>();
-  private final List<RaftReplica.Serve> asked = new ArrayList<>();
+  private final List<RaftReplica.FetchSnapshotChunk> asked = new ArrayList<>();
 
   SnapshotSender(TableId table, RowStore store) {
     this.table = table;
@@ -31,7 +32,7 @@ final class SnapshotSender {
   }
 
   /** Takes in a question for a part. */
-  void add(RaftReplica.Serve question) {
+  void add(RaftReplica.FetchSnapshotChunk question) {
     asked.add(question);
   }
 
@@ -45,17 +46,17 @@ final class SnapshotSender {
    * @param at entry as of which the table is now
    */
   void answer(Position at) {
-    asked.forEach(one -> one.reply().accept(part(one.from(), one.question(), at)));
+    asked.forEach(one -> one.replyTo().tell(part(one.from(), one.request(), at)));
     asked.clear();
   }
 
   /** Refuses all questions. */
   void refuse() {
-    for (RaftReplica.Serve one : asked) {
-      one.reply()
-          .accept(
+    for (RaftReplica.FetchSnapshotChunk one : asked) {
+      one.replyTo()
+          .tell(
               new PeerMessage.Refused(
-                  one.question().id(), PeerMessage.Reason.NOT_CAUGHT_UP, "its table is not whole"));
+                  one.request().id(), PeerMessage.Reason.NOT_CAUGHT_UP, "its table is not whole"));
     }
     asked.clear();
   }
@@ -87,6 +88,6 @@ final class SnapshotSender {
   void close() {
     copies.values().forEach(copy -> copy.scan().close());
     copies.clear();
-    asked.clear();
+    refuse();
   }
 }

@@ -33,7 +33,7 @@ public final class RaftFormat {
     return out.putVarint(position.epoch()).putVarint(position.term()).putVarint(position.index());
   }
 
-  static Position readPosition(Input in) {
+  public static Position readPosition(Input in) {
     return new Position((int) in.getVarint(), in.getVarint(), in.getVarint());
   }
 
@@ -41,7 +41,7 @@ public final class RaftFormat {
     return write(entry, new Output(30 + entry.content().sizeBytes())).toBytes();
   }
 
-  private static Output write(Entry entry, Output out) {
+  public static Output write(Entry entry, Output out) {
     write(entry.at(), out);
     return entry.content() instanceof Change change
         ? out.putBytes(change.bytes())
@@ -74,7 +74,7 @@ public final class RaftFormat {
         in.getByte() == 1);
   }
 
-  static byte[] encode(Map<NodeId, Promise> promises) {
+  public static byte[] encode(Map<NodeId, Promise> promises) {
     Output out = new Output(16 + 24 * promises.size()).putVarint(promises.size());
     new TreeMap<>(promises)
         .forEach(
@@ -86,7 +86,7 @@ public final class RaftFormat {
     return out.toBytes();
   }
 
-  static Map<NodeId, Promise> readPromises(Input in) {
+  public static Map<NodeId, Promise> readPromises(Input in) {
     Map<NodeId, Promise> promises = new HashMap<>();
     for (int left = in.getCount(4); left > 0; left--) {
       promises.put(

@@ -1,6 +1,5 @@
 package aitta.server.strong.table;
 
-import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.raft.HardState;
@@ -8,8 +7,6 @@ import aitta.core.strong.BucketSize;
 import aitta.core.strong.RangeListing;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
-import aitta.server.eventual.replica.table.RangeStatistics;
-import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
@@ -31,9 +28,7 @@ public record RaftTables(
     this(store, tables, Map.of());
   }
 
-  /**
-   * The same tables at the times that {@link aitta.server.strong.replica.RaftRouter#led} has told.
-   */
+  /** Returns the same tables at the log times that their leaders have reported. */
   public RaftTables at(Map<Integer, Long> ledAtMillis) {
     return new RaftTables(store, tables, ledAtMillis);
   }
@@ -64,8 +59,7 @@ public record RaftTables(
    * owner, or may be older than this node's promises.
    */
   public boolean isWhole(int range) {
-    byte[] row = store.get(of(range), RaftTable.STATE);
-    HardState state = row == null ? HardState.fresh() : RaftFormat.readState(new Input(row));
+    HardState state = new RaftTable(of(range), store).hardState();
     return state.table() == HardState.Table.WHOLE && !state.isLost();
   }
 
@@ -79,19 +73,25 @@ public record RaftTables(
   }
 
   /** Number and size of the objects of some ranges, without those that cannot be read now. */
-  public RangeStatistics size(Collection<Integer> ranges) {
+  public BucketSize size(Collection<Integer> ranges) {
     byte[] from = RangeListing.SIZES.getBytes(StandardCharsets.ISO_8859_1);
-    RangeStatistics sum = RangeStatistics.NONE;
+    byte[] to = from.clone();
+    to[to.length - 1]++;
+    long keys = 0;
+    long bytes = 0;
+    long expiring = 0;
     for (int range : ranges) {
-      try (RowScan scan = store.scan(of(range), from, RowNames.endOf(from))) {
+      try (RowScan scan = store.scan(of(range), from, to)) {
         while (scan.next()) {
           BucketSize bucket = BucketSize.decode(scan.value());
-          sum = sum.plus(new RangeStatistics(bucket.keys(), bucket.bytes()));
+          keys += bucket.keys();
+          bytes += bucket.bytes();
+          expiring += bucket.expiring();
         }
       } catch (StorageException | MalformedException e) {
         // The status has to go out all the same; damage is for the log to deal with.
       }
     }
-    return sum;
+    return new BucketSize(keys, bytes, expiring);
   }
 }

@@ -40,7 +40,7 @@ public final class SavedRaftLog {
   }
 
   private PersistentState read() {
-    return new RaftTable(table, state).read(mark);
+    return new RaftTable(table, state).read(RaftTable.appliedAt(mark));
   }
 
   public int range() {

@@ -1,12 +1,12 @@
 package aitta.server.strong.table;
 
-import aitta.core.codec.Input;
 import aitta.core.feed.Place;
 import aitta.core.model.Key;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.SavedObjects;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Rows.Row;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -57,7 +57,7 @@ public final class TableObjects implements AutoCloseable {
    * @param mark of the table
    */
   public static long next(TableMark mark) {
-    return Place.behind(mark.note().length == 0 ? 0 : new Input(mark.note()).getVarint());
+    return Place.behind(RaftTable.appliedAt(mark));
   }
 
   /** See {@link ChangeIndex#since}. */

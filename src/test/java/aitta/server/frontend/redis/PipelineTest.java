@@ -9,7 +9,7 @@ import aitta.core.quorum.Request;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.RaftReplicaUnderTest;
+import aitta.server.strong.replica.RaftReplicaUnderTest;
 import aitta.server.support.security.Protection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -15,7 +15,6 @@ import aitta.core.strong.row.Transaction;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
-import aitta.server.strong.replica.RaftCapacity;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +65,7 @@ class AtMostOnceTest {
             return RedisCommandExecutor.split(all);
           }
         };
-    AllOrNothing whole = new AllOrNothing(1, new RaftCapacity(0, 0, isDiskFull::get), damage -> {});
+    AllOrNothing whole = new AllOrNothing(1, isDiskFull::get, damage -> {});
     AtMostOnce leader = new AtMostOnce(executor, 1, whole);
     return rows.decide(objects -> leader.run(request, objects, hasTime));
   }

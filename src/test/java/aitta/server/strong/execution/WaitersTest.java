@@ -11,9 +11,9 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.replica.LeaderRequest;
 import aitta.server.strong.replica.RaftReplica;
-import aitta.server.strong.table.RaftReplicaUnderTest;
+import aitta.server.strong.replica.RaftReplicaUnderTest;
+import aitta.testing.DirectRef;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +61,9 @@ class WaitersTest {
   }
 
   private void ask(long id, NodeId from, Request request) {
-    log.actor.tell(new LeaderRequest(id, from, request, Long.MAX_VALUE / 2, replies::add));
+    log.tell(
+        new RaftReplica.Execute(
+            new LeaderRequest(id, from, request, Long.MAX_VALUE / 2, DirectRef.of(replies::add))));
   }
 
   /** Next reply: its id, and what it says. */
@@ -224,13 +226,13 @@ class WaitersTest {
 
   @Test
   void nobodyWaitsForANodeThatCannotBeReachedAnyMore() throws InterruptedException {
-    log.actor.tell(new RaftReplica.Reach(Set.of(SELF, OTHER)));
+    log.reach(Set.of(SELF, OTHER));
     log.run(command(null, "DEL", "jobs"));
     ask(1, OTHER, command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
     ask(2, SELF, command(waiter(6, 12), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("2 nothing yet");
-    log.actor.tell(new RaftReplica.Reach(Set.of(SELF)));
+    log.reach(Set.of(SELF));
     ask(3, SELF, command(null, "RPUSH", "jobs", "a"));
     assertThat(next()).isEqualTo("11 ask again");
     assertThat(next()).isEqualTo("3 :1 ");

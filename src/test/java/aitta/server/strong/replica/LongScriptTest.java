@@ -1,6 +1,6 @@
 package aitta.server.strong.replica;
 
-import static aitta.server.strong.table.RaftReplicaUnderTest.command;
+import static aitta.server.strong.replica.RaftReplicaUnderTest.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +12,6 @@ import aitta.core.raft.Members;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.table.RaftReplicaUnderTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -140,7 +139,7 @@ class LongScriptTest {
   void itsClientIsSentToTheNextLeader() {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
     List<NodeId> others = List.of(new NodeId("other"));
-    log.actor.tell(new RaftReplica.Learn(new Members(3, others, others)));
+    log.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
     assertThat(script.join()).isInstanceOf(PeerMessage.LeaderIs.class);
   }
 

@@ -12,7 +12,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
-import aitta.server.strong.table.RaftReplicaUnderTest;
+import aitta.testing.DirectRef;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,9 +57,9 @@ class RaftFeedTest {
         new RangeMessage.FetchChanges(
             1, RaftReplicaUnderTest.RANGE, 1, true, "barn", new byte[0], after, max, false, false);
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
-    log.actor.tell(
-        new RaftReplica.Follow(
-            fetch, System.nanoTime() + TIMEOUT.toNanos(), reply::complete, false));
+    log.tell(
+        new RaftReplica.FetchChanges(
+            fetch, System.nanoTime() + TIMEOUT.toNanos(), DirectRef.of(reply::complete)));
     return reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 

@@ -10,22 +10,22 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
+import aitta.core.strong.BucketSize;
 import aitta.core.version.Dot;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
-import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftFormat;
-import aitta.server.strong.table.RaftReplicaUnderTest;
 import aitta.server.strong.table.RaftTables;
+import aitta.testing.DirectRef;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,7 +85,7 @@ class RaftReplicaTest {
     RaftTables tables = new RaftTables(system.store(), range -> TABLE);
     await()
         .atMost(PATIENCE)
-        .until(() -> tables.size(List.of(TABLE.range())), new RangeStatistics(2, 5)::equals);
+        .until(() -> tables.size(List.of(TABLE.range())), new BucketSize(2, 5, 0)::equals);
   }
 
   @Test
@@ -98,15 +98,15 @@ class RaftReplicaTest {
   }
 
   @Test
-  void listingIsToldTheTimeOfTheLogThoughTheClockIsBehind() {
+  void listingUsesLogTimeAfterLocalClockMovesBack() {
     log.aheadMillis.set(3_600_000);
     long written = log.nowMillis();
     log.write(KEY, "12", 0);
     log.aheadMillis.set(0);
-    CompletableFuture<Long> told = new CompletableFuture<>();
-    log.actor.tell(new RaftReplica.Apply(told::complete));
-    assertThat(told.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join())
-        .isGreaterThanOrEqualTo(written);
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    Map<Integer, Long> times =
+        log.router.led(List.of(TABLE.range()), deadline).toCompletableFuture().join();
+    assertThat(times.get(TABLE.range())).isGreaterThanOrEqualTo(written);
   }
 
   @Test
@@ -123,7 +123,7 @@ class RaftReplicaTest {
   void aLogThatIsAheadOfItsNodeLetsTheOtherOwnersVoteAgain() {
     log.write(KEY, "12", 0);
     List<NodeId> self = List.of(RaftReplicaUnderTest.SELF);
-    log.actor.tell(new RaftReplica.Learn(new Members(2, self, self)));
+    log.tell(new RaftReplica.OwnersChanged(new Members(2, self, self)));
     await().atMost(PATIENCE).until(() -> log.states.isSettled(TABLE.range(), 2));
     system.stop(log.actor);
 
@@ -144,7 +144,7 @@ class RaftReplicaTest {
     log.write(KEY, "12", 0);
     await().atMost(PATIENCE).until(() -> !log.rows().isEmpty());
     List<NodeId> others = List.of(new NodeId("other"));
-    log.actor.tell(new RaftReplica.Learn(new Members(3, others, others)));
+    log.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
     await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
   }
 
@@ -155,6 +155,10 @@ class RaftReplicaTest {
     NodeId other = new NodeId("other");
     LostRaftLogs lost = lostBy(1);
     log = new RaftReplicaUnderTest(system, TABLE, lost, other);
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> log.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
     Queue<PeerMessage.Reply> replies = new ConcurrentLinkedQueue<>();
     PeerMessage.FetchObjects fetch =
         new PeerMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0]);
@@ -162,8 +166,9 @@ class RaftReplicaTest {
         .atMost(PATIENCE)
         .until(
             () -> {
-              log.actor.tell(new RaftReplica.Serve(other, fetch, replies::add));
-              return replies.size() > 5; // the first ones may come before it has read its table
+              log.tell(
+                  new RaftReplica.FetchSnapshotChunk(other, fetch, DirectRef.of(replies::add)));
+              return replies.size() > 5;
             });
     assertThat(replies).allMatch(PeerMessage.Refused.class::isInstance);
   }

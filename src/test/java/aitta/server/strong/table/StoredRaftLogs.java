@@ -15,7 +15,8 @@ public final class StoredRaftLogs {
   /** Whether a log that had lost its table has all entries again that it may have acknowledged. */
   public static boolean hasReachedItsFloor(RowStore store, TableId table) {
     PersistentState saved =
-        new RaftTable(table, store).read(store.mark(table).orElse(TableMark.NONE));
+        new RaftTable(table, store)
+            .read(RaftTable.appliedAt(store.mark(table).orElse(TableMark.NONE)));
     List<Entry> entries = saved.entries();
     Position last = entries.isEmpty() ? saved.base() : entries.get(entries.size() - 1).at();
     return last.compareTo(saved.state().floor()) >= 0;

@@ -8,29 +8,22 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Transaction;
 import aitta.core.version.Dot;
-import aitta.server.persistence.RowsChanged;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
+import aitta.server.strong.replica.RaftTableWriter;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /** Log of a range on a disk, written as its owner writes it. */
 public final class WrittenRaftLog {
-  private final StateStore store;
-  private final TableId table;
-  private final RaftTable rows;
+  private final RaftTableWriter writer;
   private final DecidedRows decided;
-  private long events;
   private long last; // index of the last entry
 
   public WrittenRaftLog(StateStore store, int range) {
-    this.store = store;
-    this.table = TableId.log(range);
-    this.rows = new RaftTable(table, store);
+    TableId table = TableId.log(range);
+    this.writer = new RaftTableWriter(store, table);
     this.decided = new DecidedRows(new StoredRows(table, store), 0);
-    rows.read(TableMark.NONE);
   }
 
   /** Writes an entry, which is not applied yet. */
@@ -54,12 +47,7 @@ public final class WrittenRaftLog {
     last++;
     decided.add(last, effects);
     // With an entry, the effects of those before it are applied.
-    apply(rows.event(write, Map.of(), Math.max(0, applied - 1), applied));
+    writer.write(write, applied);
     decided.stored(applied);
-  }
-
-  private void apply(RowsChanged event) {
-    store.apply(
-        table, ++events, RaftTable.changesOf(event, table, store, index -> null), event.note());
   }
 }

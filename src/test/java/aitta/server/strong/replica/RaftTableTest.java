@@ -1,4 +1,4 @@
-package aitta.server.strong.table;
+package aitta.server.strong.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,19 +8,25 @@ import aitta.core.raft.Position;
 import aitta.core.raft.Write;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Rows.Row;
-import aitta.server.persistence.RowsChanged;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.replica.SnapshotReceiver;
-import aitta.server.strong.replica.TableEvents;
+import aitta.server.strong.replica.RaftReplica.EntriesAppended;
+import aitta.server.strong.replica.RaftReplica.EntriesApplied;
+import aitta.server.strong.replica.RaftReplica.EntriesTruncated;
+import aitta.server.strong.replica.RaftReplica.EventBatch;
+import aitta.server.strong.replica.RaftReplica.State;
+import aitta.server.strong.table.Change;
+import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.RaftTable;
+import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.SnapshotChunk;
+import aitta.server.strong.table.WrittenRaftLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,22 +40,18 @@ class RaftTableTest {
   @Test
   void timeOfTheLastEntryIsKeptWhenTheEntryIsDropped() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
-      RaftTable rows = new RaftTable(TABLE, store);
-      rows.read(TableMark.NONE);
+      RaftTableWriter writer = new RaftTableWriter(store, TABLE);
       Position at = new Position(1, 1, 1);
       byte[] large = new byte[64 << 10]; // small ones are dropped together
       Entry entry =
           new Entry(at, new Change(new EntryEffects(5_000, List.of(new Row(ROW, large)))));
       HardState state = HardState.fresh();
 
-      apply(
-          store,
-          1,
-          rows.event(new Write(1, state, Position.START, 0, List.of(entry)), Map.of(), 0, 0));
+      RaftTable rows = new RaftTable(TABLE, store);
+      writer.write(new Write(1, state, Position.START, 0, List.of(entry)), 0);
       assertThat(rows.lastMillis()).isZero();
-      apply(store, 2, rows.event(new Write(2, state, at, 1, List.of()), Map.of(), 0, 1));
-
-      assertThat(rows.read(store.mark(TABLE).orElseThrow()).entries()).isEmpty();
+      writer.write(new Write(2, state, at, 1, List.of()), 1);
+      assertThat(writer.read().entries()).isEmpty();
       assertThat(store.get(TABLE, ROW)).isEqualTo(large);
       assertThat(rows.lastMillis()).isEqualTo(5_000);
     }
@@ -59,13 +61,12 @@ class RaftTableTest {
   @Test
   void aWriteFromBeforeAnOlderCopyDropsNothingOfIt() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
-      RaftTable rows = new RaftTable(TABLE, store);
-      rows.read(TableMark.NONE);
+      RaftTableWriter writer = new RaftTableWriter(store, TABLE);
       Position older = new Position(1, 1, 7);
-      apply(store, 1, rows.event(null, List.of(), older, 7));
+      writer.install(new byte[0], new SnapshotChunk(older, List.of(), new byte[0]));
       Write stale = new Write(1, HardState.fresh(), new Position(1, 1, 100), 100, List.of());
-      apply(store, 2, rows.event(stale, Map.of(), 7, 7));
-      assertThat(rows.read(store.mark(TABLE).orElseThrow()).base()).isEqualTo(older);
+      writer.write(stale, 7);
+      assertThat(writer.read().base()).isEqualTo(older);
     }
   }
 
@@ -78,19 +79,13 @@ class RaftTableTest {
         old.add(RowChange.put(ByteBuffer.allocate(1_000).put(ROW).putInt(i).array(), new byte[1]));
       }
       store.apply(TABLE, 1, old, new byte[0]);
-      RaftTable rows = new RaftTable(TABLE, store);
-      rows.read(TableMark.NONE);
-      TableEvents events = new TableEvents(TABLE, store, rows, 0);
-      Position at = new Position(1, 1, 7);
-      SnapshotReceiver.Part nothing =
-          new SnapshotReceiver.Part(at, new byte[0], new SnapshotChunk(at, List.of(), new byte[0]));
-
-      for (int seqNr = 2; seqNr <= 4; seqNr++) {
-        assertThat(events.applied()).isZero();
-        apply(store, seqNr, events.next(0, nothing, Map.of()));
-        assertThat(events.written().part()).isEqualTo(seqNr == 4 ? nothing : null);
+      RaftTableWriter writer = new RaftTableWriter(store, TABLE);
+      SnapshotChunk nothing = new SnapshotChunk(new Position(1, 1, 7), List.of(), new byte[0]);
+      for (int batch = 1; batch <= 3; batch++) {
+        assertThat(writer.state().applied()).isZero();
+        assertThat(writer.install(new byte[0], nothing)).isEqualTo(batch == 3);
       }
-      assertThat(events.applied()).isEqualTo(7);
+      assertThat(writer.state().applied()).isEqualTo(7);
       assertThat(old).allSatisfy(row -> assertThat(store.get(TABLE, row.row())).isNull());
     }
   }
@@ -108,8 +103,28 @@ class RaftTableTest {
     }
   }
 
-  private static void apply(StateStore store, long seqNr, RowsChanged event) {
-    store.apply(
-        TABLE, seqNr, RaftTable.changesOf(event, TABLE, store, index -> null), event.note());
+  @Test
+  void conflictingEntriesAreReplacedInOneBatch() {
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      RaftTableWriter writer = new RaftTableWriter(store, TABLE);
+      HardState state = HardState.fresh();
+      List<Entry> old = List.of(empty(1, 1), empty(1, 2), empty(1, 3));
+      writer.write(new Write(1, state, Position.START, 0, old), 0);
+
+      EventBatch batch =
+          writer.write(new Write(2, state, Position.START, 1, List.of(empty(2, 2))), 1);
+
+      assertThat(batch.events())
+          .containsExactly(
+              new EntriesApplied(1),
+              new EntriesTruncated(1),
+              new EntriesAppended(List.of(empty(2, 2))));
+      assertThat(writer.read().entries()).containsExactly(empty(1, 1), empty(2, 2));
+      assertThat(writer.state()).isEqualTo(new State(1, 1, 2));
+    }
+  }
+
+  private static Entry empty(long term, long index) {
+    return new Entry(new Position(1, term, index), Entry.Content.NONE);
   }
 }

@@ -1,6 +1,6 @@
-package aitta.server.strong.table;
+package aitta.server.strong.replica;
 
-import static aitta.server.strong.table.RaftReplicaUnderTest.RANGE;
+import static aitta.server.strong.replica.RaftReplicaUnderTest.RANGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,7 +20,11 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.replica.RaftReplica;
+import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.RaftFormat;
+import aitta.server.strong.table.RaftTable;
+import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.StoredRows;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -199,7 +203,7 @@ class DamagedOnlyCopyTest {
 
   private void acceptLoss() {
     await().atMost(PATIENCE).until(() -> log.states.waiting().length == 1);
-    log.actor.tell(RaftReplica.Order.ACCEPT_LOSS);
+    log.tell(RaftReplica.AcceptLoss.INSTANCE);
   }
 
   /** Writes the object "new", and expects these objects in the next table. */

@@ -1,4 +1,4 @@
-package aitta.server.strong.table;
+package aitta.server.strong.replica;
 
 import static org.awaitility.Awaitility.await;
 
@@ -23,12 +23,9 @@ import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.replica.LeaderRequest;
-import aitta.server.strong.replica.RaftCapacity;
-import aitta.server.strong.replica.RaftReplica;
-import aitta.server.strong.replica.RaftSetup;
-import aitta.server.strong.replica.RaftStates;
-import aitta.server.strong.replica.RaftStatistics;
+import aitta.server.strong.execution.LeaderRequest;
+import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +70,10 @@ public final class RaftReplicaUnderTest {
           Duration.ofDays(1));
   private final RedisCommandExecutor commands =
       new RedisCommandExecutor(new Random(1), new LuaScripts(), Duration.ofSeconds(3));
-  public final ActorRef<RaftReplica.Command> actor;
+  final RaftRouter router;
+
+  /** The supervisor. Stopping it stops the replica. */
+  public final ActorRef<RaftSupervisor.Command> actor;
 
   private record ForAll(RedisCommandExecutor commands) implements RequestExecutor {
     @Override
@@ -149,7 +150,20 @@ public final class RaftReplicaUnderTest {
             new LogStarts(SELF, Dot.drawWriter(new Random())),
             statistics,
             new ChangeSignals());
-    actor = system.spawn(RaftReplica.create(table, setup));
+    router =
+        RaftRouter.start(setup, range -> table, failure -> {}, system::spawn, system.kit().scheduler());
+    actor = router.supervisor();
+    router.begin(RANGE);
+  }
+
+  /** Sends a command through the supervisor, which keeps the order of a test's commands. */
+  public void tell(RaftReplica.Command command) {
+    actor.tell(new RaftSupervisor.Deliver(RANGE, command));
+  }
+
+  public void reach(Set<NodeId> nodes) {
+    states.reach(nodes);
+    actor.tell(new RaftSupervisor.ViewChanged(nodes));
   }
 
   /** Runs a request, as soon as the log leads. */
@@ -170,17 +184,14 @@ public final class RaftReplicaUnderTest {
   public CompletableFuture<PeerMessage.Reply> send(Request request, Duration patience) {
     CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
     long deadline = clock.nanos() + patience.toNanos();
-    actor.tell(
-        new LeaderRequest(
-            1,
-            SELF,
-            request,
-            deadline,
+    ActorRef<PeerMessage.Reply> replyTo =
+        DirectRef.of(
             reply -> {
               if (!(reply instanceof PeerMessage.Underway)) {
                 answer.complete(reply);
               }
-            }));
+            });
+    tell(new RaftReplica.Execute(new LeaderRequest(1, SELF, request, deadline, replyTo)));
     return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
@@ -202,7 +213,7 @@ public final class RaftReplicaUnderTest {
     return run(write(key, null));
   }
 
-  private static Request.Write write(Key key, Request.Content content) {
+  static Request.Write write(Key key, Request.Content content) {
     return new Request.Write(
         key,
         content,

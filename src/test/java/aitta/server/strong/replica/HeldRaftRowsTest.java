@@ -1,4 +1,4 @@
-package aitta.server.strong.table;
+package aitta.server.strong.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,6 @@ import aitta.core.raft.Write;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.SavedObjects;
 import aitta.core.strong.row.Transaction;
-import aitta.server.persistence.RowsChanged;
 import aitta.server.persistence.state.CrashedStore;
 import aitta.server.persistence.state.SavedState;
 import aitta.server.persistence.state.StateSettings;
@@ -19,8 +18,14 @@ import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.strong.replica.SnapshotReceiver;
-import aitta.server.strong.replica.TableEvents;
+import aitta.server.strong.replica.RaftReplica.EventBatch;
+import aitta.server.strong.table.Change;
+import aitta.server.strong.table.DecidedRows;
+import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.SavedRaftLog;
+import aitta.server.strong.table.SnapshotChunk;
+import aitta.server.strong.table.StoredRows;
+import aitta.server.strong.table.TableObjects;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,19 +49,18 @@ class HeldRaftRowsTest {
   private static final int KEYS = 60;
 
   private final Random random = new Random(7);
-  private final List<RowsChanged> journal = new ArrayList<>();
+  private final List<EventBatch> journal = new ArrayList<>();
   private final Map<Key, Integer> values = new HashMap<>(); // hashes, after the last entry
   @TempDir Path home;
   private StateStore store;
-  private RaftTable rows;
+  private RaftTableWriter writer;
   private DecidedRows decided;
   private int folders;
 
   @BeforeEach
   void open() {
     store = StateStore.open(folder(), StateSettings.defaults());
-    rows = new RaftTable(TABLE, store);
-    rows.read(TableMark.NONE);
+    writer = new RaftTableWriter(store, TABLE);
     decided = new DecidedRows(new StoredRows(TABLE, store), 0);
   }
 
@@ -79,8 +83,7 @@ class HeldRaftRowsTest {
       Entry next = new Entry(new Position(1, 1, applied + 1), new Change(entry.effects()));
       Write write = new Write(applied + 1, HardState.fresh(), base, applied, List.of(next));
       decided.add(applied + 1, entry.effects());
-      journal.add(rows.event(write, Map.of(), Math.max(0, applied - 1), applied));
-      apply(store, journal.size(), journal.get(journal.size() - 1));
+      journal.add(writer.write(write, applied));
       decided.stored(applied);
     }
   }
@@ -94,10 +97,6 @@ class HeldRaftRowsTest {
     random.nextBytes(value);
     objects.setValue(set, value, ObjectStore.NEVER);
     values.put(set, Arrays.hashCode(value));
-  }
-
-  private static void apply(StateStore to, long seqNr, RowsChanged event) {
-    to.apply(TABLE, seqNr, RaftTable.changesOf(event, TABLE, to, index -> null), event.note());
   }
 
   private static long seqNr(StateStore of) {
@@ -133,7 +132,7 @@ class HeldRaftRowsTest {
       writeUntilSomeAreHeld();
       try (StateStore crashed = CrashedStore.of(store, folder())) {
         for (long seqNr = seqNr(crashed) + 1; seqNr <= journal.size(); seqNr++) {
-          apply(crashed, seqNr, journal.get((int) seqNr - 1));
+          new RaftTableWriter(crashed, TABLE).replay(journal.get((int) seqNr - 1));
         }
         assertThat(hashes(crashed.scan(TABLE, new byte[0], null)))
             .isEqualTo(hashes(store.scan(TABLE, new byte[0], null)));
@@ -159,7 +158,7 @@ class HeldRaftRowsTest {
     writeUntilSomeAreHeld();
     try (StateStore follower = CrashedStore.of(store, folder())) {
       for (long seqNr = seqNr(follower) + 1; seqNr <= journal.size(); seqNr++) {
-        apply(follower, seqNr, journal.get((int) seqNr - 1));
+        new RaftTableWriter(follower, TABLE).replay(journal.get((int) seqNr - 1));
       }
       write(40);
       writeUntilSomeAreHeld();
@@ -169,8 +168,7 @@ class HeldRaftRowsTest {
       assertThat(copy(at, follower)).as("parts").isGreaterThan(1);
 
       assertThat(objects(follower)).isEqualTo(expected).isNotEqualTo(objects(store));
-      PersistentState saved =
-          new RaftTable(TABLE, follower).read(follower.mark(TABLE).orElseThrow());
+      PersistentState saved = new RaftTableWriter(follower, TABLE).read();
       assertThat(saved.base()).isEqualTo(at);
       assertThat(saved.entries()).isEmpty();
     }
@@ -178,18 +176,13 @@ class HeldRaftRowsTest {
 
   /** Copies the table while the leader goes on, and returns the number of parts. */
   private int copy(Position at, StateStore follower) {
-    RaftTable its = new RaftTable(TABLE, follower);
-    long applied = its.read(follower.mark(TABLE).orElseThrow()).applied();
-    TableEvents events = new TableEvents(TABLE, follower, its, applied);
+    RaftTableWriter receiver = new RaftTableWriter(follower, TABLE);
     int parts = 0;
     try (RowScan scan = SnapshotChunk.scan(store, TABLE)) {
       for (byte[] from = new byte[0]; parts == 0 || from.length > 0; parts++) {
         write(20);
         SnapshotChunk part = SnapshotChunk.read(scan, at, from);
-        RowsChanged event =
-            events.next(applied, new SnapshotReceiver.Part(at, from, part), Map.of());
-        apply(follower, seqNr(follower) + 1, event);
-        events.written();
+        receiver.install(from, part);
         from = part.next();
       }
     }

@@ -1,0 +1,53 @@
+package aitta.server.strong.execution;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.strong.request.RequestExecutor;
+import aitta.core.version.ClientContext;
+import aitta.server.cluster.peer.message.PeerMessage;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * A request that only the leader of its range may execute.
+ *
+ * @param id correlates the response; {@code replyTo} is shared by many requests
+ * @param from the requesting node; null for the replica's own reads
+ * @param deadlineNanos on this node's monotonic clock; the sender does not wait beyond it
+ */
+public record LeaderRequest(
+    long id,
+    NodeId from,
+    Request request,
+    long deadlineNanos,
+    ActorRef<PeerMessage.Reply> replyTo) {
+  public boolean isLate(long nowNanos) {
+    return nowNanos - deadlineNanos >= 0;
+  }
+
+  /** Copies this with an id under which it is answered later. */
+  public LeaderRequest as(long other) {
+    return new LeaderRequest(other, from, request, deadlineNanos, replyTo);
+  }
+
+  public void answer(Outcome outcome) {
+    replyTo.tell(new PeerMessage.Forwarded(id, outcome));
+  }
+
+  /**
+   * Tells that it takes longer than others may: up to {@link RequestExecutor#LONGEST} from now on.
+   */
+  public void announce() {
+    replyTo.tell(new PeerMessage.Underway(id, 0, ClientContext.NOTHING));
+  }
+
+  /**
+   * Sends it elsewhere; nothing was done.
+   *
+   * @param leader null if none is known
+   */
+  public void refer(NodeId leader) {
+    replyTo.tell(new PeerMessage.LeaderIs(id, leader == null ? List.of() : List.of(leader)));
+  }
+}

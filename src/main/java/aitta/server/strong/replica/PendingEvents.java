@@ -1,0 +1,200 @@
+package aitta.server.strong.replica;
+
+import aitta.core.model.NodeId;
+import aitta.core.raft.Entry;
+import aitta.core.raft.HardState;
+import aitta.core.raft.PersistentState;
+import aitta.core.raft.Position;
+import aitta.core.raft.Promise;
+import aitta.core.raft.Write;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.replica.RaftReplica.EntriesAppended;
+import aitta.server.strong.replica.RaftReplica.EntriesApplied;
+import aitta.server.strong.replica.RaftReplica.EntriesTruncated;
+import aitta.server.strong.replica.RaftReplica.Event;
+import aitta.server.strong.replica.RaftReplica.EventBatch;
+import aitta.server.strong.replica.RaftReplica.LogCompacted;
+import aitta.server.strong.replica.RaftReplica.LossRecorded;
+import aitta.server.strong.replica.RaftReplica.ObjectsDiscarded;
+import aitta.server.strong.replica.RaftReplica.PromisesRecorded;
+import aitta.server.strong.replica.RaftReplica.SnapshotChunkInstalled;
+import aitta.server.strong.replica.RaftReplica.SnapshotCompleted;
+import aitta.server.strong.replica.RaftReplica.State;
+import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
+import aitta.server.strong.table.SnapshotChunk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects what a {@link RaftReplica} has to persist, and turns it into one batch of events at a
+ * time. A batch holds the protocol's pending write and at most one change of the objects: applied
+ * entries, a snapshot chunk, or discarded rows. Confined to the replica's actor.
+ */
+final class PendingEvents {
+  /** The log is compacted in steps of this many entries, since each step has a fixed cost. */
+  private static final int COMPACTION_ENTRIES = 32;
+
+  /** The log is compacted earlier once this many bytes have been appended. */
+  private static final int COMPACTION_BYTES = 64 << 10;
+
+  /** The protocol's write and the snapshot chunk that the batch in flight completes. */
+  record InFlight(@Nullable Write write, SnapshotReceiver.@Nullable Part part) {}
+
+  private final TableId table;
+  private final RowStore store;
+
+  private HardState recordedState;
+  private Map<NodeId, Promise> recordedPromises;
+  private long bytesSinceCompaction;
+  private @Nullable Write write;
+  private @Nullable LossRecorded loss;
+  private @Nullable InFlight inFlight;
+  private boolean isDiscarding;
+  private boolean isApplyDue;
+
+  PendingEvents(TableId table, RowStore store, PersistentState stored) {
+    this.table = table;
+    this.store = store;
+    recordedState = stored.state();
+    recordedPromises = stored.promises();
+  }
+
+  void add(Write next) {
+    write = next;
+  }
+
+  /** Records a loss atomically with the protocol's next write, which accounts for it. */
+  void recordLoss(long number) {
+    loss = new LossRecorded(number);
+  }
+
+  /** Applies the committed entries even if there is nothing else to persist. */
+  void applyCommitted() {
+    isApplyDue = true;
+  }
+
+  /** Starts to delete all objects, batch by batch, or stops because the range is back. */
+  void discardObjects(boolean hasLeftRange) {
+    isDiscarding = hasLeftRange;
+    isApplyDue |= hasLeftRange;
+  }
+
+  boolean isInFlight() {
+    return inFlight != null;
+  }
+
+  /**
+   * Returns the next batch, or null if none is needed now. No batch may be in flight.
+   *
+   * @param committed index of the last committed entry that is stored on this node
+   * @param part a snapshot chunk that waits to be installed
+   */
+  @Nullable EventBatch next(
+      State state,
+      long committed,
+      SnapshotReceiver.@Nullable Part part,
+      Map<NodeId, Promise> promises) {
+    List<byte[]> discarded =
+        isDiscarding && part == null && committed == state.applied() ? nextToDiscard() : List.of();
+    boolean isNeeded = write != null || part != null || !discarded.isEmpty();
+    if (!isNeeded && !(isApplyDue && committed > state.applied())) {
+      return null;
+    }
+    List<Event> events = new ArrayList<>();
+    SnapshotReceiver.Part completed = null;
+    if (part != null) {
+      SnapshotChunk.Differences differences = part.differencesTo(store, table);
+      events.add(new SnapshotChunkInstalled(differences.changes()));
+      completed = differences.areAll() ? part : null; // otherwise the next batch continues it
+      boolean isLast = completed != null && part.isLast();
+      addWrite(state, isLast ? part.at().index() : state.applied(), events);
+      if (isLast) {
+        events.add(new SnapshotCompleted(part.at()));
+      }
+    } else if (!discarded.isEmpty()) {
+      events.add(new ObjectsDiscarded(discarded));
+      addWrite(state, state.applied(), events);
+    } else {
+      if (committed > state.applied()) {
+        events.add(new EntriesApplied(committed));
+      }
+      addWrite(state, committed, events);
+      // Under load, acknowledgements change with every entry. They are recorded when it ends.
+      if ((write == null || hasNewTerm(promises)) && !promises.equals(recordedPromises)) {
+        recordedPromises = promises;
+        events.add(new PromisesRecorded(promises));
+      }
+    }
+    inFlight = new InFlight(write, completed);
+    write = null;
+    isApplyDue = false;
+    return new EventBatch(events);
+  }
+
+  private List<byte[]> nextToDiscard() {
+    try (RowScan scan = SnapshotChunk.scan(store, table)) {
+      SnapshotChunk chunk = SnapshotChunk.read(scan, Position.START, new byte[0]);
+      isDiscarding = chunk.next().length > 0;
+      return chunk.rows().stream().map(row -> row.name()).toList();
+    }
+  }
+
+  /**
+   * @param applied index of the last applied entry after this batch
+   */
+  private void addWrite(State state, long applied, List<Event> events) {
+    if (write == null) {
+      return;
+    }
+    if (loss != null) {
+      events.add(loss);
+      loss = null;
+    }
+    if (!write.state().equals(recordedState)) {
+      recordedState = write.state();
+      events.add(new TermAndVoteRecorded(recordedState));
+    }
+    long last = Math.min(state.last(), Math.max(write.keep(), state.first() - 1));
+    if (last < state.last()) {
+      events.add(new EntriesTruncated(last));
+    }
+    if (!write.entries().isEmpty()) {
+      events.add(new EntriesAppended(write.entries()));
+      for (Entry entry : write.entries()) {
+        last = entry.at().index();
+        bytesSinceCompaction += entry.content().sizeBytes();
+      }
+    }
+    long base = write.base().index();
+    boolean isDue =
+        base - state.first() >= COMPACTION_ENTRIES
+            || bytesSinceCompaction >= COMPACTION_BYTES
+            || base > last;
+    // A base above the applied index comes from a write that preceded an older snapshot.
+    if (isDue && base >= state.first() && base <= applied) {
+      events.add(new LogCompacted(write.base()));
+      bytesSinceCompaction = 0;
+    }
+  }
+
+  private boolean hasNewTerm(Map<NodeId, Promise> promises) {
+    for (Map.Entry<NodeId, Promise> promise : promises.entrySet()) {
+      Promise recorded = recordedPromises.get(promise.getKey());
+      if (recorded == null || recorded.term() != promise.getValue().term()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Ends the batch in flight, and returns what it held. */
+  InFlight written() {
+    InFlight written = inFlight;
+    inFlight = null;
+    return written;
+  }
+}

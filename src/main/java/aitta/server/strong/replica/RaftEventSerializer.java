@@ -1,0 +1,170 @@
+package aitta.server.strong.replica;
+
+import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
+import aitta.core.codec.Output;
+import aitta.core.raft.Entry;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.strong.replica.RaftReplica.EntriesAppended;
+import aitta.server.strong.replica.RaftReplica.EntriesApplied;
+import aitta.server.strong.replica.RaftReplica.EntriesTruncated;
+import aitta.server.strong.replica.RaftReplica.Event;
+import aitta.server.strong.replica.RaftReplica.EventBatch;
+import aitta.server.strong.replica.RaftReplica.LogCompacted;
+import aitta.server.strong.replica.RaftReplica.LossRecorded;
+import aitta.server.strong.replica.RaftReplica.ObjectsDiscarded;
+import aitta.server.strong.replica.RaftReplica.ObjectsSalvaged;
+import aitta.server.strong.replica.RaftReplica.PromisesRecorded;
+import aitta.server.strong.replica.RaftReplica.SalvageCompleted;
+import aitta.server.strong.replica.RaftReplica.SalvageStarted;
+import aitta.server.strong.replica.RaftReplica.SnapshotChunkInstalled;
+import aitta.server.strong.replica.RaftReplica.SnapshotCompleted;
+import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
+import aitta.server.strong.table.RaftFormat;
+import aitta.server.support.serialization.ManifestSerializer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Serializes the events of {@link RaftReplica} for the journal.
+ *
+ * <p>Format 1 is a version byte, the number of events, and then each event: its type code, its
+ * components, and the length of the components that later versions add. Type codes never change.
+ */
+public final class RaftEventSerializer extends ManifestSerializer {
+  private static final int FORMAT = 1;
+
+  private static final int TERM_AND_VOTE_RECORDED = 1;
+  private static final int ENTRIES_APPENDED = 2;
+  private static final int ENTRIES_TRUNCATED = 3;
+  private static final int ENTRIES_APPLIED = 4;
+  private static final int LOG_COMPACTED = 5;
+  private static final int PROMISES_RECORDED = 6;
+  private static final int LOSS_RECORDED = 7;
+  private static final int SNAPSHOT_CHUNK_INSTALLED = 8;
+  private static final int SNAPSHOT_COMPLETED = 9;
+  private static final int OBJECTS_DISCARDED = 10;
+  private static final int SALVAGE_STARTED = 11;
+  private static final int OBJECTS_SALVAGED = 12;
+  private static final int SALVAGE_COMPLETED = 13;
+
+  public RaftEventSerializer() {
+    super(
+        7_600_013,
+        List.of(
+            new Format<>(
+                "raft-events",
+                EventBatch.class,
+                RaftEventSerializer::encode,
+                RaftEventSerializer::decode)));
+  }
+
+  private static byte[] encode(EventBatch batch) {
+    int expectedBytes = 128;
+    for (Event event : batch.events()) {
+      if (event instanceof EntriesAppended appended) {
+        for (Entry entry : appended.entries()) {
+          expectedBytes += 32 + entry.content().sizeBytes();
+        }
+      }
+    }
+    Output out = new Output(expectedBytes).putByte(FORMAT);
+    writeList(batch.events(), event -> write(event, out), out);
+    return out.toBytes();
+  }
+
+  private static void write(Event event, Output out) {
+    if (event instanceof EntriesAppended appended) {
+      out.putByte(ENTRIES_APPENDED);
+      writeList(appended.entries(), entry -> RaftFormat.write(entry, out), out);
+    } else if (event instanceof EntriesApplied applied) {
+      out.putByte(ENTRIES_APPLIED).putVarint(applied.upTo());
+    } else if (event instanceof EntriesTruncated truncated) {
+      out.putByte(ENTRIES_TRUNCATED).putVarint(truncated.keep());
+    } else if (event instanceof TermAndVoteRecorded recorded) {
+      out.putByte(TERM_AND_VOTE_RECORDED).putRaw(RaftFormat.encode(recorded.state()));
+    } else if (event instanceof LogCompacted compacted) {
+      out.putByte(LOG_COMPACTED).putRaw(RaftFormat.encode(compacted.base()));
+    } else if (event instanceof PromisesRecorded recorded) {
+      out.putByte(PROMISES_RECORDED).putRaw(RaftFormat.encode(recorded.promises()));
+    } else if (event instanceof LossRecorded recorded) {
+      out.putByte(LOSS_RECORDED).putLong(recorded.loss());
+    } else if (event instanceof SnapshotChunkInstalled chunk) {
+      out.putByte(SNAPSHOT_CHUNK_INSTALLED);
+      writeList(chunk.differences(), row -> write(row, out), out);
+    } else if (event instanceof SnapshotCompleted snapshot) {
+      out.putByte(SNAPSHOT_COMPLETED).putRaw(RaftFormat.encode(snapshot.at()));
+    } else if (event instanceof ObjectsDiscarded discarded) {
+      out.putByte(OBJECTS_DISCARDED);
+      writeList(discarded.rows(), out::putBytes, out);
+    } else if (event instanceof SalvageStarted salvage) {
+      out.putByte(SALVAGE_STARTED).putRaw(RaftFormat.encode(salvage.base()));
+      out.putVarint(salvage.logMillis());
+    } else if (event instanceof ObjectsSalvaged salvaged) {
+      out.putByte(OBJECTS_SALVAGED);
+      writeList(salvaged.rows(), row -> write(row, out), out);
+    } else {
+      out.putByte(SALVAGE_COMPLETED).putRaw(RaftFormat.encode(((SalvageCompleted) event).state()));
+    }
+    out.endRecord();
+  }
+
+  private static void write(RowChange change, Output out) {
+    out.putBytes(change.row()).putByte(change.isDelete() ? 0 : 1);
+    if (!change.isDelete()) {
+      out.putBytes(change.value());
+    }
+  }
+
+  private static <T> void writeList(List<T> items, Consumer<T> write, Output out) {
+    out.putVarint(items.size());
+    items.forEach(write);
+  }
+
+  private static EventBatch decode(byte[] bytes) {
+    Input in = new Input(bytes).expectFormat(FORMAT, "a batch of Raft events");
+    return new EventBatch(readList(in, RaftEventSerializer::readEvent));
+  }
+
+  private static Event readEvent(Input in) {
+    int type = in.getByte();
+    Event event =
+        switch (type) {
+          case TERM_AND_VOTE_RECORDED -> new TermAndVoteRecorded(RaftFormat.readState(in));
+          case ENTRIES_APPENDED -> new EntriesAppended(readList(in, RaftFormat::readEntry));
+          case ENTRIES_TRUNCATED -> new EntriesTruncated(in.getVarint());
+          case ENTRIES_APPLIED -> new EntriesApplied(in.getVarint());
+          case LOG_COMPACTED -> new LogCompacted(RaftFormat.readPosition(in));
+          case PROMISES_RECORDED -> new PromisesRecorded(RaftFormat.readPromises(in));
+          case LOSS_RECORDED -> new LossRecorded(in.getLong());
+          case SNAPSHOT_CHUNK_INSTALLED ->
+              new SnapshotChunkInstalled(readList(in, RaftEventSerializer::readRow));
+          case SNAPSHOT_COMPLETED -> new SnapshotCompleted(RaftFormat.readPosition(in));
+          case OBJECTS_DISCARDED -> new ObjectsDiscarded(readList(in, Input::getBytes));
+          case SALVAGE_STARTED -> new SalvageStarted(RaftFormat.readPosition(in), in.getVarint());
+          case OBJECTS_SALVAGED -> new ObjectsSalvaged(readList(in, RaftEventSerializer::readRow));
+          case SALVAGE_COMPLETED -> new SalvageCompleted(RaftFormat.readState(in));
+          default ->
+              throw new MalformedException(
+                  "unknown Raft event type " + type + "; was it written by a newer version?");
+        };
+    in.endRecord();
+    return event;
+  }
+
+  private static RowChange readRow(Input in) {
+    byte[] row = in.getBytes();
+    return in.getByte() == 0 ? RowChange.delete(row) : RowChange.put(row, in.getBytes());
+  }
+
+  private static <T> List<T> readList(Input in, Function<Input, T> read) {
+    int count = in.getCount(1);
+    List<T> items = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      items.add(read.apply(in));
+    }
+    return items;
+  }
+}

@@ -1,0 +1,59 @@
+package aitta.server.strong.replica;
+
+import aitta.core.raft.PersistentState;
+import aitta.core.raft.Write;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.strong.replica.RaftReplica.EventBatch;
+import aitta.server.strong.replica.RaftReplica.State;
+import aitta.server.strong.table.RaftTable;
+import aitta.server.strong.table.SnapshotChunk;
+import java.util.Map;
+
+/**
+ * Writes a table with the events and the event handler of {@link RaftReplica}, without the actor.
+ */
+public final class RaftTableWriter {
+  private final RowStore store;
+  private final TableId table;
+  private final PendingEvents events;
+
+  public RaftTableWriter(RowStore store, TableId table) {
+    this.store = store;
+    this.table = table;
+    events = new PendingEvents(table, store, read());
+  }
+
+  PersistentState read() {
+    return new RaftTable(table, store).read(state().applied());
+  }
+
+  State state() {
+    return State.of(mark());
+  }
+
+  private TableMark mark() {
+    return store.mark(table).orElse(TableMark.NONE);
+  }
+
+  /** Persists a write of the protocol, and applies the entries up to {@code committed}. */
+  public EventBatch write(Write write, long committed) {
+    events.add(write);
+    EventBatch batch = events.next(state(), committed, null, Map.of());
+    replay(batch);
+    events.written();
+    return batch;
+  }
+
+  /** Persists one batch for a snapshot chunk, and returns whether that completed the chunk. */
+  boolean install(byte[] from, SnapshotChunk chunk) {
+    SnapshotReceiver.Part part = new SnapshotReceiver.Part(chunk.at(), from, chunk);
+    replay(events.next(state(), state().applied(), part, Map.of()));
+    return events.written().part() == part;
+  }
+
+  void replay(EventBatch batch) {
+    state().apply(batch, mark().seqNr() + 1, store, table, new RaftTable(table, store)::effectsOf);
+  }
+}
