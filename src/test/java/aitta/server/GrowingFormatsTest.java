@@ -48,7 +48,6 @@ class GrowingFormatsTest {
               "server.eventual.replica.RangeReplicaSerializer#decodeState",
               "0103ac02fffffffffffffffb1104010161000000000000000b0501"),
           Map.entry("server.eventual.replica.table.RowNames#hash", "0000000000000007"),
-          Map.entry("server.replica.RowsChanged#decode", "0101090301010102020301040001050100"),
           Map.entry("server.eventual.replica.table.StoredSiblings#decode", "030000000007"),
           Map.entry(
               "server.eventual.replica.table.TombstoneCollection#decode",
