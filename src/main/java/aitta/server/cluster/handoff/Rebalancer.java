@@ -276,7 +276,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   private void ask(
       int range, RangeChange one, NodeId node, LongFunction<PeerMessage.Question> what) {
     ActorRef<Command> self = getContext().getSelf();
-    long id = shared.peers().open((from, reply) -> self.tell(new Replied(range, from, reply)));
+    long id = shared.peers().open(self, (from, reply) -> new Replied(range, from, reply));
     one.open.put(id, node);
     one.untilNanos = shared.clock().nanos() + PATIENCE_NANOS;
     shared.peers().ask(node, what.apply(id), PATIENCE_MILLIS);

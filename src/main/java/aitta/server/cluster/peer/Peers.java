@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends questions to nodes, this one included, and gives each reply to the handler of its question.
- * Safe for use by many threads. Handlers run on the thread that receives the reply, and must not
- * block.
+ * Sends requests to nodes, this one included, and correlates their responses by id. A request that
+ * arrives goes to {@link LocalHandlers}, with the sender's {@link Responders responder} as its
+ * {@code replyTo}. Thread-safe.
  */
 public final class Peers {
-  /** Receives the replies to questions with its id. */
+  /** Receives the responses with its id, on the thread that delivers them. Must not block. */
   @FunctionalInterface
   public interface Handler {
     void replied(NodeId from, PeerMessage.Reply reply);
@@ -108,9 +108,8 @@ public final class Peers {
   }
 
   /**
-   * Registers a handler until {@link #close}.
-   *
-   * @return id for its questions
+   * Returns an id for requests whose responses go to a handler, until {@link #close}. This is for
+   * callers that are not actors, and that need more than {@link #request}.
    */
   public long open(Handler handler) {
     long id = lastId.incrementAndGet();

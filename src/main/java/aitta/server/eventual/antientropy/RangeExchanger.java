@@ -155,7 +155,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
 
   private void sendNow(ExchangeStep.Ask ask) {
     ActorRef<Event> self = getContext().getSelf();
-    long id = shared.peers().open((from, reply) -> self.tell(new Replied(ask.tag(), reply)));
+    long id = shared.peers().open(self, (from, reply) -> new Replied(ask.tag(), reply));
     open.put(ask.tag(), id);
     asked.put(ask.tag(), ask);
     PeerMessage.Question question = ask.question().apply(id);

@@ -204,7 +204,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private void ask(NodeId node, List<RangeIncarnation> positions) {
     askedNanos.put(node, shared.clock().nanos());
     ActorRef<Command> self = getContext().getSelf();
-    long id = shared.peers().open((from, reply) -> self.tell(new Confirmed(from, reply)));
+    long id = shared.peers().open(self, (from, reply) -> new Confirmed(from, reply));
     open.put(id, new Question(node, positions, shared.clock().nanos()));
     shared.peers().ask(node, new RangeMessage.Confirm(id, positions), (int) PATIENCE.toMillis());
   }

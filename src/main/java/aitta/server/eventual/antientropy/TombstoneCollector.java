@@ -274,7 +274,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     Running one = running.get(range);
     Map<NodeId, Long> ids = new HashMap<>();
     for (NodeId node : nodes) {
-      long id = shared.peers().open((from, reply) -> self.tell(new Replied(range, from, reply)));
+      long id = shared.peers().open(self, (from, reply) -> new Replied(range, from, reply));
       one.open.add(id);
       ids.put(node, id);
     }

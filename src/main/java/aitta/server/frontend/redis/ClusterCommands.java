@@ -28,7 +28,7 @@ final class ClusterCommands {
     if (!call.session().isOfCluster()) {
       throw new RedisError("ERR This instance has cluster support disabled");
     }
-    String reason = call.backend().notReadyBecause();
+    String reason = call.store().notReadyBecause();
     if (reason != null) { // it may not know the others yet
       throw new RedisError("LOADING " + reason);
     }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 record CommandRunner(
     CommandTable table,
-    Store backend,
+    Store store,
     Supplier<Channels> channels,
     AdmissionQueue line,
     Duration timeout,
@@ -84,9 +84,9 @@ record CommandRunner(
       return 0;
     }
     List<byte[]> keys = command.keys().of(arguments);
-    return keys.isEmpty() || backend.notReadyBecause() != null
+    return keys.isEmpty() || store.notReadyBecause() != null
         ? NOT_PIPELINED
-        : (int) ((long) Spread.slotOf(keys.get(0)) * backend.ranges() / Spread.SLOTS);
+        : (int) ((long) Spread.slotOf(keys.get(0)) * store.ranges() / Spread.SLOTS);
   }
 
   /**
@@ -253,7 +253,7 @@ record CommandRunner(
           "NOPERM User %s has no permissions to run the '%s' command",
           principal.id(), name.toLowerCase(Locale.ROOT));
     }
-    String reason = backend.notReadyBecause();
+    String reason = store.notReadyBecause();
     return reason == null ? null : "LOADING " + reason;
   }
 

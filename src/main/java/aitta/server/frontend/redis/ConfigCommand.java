@@ -57,8 +57,8 @@ final class ConfigCommand {
 
   private static Reply get(Invocation call) {
     Map<String, String> all = new TreeMap<>(FIXED);
-    if (call.backend().notReadyBecause() == null) {
-      Map<String, String> settings = call.backend().administration().settings();
+    if (call.store().notReadyBecause() == null) {
+      Map<String, String> settings = call.store().administration().settings();
       String letters = settings.getOrDefault(nameOfKeyEvents(call.session()), "");
       all.put(KEY_EVENTS, KeyEvents.normalized(letters));
     }
@@ -92,11 +92,11 @@ final class ConfigCommand {
           "ERR CONFIG SET failed (possibly related to argument 'notify-keyspace-events') - Invalid"
               + " event class character. Use 'Ag$lshzxeKEtmdn'.");
     }
-    String reason = call.backend().notReadyBecause();
+    String reason = call.store().notReadyBecause();
     if (reason != null) {
       throw new RedisError("LOADING " + reason);
     }
-    Administration administration = call.backend().administration();
+    Administration administration = call.store().administration();
     return administration
         .changeSettings(Map.of(nameOfKeyEvents(session), letters))
         .thenApply(done -> Reply.OK);

@@ -139,7 +139,7 @@ final class InfoCommand {
   /** What was acknowledged is in the journal, and nothing else waits to be saved. */
   private static List<String> persistence(Invocation call) {
     return List.of(
-        "loading:" + (call.backend().notReadyBecause() == null ? 0 : 1),
+        "loading:" + (call.store().notReadyBecause() == null ? 0 : 1),
         "rdb_bgsave_in_progress:0",
         "aof_enabled:1",
         "aof_rewrite_in_progress:0");
@@ -147,7 +147,7 @@ final class InfoCommand {
 
   private static List<String> statistics(Invocation call) {
     RedisTraffic traffic = call.session().traffic();
-    Channels channels = call.backend().notReadyBecause() == null ? call.channels() : null;
+    Channels channels = call.store().notReadyBecause() == null ? call.channels() : null;
     return List.of(
         "total_connections_received:" + traffic.opened(),
         "total_commands_processed:" + traffic.commands(),

@@ -61,8 +61,8 @@ final class Invocation extends Arguments {
     return runner.sentinel();
   }
 
-  Store backend() {
-    return runner.backend();
+  Store store() {
+    return runner.store();
   }
 
   /** Time for each request that it needs. */
@@ -123,7 +123,7 @@ final class Invocation extends Arguments {
   }
 
   private CommandRequest request(int protocol, List<List<byte[]>> commands) {
-    Duration ttl = backend().properties(session.bucket()).ttl();
+    Duration ttl = store().properties(session.bucket()).ttl();
     return new CommandRequest(
         protocol,
         ttl == null ? 0 : ttl.toMillis(),
@@ -227,7 +227,7 @@ final class Invocation extends Arguments {
     Request.Waiter waiter = session.rest().next(maxMillis);
     Request request = new Request.RunCommands(key, commands.encode(), isRead, timeout, waiter);
     CompletionStage<byte[]> answer = ask(request);
-    session.rest().begin(backend());
+    session.rest().begin(store());
     return answer
         .whenComplete(
             (reply, failure) -> {
@@ -257,7 +257,7 @@ final class Invocation extends Arguments {
 
   private CompletionStage<byte[]> ask(Request request) {
     boolean isRead = request.isRead();
-    return backend()
+    return store()
         .submit(request, session.caller())
         .thenApply(
             outcome -> {

@@ -206,7 +206,7 @@ final class KeyspaceRequests {
             MAX_LISTED_BYTES,
             false,
             call.timeout());
-    return call.backend()
+    return call.store()
         .list(request)
         .thenApply(
             outcome -> {

@@ -140,7 +140,7 @@ final class Pipeline {
     byte[] commands = call.request(batch.stream().map(Step::command).toList()).encode();
     Request request = new Request.RunCommands(batch.get(0).key(), commands, isRead, call.timeout());
     List<Step> others = batch.subList(1, batch.size());
-    return call.backend()
+    return call.store()
         .submit(request, call.session().caller())
         .whenComplete((outcome, failure) -> fail(others, failure))
         .thenAccept(

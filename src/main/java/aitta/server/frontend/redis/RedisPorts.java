@@ -67,7 +67,7 @@ public final class RedisPorts {
   public static RedisPorts bind(
       ActorSystem<?> system,
       Settings settings,
-      Store backend,
+      Store store,
       Supplier<Channels> channels,
       Protection protection,
       Supplier<ClusterView> view,
@@ -97,7 +97,7 @@ public final class RedisPorts {
                     system,
                     address,
                     settings,
-                    backend,
+                    store,
                     channels,
                     protection,
                     nodes,

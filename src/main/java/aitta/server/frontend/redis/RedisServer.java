@@ -71,7 +71,7 @@ public final class RedisServer {
       ClassicActorSystemProvider provider,
       InetSocketAddress address,
       Settings settings,
-      Store backend,
+      Store store,
       Supplier<Channels> channels,
       Protection protection,
       Supplier<ClusterNodes> nodes,
@@ -84,7 +84,7 @@ public final class RedisServer {
     CommandRunner runner =
         new CommandRunner(
             CommandTable.all(),
-            backend,
+            store,
             channels,
             new AdmissionQueue(system.dispatcher(), System::nanoTime, timeout.toNanos() / 2),
             timeout,
@@ -117,7 +117,7 @@ public final class RedisServer {
     Runnable sample =
         () -> {
           traffic.sample();
-          if (backend.notReadyBecause() == null) {
+          if (store.notReadyBecause() == null) {
             sentinel.refresh();
           }
           if (tokens != null && known.getAndSet(tokens.get()) != known.get()) {

@@ -26,7 +26,7 @@ final class SentinelCommands {
           "ERR this port is for cluster clients; send SENTINEL to the plain Redis port");
     }
     String subcommand = call.subcommand(SUBCOMMANDS);
-    String notReady = call.backend().notReadyBecause();
+    String notReady = call.store().notReadyBecause();
     if (notReady != null) {
       throw new RedisError("LOADING " + notReady);
     }

@@ -76,16 +76,16 @@ final class ServerCommands {
 
   /** Number of other nodes that surely have each write. */
   private static CompletionStage<Integer> others(Invocation call) {
-    Store backend = call.backend();
+    Store store = call.store();
     String bucket = call.session().bucket();
-    return backend
+    return store
         .administration()
         .locate(Key.of(bucket, bucket))
         .thenApply(
             reply -> {
               if (reply instanceof NodeReply.Given<LocateReport> given) {
                 int owners = given.value().owners().size();
-                return backend.properties(bucket).w().of(owners) - 1;
+                return store.properties(bucket).w().of(owners) - 1;
               }
               throw new RedisError(
                   "LOADING " + ((NodeReply.NotReady<LocateReport>) reply).detail());

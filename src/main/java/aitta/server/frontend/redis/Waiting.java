@@ -18,7 +18,7 @@ final class Waiting {
 
   private final long id = ThreadLocalRandom.current().nextLong();
   private long number;
-  private Store backend; // null while it does not wait
+  private Store store; // null while it does not wait
   private Reason reason = Reason.TIME;
   private boolean hasClientEnded; // its side of the connection
   private boolean isClientGone;
@@ -30,16 +30,16 @@ final class Waiting {
 
   /** Notes that the command was submitted. */
   synchronized void begin(Store submittedTo) {
-    backend = submittedTo;
+    store = submittedTo;
     reason = Reason.TIME;
     if (hasClientEnded) {
-      backend.release(id, isClientGone);
+      store.release(id, isClientGone);
     }
   }
 
   /** Notes that there is an answer. */
   synchronized void end() {
-    backend = null;
+    store = null;
   }
 
   /** Why the last answer came, if that was nothing. */
@@ -53,16 +53,16 @@ final class Waiting {
   }
 
   synchronized boolean isOn() {
-    return backend != null;
+    return store != null;
   }
 
   /** Has the command answered now, if it waits. */
   synchronized boolean end(Reason why) {
-    if (backend == null) {
+    if (store == null) {
       return false;
     }
     reason = why;
-    backend.release(id, false);
+    store.release(id, false);
     return true;
   }
 
@@ -74,8 +74,8 @@ final class Waiting {
   synchronized void clientEnded(boolean isGone) {
     hasClientEnded = true;
     isClientGone |= isGone;
-    if (backend != null) {
-      backend.release(id, isClientGone);
+    if (store != null) {
+      store.release(id, isClientGone);
     }
   }
 }

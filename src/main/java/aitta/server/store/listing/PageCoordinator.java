@@ -175,7 +175,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
 
   private void ask(ListingRound.Ask ask) {
     var self = getContext().getSelf();
-    long id = shared.peers().open((from, reply) -> self.tell(new Replied(reply)));
+    long id = shared.peers().open(self, (from, reply) -> new Replied(reply));
     open.put(id, ask.portion());
     NodeId node = ask.node();
     ListingMessage.ListRows question =

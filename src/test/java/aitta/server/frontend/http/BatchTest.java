@@ -383,7 +383,7 @@ class BatchTest {
         request ->
             CompletableFuture.completedFuture(
                 request instanceof Request.Read
-                    ? FakeBackend.valueOf(large)
+                    ? FakeStore.valueOf(large)
                     : edge.backend.done(request));
     JsonNode results = batch(get("a"), get("b"), get("c"), put("d", "v"));
     assertThat(statuses(results)).containsExactlyInAnyOrder("200", "200", "413", "204");

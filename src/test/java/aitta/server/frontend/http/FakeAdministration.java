@@ -1,6 +1,6 @@
 package aitta.server.frontend.http;
 
-import static aitta.server.frontend.http.FakeBackend.given;
+import static aitta.server.frontend.http.FakeStore.given;
 
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
@@ -40,9 +40,9 @@ public final class FakeAdministration implements Administration {
   public volatile RestoreIntake.Outcome restore = new RestoreIntake.Outcome.Done(0);
   public volatile Function<RestoreBatch, CompletionStage<RestoreIntake.Outcome>> intake;
 
-  private final FakeBackend store;
+  private final FakeStore store;
 
-  FakeAdministration(FakeBackend store) {
+  FakeAdministration(FakeStore store) {
     this.store = store;
   }
 

@@ -129,7 +129,7 @@ class OverloadTest {
     int size = 16 * 1024 * 1024;
     RunningEdge large = RunningEdge.start(RunningEdge.settings(0, size, 9, 20_000_000L, STALL));
     large.backend.script =
-        request -> CompletableFuture.completedFuture(FakeBackend.valueOf(new byte[size]));
+        request -> CompletableFuture.completedFuture(FakeStore.valueOf(new byte[size]));
     try (RawConnection slow = large.connect()) {
       slow.send(GET);
       Awaitility.await().until(() -> large.edge.bodyBytes() == size);

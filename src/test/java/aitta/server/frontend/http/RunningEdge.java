@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Bound server in front of a {@link FakeBackend}. In a static field it serves a class of tests, and
+ * Bound server in front of a {@link FakeStore}. In a static field it serves a class of tests, and
  * each finds the backend empty; in another it serves one test.
  */
 public final class RunningEdge implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -60,7 +60,7 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
                       + ".fork-join-executor { parallelism-min = 2, parallelism-max = 2 } }")
               .withFallback(ConfigFactory.load()));
 
-  public final FakeBackend backend = new FakeBackend();
+  public final FakeStore backend = new FakeStore();
 
   /** Names of all requests to the backend. */
   final Queue<String> asked = new ConcurrentLinkedQueue<>();

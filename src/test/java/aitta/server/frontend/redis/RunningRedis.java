@@ -2,7 +2,7 @@ package aitta.server.frontend.redis;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.settings.RuntimeSetting;
-import aitta.server.frontend.http.FakeBackend;
+import aitta.server.frontend.http.FakeStore;
 import aitta.server.frontend.http.RunningEdge;
 import aitta.server.frontend.redis.channel.ConnectedChannels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Bound server in front of a {@link CommandStore}, which each test finds empty. */
 public final class RunningRedis implements BeforeEachCallback, AfterAllCallback {
-  final FakeBackend backend = new FakeBackend();
+  final FakeStore backend = new FakeStore();
   final CommandStore store = new CommandStore();
   final ConnectedChannels channels = new ConnectedChannels(1);
   volatile Sentinel.View sentinelView = new Sentinel.View(new NodeId("n0"), List.of(), 1, 1);

@@ -47,7 +47,7 @@ import java.util.function.LongConsumer;
  * Store in memory that fails on demand. Eventual buckets are one replica with real versions, and
  * strong buckets are executed by the real {@link ObjectRequestExecutor}.
  */
-public final class FakeBackend implements Store {
+public final class FakeStore implements Store {
   static final long WRITER = Dot.FIRST_RANDOM + 7;
   private static final byte[] SECRET = "sixteen bytes at least".getBytes(StandardCharsets.US_ASCII);
 
@@ -130,7 +130,7 @@ public final class FakeBackend implements Store {
   }
 
   /** Lists what another one has. */
-  public void lists(FakeBackend other) {
+  public void lists(FakeStore other) {
     listScript = other::list;
   }
 
