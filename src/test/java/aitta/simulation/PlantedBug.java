@@ -95,8 +95,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A lagging reader resumes at another owner as if it had reached the end. */
   LAGGING_CURSOR_MOVES(FeedBugs::laggingCursorMoves, Check.FEED_COMPLETE, "feed-pages:1987"),
   /** A cursor stays valid although the tombstones after it were collected. */
-  EXPIRED_CURSOR_ACCEPTED(
-      FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:1000000114"),
+  EXPIRED_CURSOR_ACCEPTED(FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:25409"),
   /** A feed of a strong bucket ignores the signals of a new leader. */
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),

@@ -298,7 +298,7 @@ public final class HintStore
   public SignalHandler<State> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), state -> onRecoveryCompleted())
-        .onSignal(RecoveryFailed.class, (state, signal) -> onFailure(signal.getFailure()))
+        .onSignal(RecoveryFailed.class, (state, signal) -> onRecoveryFailed(signal.getFailure()))
         .onSignal(PreRestart.instance(), state -> onFailure(rows.failure()))
         .onSignal(PostStop.instance(), state -> pending.fail())
         .build();
@@ -345,13 +345,18 @@ public final class HintStore
     }
   }
 
+  private void onRecoveryFailed(Throwable cause) {
+    if (!Damage.isDamage(cause)) {
+      setup.statistics().replayed(false); // The node serves requests without hints meanwhile.
+    }
+    onFailure(cause);
+  }
+
   private void onFailure(@Nullable Throwable cause) {
     pending.fail();
     rows.reset();
     if (Damage.isDamage(cause)) {
       parent.tell(new Damaged(cause.getMessage()));
-    } else {
-      setup.statistics().replayed(false); // The node serves requests without hints meanwhile.
     }
     parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
   }
