@@ -31,7 +31,7 @@ class GrowingFormatsTest {
       Map.ofEntries(
           Map.entry(
               "core.feed.KnownPlaces#decode", "01050100000000000000070901000000000000000b0c0800"),
-          Map.entry("core.strong.BucketSize#decode", "0301"),
+          Map.entry("core.strong.BucketSize#decode", "030102"),
           Map.entry("core.strong.EntryEffects#decode", "0105010161010102"),
           Map.entry("core.strong.StoredValue#decode", "070903612f62000080000000000000010000"),
           Map.entry("core.version.SiblingsFormat#decode", "0300000000"),
@@ -58,6 +58,7 @@ class GrowingFormatsTest {
       Map.ofEntries(
           Map.entry("core.feed.FeedCursors", "has a checksum: FeedCursorsTest"),
           Map.entry("core.ring.RingFormat", "has a checksum: RingFormatTest"),
+          Map.entry("core.strong.Fields", "a StoredValue, which can grow, and then a name"),
           Map.entry("core.strong.IdempotentWrites", "ends with a StoredValue"),
           Map.entry("core.strong.StreamEntries", "reads the beginning: its fields"),
           Map.entry(
