@@ -10,7 +10,9 @@
  * <p>Invariants:
  *
  * <ul>
- *   <li>Commands of one connection take effect in the order in which they came.
+ *   <li>Commands of one connection take effect in the order in which they came. Consecutive ones
+ *       for one range are committed together; see {@code Pipeline}. Only reads of the cluster port
+ *       can overtake each other.
  *   <li>{@code TRYAGAIN}, {@code CLUSTERDOWN} and {@code LOADING} are said only where nothing was
  *       done that a repetition would do twice, as some clients repeat such commands by themselves.
  *   <li>What a connection keeps in memory is bounded, and so is what all of them keep together.
