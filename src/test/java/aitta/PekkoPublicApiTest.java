@@ -24,7 +24,6 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
-import org.apache.pekko.annotation.InternalStableApi;
 import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.stream.impl.FanIn;
@@ -148,8 +147,11 @@ class PekkoPublicApiTest {
     return type.getName().startsWith("org.apache.pekko.");
   }
 
+  /**
+   * {@code @InternalStableApi} alone does not count, because Pekko also puts it on hooks that its
+   * documentation tells users to override, such as {@code onPersistFailure}.
+   */
   private static boolean isAnnotatedAsInternal(CanBeAnnotated element) {
-    return element.isAnnotatedWith(InternalApi.class.getName())
-        || element.isAnnotatedWith(InternalStableApi.class.getName());
+    return element.isAnnotatedWith(InternalApi.class.getName());
   }
 }
