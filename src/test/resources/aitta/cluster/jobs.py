@@ -8,6 +8,7 @@ from celery import Celery, chord
 
 app = Celery("jobs", broker=os.environ["REDIS_URL"], backend=os.environ["REDIS_URL"])
 app.conf.worker_redirect_stdouts = False
+app.conf.task_acks_late = True  # otherwise a job is lost if its worker stops before it has published the retry
 app.conf.broker_transport_options = {"visibility_timeout": 5}  # then others get what a worker had that is gone
 
 
