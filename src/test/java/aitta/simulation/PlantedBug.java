@@ -59,14 +59,14 @@ enum PlantedBug implements Supplier<BugHooks> {
       Check.NO_LOST_WRITE,
       "departure:2500000148,-abbreviated-contexts"),
   /** A crash loses the last acknowledged event. */
-  LAST_EVENT_LOST(AcknowledgementBugs::lastEventLost, Check.COPIES_KEPT, "lost-dots:3574"),
+  LAST_EVENT_LOST(AcknowledgementBugs::lastEventLost, Check.COPIES_KEPT, "lost-dots:9132"),
   /** An owner acknowledges a tombstone and drops it. */
   DROPPED_DELETE(AcknowledgementBugs::droppedDelete, Check.COPIES_ON_DISK, "deletes:1"),
   /** A fallback node acknowledges a hint before it is on disk. */
   EARLY_HINT_ACKNOWLEDGEMENT(
       AcknowledgementBugs::earlyHintAcknowledgement,
       Check.COPIES_ON_DISK,
-      "random-faults:102,-held-messages,-narrow-limits,-abbreviated-contexts"),
+      "random-faults:3278,-held-messages,-narrow-limits,-abbreviated-contexts"),
   /** A hint counts towards w although its target has acknowledged the version too. */
   HINT_COUNTS_FOR_ANY_OWNER(
       AcknowledgementBugs::hintCountsForAnyOwner, Check.COPIES_KEPT, "slow-owner:399"),
@@ -95,12 +95,13 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A lagging reader resumes at another owner as if it had reached the end. */
   LAGGING_CURSOR_MOVES(FeedBugs::laggingCursorMoves, Check.FEED_COMPLETE, "feed-pages:1987"),
   /** A cursor stays valid although the tombstones after it were collected. */
-  EXPIRED_CURSOR_ACCEPTED(FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:25409"),
+  EXPIRED_CURSOR_ACCEPTED(
+      FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:1000022346"),
   /** A feed of a strong bucket ignores the signals of a new leader. */
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
-  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7000000030"),
+  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7000016704"),
   /** A follower acknowledges an entry although it lacks the previous one. */
   ENTRY_AFTER_GAP(LostEntryBugs::entryAfterGap, Check.ONE_WRITE_ORDER, "raft-gap:5500000000"),
   /** A leader commits an entry of an earlier term by counting its copies. */
@@ -123,7 +124,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   NEW_OWNER_TRUSTED(
       OwnerBugs::newOwnerTrusted,
       Check.QUORUM_OVERLAP,
-      "owner-change:1000004036,-abbreviated-contexts"),
+      "owner-change:1000004036/4,-abbreviated-contexts"),
   /** A leaving node stops before the others know the newest replica sets. */
   SILENT_DEPARTURE(
       OwnerBugs::silentDeparture,
@@ -250,14 +251,14 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A write is acknowledged before a majority has its entry. */
   RESPONSE_BEFORE_COMMIT(StrongBugs::responseBeforeCommit, Check.ONE_WRITE_ORDER, "strong:3971"),
   /** A follower applies entries before they are committed. */
-  APPLY_BEFORE_COMMIT(StrongBugs::applyBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000000331"),
+  APPLY_BEFORE_COMMIT(StrongBugs::applyBeforeCommit, Check.NO_ACTOR_FAILURE, "strong:5000000331"),
   /** A write is sent to another leader after its response was lost. */
   WRITE_RETRIED(StrongBugs::writeRetried, Check.EXECUTED_ONCE, "strong:1986"),
   /** A leader does not recognize a write that arrives again. */
   DUPLICATE_NOT_DETECTED(StrongBugs::duplicateNotDetected, Check.EXECUTED_ONCE, "strong:7147"),
   /** A refusal is sent before the writes that caused it are committed. */
   REFUSAL_BEFORE_COMMIT(
-      StrongBugs::refusalBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000000034"),
+      StrongBugs::refusalBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000003210"),
   /** Expiry follows the leader's wall clock. */
   EXPIRY_BY_LEADER_CLOCK(StrongBugs::expiryByLeaderClock, Check.LOG_TIME, "strong:795"),
   /** A Raft log trusts a damaged table that a crash has brought back. */
