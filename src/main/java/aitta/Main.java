@@ -2,9 +2,11 @@ package aitta;
 
 import aitta.cli.AittaCommand;
 
-/** Where the process starts. The verbs return an exit code; here alone the process ends by it. */
+/**
+ * The entry point of the process. Subcommands return an exit code, and this class exits with it.
+ */
 public final class Main {
-  /** Room for threads that start while they are listed. */
+  /** Extra array slots for threads that start while the thread group is being enumerated. */
   private static final int SPARE_THREADS = 8;
 
   private Main() {}
@@ -16,8 +18,9 @@ public final class Main {
   }
 
   /**
-   * Ends the threads with which the JDK's HTTP clients wait for their sockets; before Java 21 these
-   * clients cannot be closed. A JVM that exits waits 300 ms for a thread that is in a system call.
+   * Interrupts the selector threads of the JDK's HTTP clients, which cannot be closed before Java
+   * 21. Otherwise the exiting JVM would wait 300 ms for those threads, because they are blocked in
+   * a system call.
    */
   static void endHttpClients(ThreadGroup group) {
     Thread[] threads = new Thread[group.activeCount() + SPARE_THREADS];

@@ -59,7 +59,7 @@ class LayersTest {
   private static final Path SOURCES = Path.of("src/main/java");
   private static final String SERVER = "aitta.server.";
 
-  /** The layers of the server from top to bottom. The engines share a level. */
+  /** The layers of the server from top to bottom. The two storage engines share a level. */
   private static final List<List<String>> LEVELS =
       List.of(
           List.of("node"),
@@ -132,7 +132,7 @@ class LayersTest {
   }
 
   @Test
-  void onlySubcommandsThatNeedTheInsideOfANodeUseTheServer() {
+  void onlyListedSubcommandsDependOnServerClasses() {
     noClasses()
         .that()
         .resideInAPackage("aitta.cli..")
@@ -156,7 +156,7 @@ class LayersTest {
         .check(tree);
   }
 
-  /** In particular, nothing in the server depends on the wiring in {@code node}. */
+  /** In particular, no server code depends on the startup wiring in the package {@code node}. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void aLayerDoesNotUseThoseAboveIt(int level) {
@@ -259,7 +259,7 @@ class LayersTest {
   }
 
   @Test
-  void everyPackageIsDescribed() throws IOException {
+  void everyPackageHasAPackageInfo() throws IOException {
     try (Stream<Path> files = Files.walk(SOURCES.resolve("aitta"))) {
       assertThat(
               files

@@ -9,19 +9,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class MainTest {
-  /** Rests on how the JDK names a thread, which a newer one may change. */
+  /** This relies on the name of a JDK thread, which a newer JDK may change. */
   @Test
-  void noThreadOfAnHttpClientHoldsUpTheExit() throws InterruptedException {
-    ThreadGroup group = new ThreadGroup("verb"); // so that the clients of other tests go on
+  void stopsHttpClientThreadsThatWouldDelayTheExit() throws InterruptedException {
+    // A separate group protects the HTTP clients of other tests.
+    ThreadGroup group = new ThreadGroup("subcommand");
     AtomicReference<HttpClient> client = new AtomicReference<>();
-    Thread verb = new Thread(group, () -> client.set(HttpClient.newHttpClient()));
-    verb.start();
-    verb.join();
+    Thread subcommand = new Thread(group, () -> client.set(HttpClient.newHttpClient()));
+    subcommand.start();
+    subcommand.join();
     assertThat(group.activeCount()).isOne();
 
     Main.endHttpClients(group);
 
     await().until(() -> group.activeCount() == 0);
-    Reference.reachabilityFence(client); // else its collection would end the thread, too
+    // Garbage collection of the client would also stop its thread.
+    Reference.reachabilityFence(client);
   }
 }

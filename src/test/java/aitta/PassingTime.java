@@ -26,14 +26,17 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * The time of an actor system that was made with {@link #config}: passes when a test lets it, and
- * never before the actors have done what there was to do. One such system at a time in a JVM.
+ * Virtual time for an actor system that was created with {@link #config}. Time advances only when
+ * the test advances it, and only after the actors have processed all pending work. A JVM can run
+ * only one such system at a time.
  */
 public final class PassingTime {
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(60).toNanos();
-  private static final AtomicInteger UNDERWAY = new AtomicInteger(); // tasks of all actors
-  private static final Queue<Runnable> HERE = new ArrayDeque<>(); // guards itself and the next
-  private static boolean isSettling; // and does itself what there is to do
+  private static final long SETTLE_TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
+  // The number of queued or running tasks of all actors.
+  private static final AtomicInteger PENDING_TASKS = new AtomicInteger();
+  // Tasks for the test thread to run. This queue's monitor guards the queue and isSettling.
+  private static final Queue<Runnable> TEST_THREAD_TASKS = new ArrayDeque<>();
+  private static boolean isSettling; // While true, new tasks are queued for the test thread.
 
   private final Timers timers;
 
@@ -55,17 +58,17 @@ public final class PassingTime {
     return new PassingTime((Timers) Adapter.toClassic(system).scheduler());
   }
 
-  /** Nanoseconds since the system began. */
+  /** Returns the virtual time in nanoseconds since the actor system started. */
   public long nanos() {
     return timers.nanos();
   }
 
-  /** Has this done by the thread in which time passes. */
+  /** Schedules a task to run after a virtual delay, on the thread that advances the time. */
   public void after(Duration delay, Runnable what) {
     timers.add(delay.toNanos(), what);
   }
 
-  /** Lets timers go off one after the other, each when the last one has had all its effects. */
+  /** Advances the time. Due timers fire in order, and the actors become idle after each one. */
   public void pass(Duration duration) {
     long until = timers.nanos() + duration.toNanos();
     settle();
@@ -74,34 +77,34 @@ public final class PassingTime {
     }
   }
 
-  /** Returns when no actor has anything left to do before time passes. */
+  /** Runs pending actor tasks until all actors are idle, without advancing the time. */
   public void settle() {
     long begin = System.nanoTime();
-    synchronized (HERE) {
+    synchronized (TEST_THREAD_TASKS) {
       isSettling = true;
     }
     while (!isSettled()) {
       Runnable task = next();
       if (task != null) {
         runHere(task);
-      } else if (System.nanoTime() - begin > PATIENCE_NANOS) {
-        throw new IllegalStateException("the actors do not come to rest");
+      } else if (System.nanoTime() - begin > SETTLE_TIMEOUT_NANOS) {
+        throw new IllegalStateException("the actors did not become idle within 60 seconds");
       } else {
-        LockSupport.parkNanos(20_000); // another thread is still at work
+        LockSupport.parkNanos(20_000); // A dispatcher thread is still running a task.
       }
     }
   }
 
   private static boolean isSettled() {
-    synchronized (HERE) {
-      isSettling = UNDERWAY.get() > 0;
+    synchronized (TEST_THREAD_TASKS) {
+      isSettling = PENDING_TASKS.get() > 0;
       return !isSettling;
     }
   }
 
   private static Runnable next() {
-    synchronized (HERE) {
-      return HERE.poll();
+    synchronized (TEST_THREAD_TASKS) {
+      return TEST_THREAD_TASKS.poll();
     }
   }
 
@@ -109,7 +112,7 @@ public final class PassingTime {
     try {
       task.run();
     } finally {
-      UNDERWAY.decrementAndGet();
+      PENDING_TASKS.decrementAndGet();
     }
   }
 
@@ -126,7 +129,7 @@ public final class PassingTime {
     }
   }
 
-  /** Made by Pekko. */
+  /** A scheduler that uses virtual time. Pekko instantiates it by reflection. */
   public static final class Timers extends AbstractScheduler {
     private final PriorityQueue<Timer> waiting =
         new PriorityQueue<>(Comparator.comparingLong(Timer::at).thenComparing(Timer::number));
@@ -139,7 +142,7 @@ public final class PassingTime {
       return nanos;
     }
 
-    /** Whether there was one to go off by then. */
+    /** Fires the next timer that is due by {@code until}, and returns whether there was one. */
     private boolean fireNext(long until) {
       Timer next;
       synchronized (this) {
@@ -165,7 +168,7 @@ public final class PassingTime {
       return add(delay.toNanos(), () -> executor.execute(what));
     }
 
-    /** Nothing in Aitta uses it; Pekko still asks for it. */
+    /** Aitta does not use this method, but Pekko's interface still requires it. */
     @Override
     @Deprecated
     public Cancellable schedule(
@@ -179,7 +182,10 @@ public final class PassingTime {
     }
   }
 
-  /** Counts what is underway, and leaves it to whoever waits for its end. Made by Pekko. */
+  /**
+   * An executor that counts pending tasks, and hands new tasks to the test thread while that thread
+   * is in {@link PassingTime#settle}. Pekko instantiates it by reflection.
+   */
   public static final class Threads extends ExecutorServiceConfigurator {
     public Threads(Config config, DispatcherPrerequisites prerequisites) {
       super(config, prerequisites);
@@ -191,10 +197,10 @@ public final class PassingTime {
           new ThreadPoolExecutor(4, 4, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads) {
             @Override
             public void execute(Runnable task) {
-              synchronized (HERE) {
-                UNDERWAY.incrementAndGet();
+              synchronized (TEST_THREAD_TASKS) {
+                PENDING_TASKS.incrementAndGet();
                 if (isSettling) {
-                  HERE.add(task);
+                  TEST_THREAD_TASKS.add(task);
                   return;
                 }
               }
@@ -203,7 +209,7 @@ public final class PassingTime {
 
             @Override
             protected void afterExecute(Runnable task, Throwable failure) {
-              UNDERWAY.decrementAndGet();
+              PENDING_TASKS.decrementAndGet();
             }
           };
     }

@@ -6,9 +6,9 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * For every test: a busy machine, or one with a slow disk, may stand still for longer than
- * Awaitility waits by default, which costs time only where a test fails; and what is awaited mostly
- * comes within milliseconds.
+ * Sets Awaitility's defaults for all tests. The timeout is long, because a busy machine or a slow
+ * disk can stall a test, and a long timeout delays only failing tests. The poll interval is short,
+ * because most conditions hold within milliseconds.
  */
 public final class PatientAwaits implements BeforeAllCallback {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

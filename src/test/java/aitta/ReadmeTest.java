@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The commands of the documentation, as far as their text can tell. */
+/** Checks the shell commands and links in the documentation without running anything. */
 class ReadmeTest {
   private static final Path README = Path.of("README.md");
 
@@ -22,13 +22,16 @@ class ReadmeTest {
   }
 
   @Test
-  void everyLinkLeadsToAFile() throws IOException {
+  void everyLinkPointsToAnExistingFile() throws IOException {
     assertThat(Pattern.compile("\\]\\(([^)]+)\\)").matcher(Files.readString(README)).results())
         .isNotEmpty()
         .allSatisfy(link -> assertThat(Path.of(link.group(1))).exists());
   }
 
-  /** A Mac's zsh takes the # of a comment for a word, and a variable for a single one. */
+  /**
+   * Interactive zsh, the default on macOS, does not treat {@code #} as the start of a comment, and
+   * does not split a variable into words.
+   */
   @Test
   void blocksCanBePastedIntoAnyShell() throws IOException {
     try (Stream<Path> book = Files.list(Path.of("src", "site", "markdown"))) {

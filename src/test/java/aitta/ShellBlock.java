@@ -8,16 +8,15 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Commands of a page that readers paste into a shell.
+ * A block of shell commands in a documentation page.
  *
- * @param answer what the page says that they print, from the block of text right below; empty where
- *     there is none
+ * @param answer the expected output from the text block directly below, or empty if there is none
  */
 public record ShellBlock(String commands, String answer) {
   private static final Pattern FENCED =
       Pattern.compile("(?ms)^```sh\n(.*?)^```\n(?:```text\n(.*?)^```\n)?");
 
-  /** All blocks of a page, in its order. */
+  /** Returns all shell blocks of a page, in order. */
   public static List<ShellBlock> of(Path page) throws IOException {
     return FENCED.matcher(Files.readString(page)).results().map(ShellBlock::of).toList();
   }

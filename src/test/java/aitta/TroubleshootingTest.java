@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table of symptoms names metrics, alerts and lines of the log that there are. */
+/** Checks that the metrics, alerts, log lines and subcommands in troubleshooting.md exist. */
 class TroubleshootingTest {
   private static final Path BOOK = Path.of("src", "site", "markdown");
   private static final List<String> FAULTS =
@@ -54,7 +54,7 @@ class TroubleshootingTest {
   }
 
   @Test
-  void everyFaultHasARowWithWhereItShowsAndWhatToDo() {
+  void everyFaultHasARowWithSymptomsAndRemedy() {
     assertThat(rows.stream().map(row -> row.split(" \\| ")[0].substring(2))).containsAll(FAULTS);
     assertThat(rows)
         .allSatisfy(
@@ -67,7 +67,7 @@ class TroubleshootingTest {
   }
 
   @Test
-  void everyMetricIsInTheTableOfMetrics() {
+  void everyMentionedMetricIsDocumented() {
     String metrics = read(BOOK.resolve("metrics.md"));
     assertThat(named("`(aitta_[a-z0-9_]+)`")).hasSizeGreaterThan(10);
     assertThat(named("`(aitta_[a-z0-9_]+)`"))
@@ -75,16 +75,16 @@ class TroubleshootingTest {
   }
 
   @Test
-  void everyAlertIsARule() {
+  void everyMentionedAlertHasAnAlertingRule() {
     String rules = read(Path.of("docker", "monitoring", "alerts.yml"));
     assertThat(named("`(Aitta[A-Za-z]+)`")).hasSizeGreaterThan(8);
     assertThat(named("`(Aitta[A-Za-z]+)`"))
         .allSatisfy(name -> assertThat(rules).contains("- alert: " + name + "\n"));
   }
 
-  /** Long lines are broken in the source, so quotes, plus signs and blanks do not count. */
+  /** Joins concatenated string literals first, because long messages are split in the source. */
   @Test
-  void everyLineOfTheLogIsInTheSource() throws IOException {
+  void everyQuotedLogMessageExistsInTheSource() throws IOException {
     StringBuilder source = new StringBuilder();
     try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
       files.filter(Files::isRegularFile).forEach(file -> source.append(read(file)));
@@ -95,13 +95,13 @@ class TroubleshootingTest {
   }
 
   @Test
-  void everyVerbIsOne() throws IOException {
+  void everyMentionedSubcommandExists() throws IOException {
     try (Stream<Path> files = Files.list(Path.of("src", "main", "java", "aitta", "cli"))) {
-      StringBuilder verbs = new StringBuilder();
-      files.filter(Files::isRegularFile).forEach(file -> verbs.append(read(file)));
+      StringBuilder sources = new StringBuilder();
+      files.filter(Files::isRegularFile).forEach(file -> sources.append(read(file)));
       assertThat(named("`aitta ([a-z]+)")).isNotEmpty();
       assertThat(named("`aitta ([a-z]+)"))
-          .allSatisfy(verb -> assertThat(verbs).contains("name = \"" + verb + "\""));
+          .allSatisfy(subcommand -> assertThat(sources).contains("name = \"" + subcommand + "\""));
     }
   }
 

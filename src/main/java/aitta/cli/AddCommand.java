@@ -14,8 +14,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add",
     description = {
-      "Atomically add a number to a counter or to a field, and print the new value.",
-      "A missing counter starts at zero. Needs a strong bucket (aitta bucket create --strong)."
+      "Atomically increment a counter or a field.",
+      "Prints the new value. A missing counter starts at zero. Needs a strong bucket"
+          + " (aitta bucket create --strong)."
     })
 final class AddCommand extends ClientVerb {
   @Mixin private FieldArgument key;
@@ -25,7 +26,7 @@ final class AddCommand extends ClientVerb {
       arity = "0..1",
       paramLabel = "NUMBER",
       defaultValue = "1",
-      description = "Such as 5, -2 or 0.25 (default: ${DEFAULT-VALUE}).")
+      description = "Amount to add, such as 5, -2 or 0.25 (default: ${DEFAULT-VALUE}).")
   private String number;
 
   @Option(
@@ -43,7 +44,7 @@ final class AddCommand extends ClientVerb {
   @Override
   int run(AittaClient client) {
     if (!number.matches("-?\\d+([.]\\d+)?")) {
-      throw wrong("a number is decimal, such as 5, -2 or 0.25, not " + number);
+      throw wrong("NUMBER must be a decimal number such as 5, -2 or 0.25, not " + number);
     }
     WriteOptions options = WriteOptions.DEFAULT.ttl(ttl);
     BigDecimal sum = client.add(key.of(this), new BigDecimal(number), options);

@@ -19,62 +19,93 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Column;
+import picocli.CommandLine.Help.Column.Overflow;
+import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Root of the command line; every verb is a subcommand. */
+/**
+ * The root command {@code aitta}. It registers the subcommands and turns their exceptions into
+ * error messages and exit codes.
+ */
 @Command(
     name = "aitta",
     description =
-        "Distributed key-value store: no master, always writable, keeps and shows conflicts.",
+        "Aitta is a distributed key-value store with eventually consistent and"
+            + " linearizable buckets.",
     mixinStandardHelpOptions = true,
     versionProvider = AittaCommand.Version.class,
+    commandListHeading = "",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:all well",
-      "1:it failed",
-      "2:wrong usage, or an invalid setting",
-      "3:not found",
-      "4:the key has several versions",
-      "5:a condition did not hold; nothing was done",
-      "6:no answer, no quorum, or overload: try again later",
-      "7:credentials are missing or insufficient"
+      "0:The command succeeded.",
+      "1:The command failed.",
+      "2:An argument or a setting is invalid.",
+      "3:The key or resource was not found.",
+      "4:The key has siblings (concurrent versions).",
+      "5:A precondition failed, so nothing was changed.",
+      "6:The cluster is unreachable, overloaded or without a quorum. Retry later.",
+      "7:Credentials are missing or insufficient."
     })
 public final class AittaCommand implements Runnable {
-  private static final List<Class<?>> VERBS =
+  /** Subcommands that serve one task. {@code aitta --help} lists them under {@code heading}. */
+  private record TaskGroup(String heading, List<Class<?>> subcommands) {
+    static TaskGroup of(String heading, Class<?>... subcommands) {
+      return new TaskGroup(heading, List.of(subcommands));
+    }
+  }
+
+  private static final List<TaskGroup> GROUPS =
       List.of(
-          GetCommand.class,
-          PutCommand.class,
-          DeleteCommand.class,
-          AddCommand.class,
-          TouchCommand.class,
-          ListCommand.class,
-          WatchCommand.class,
-          ConflictsCommand.class,
-          BatchCommand.class,
-          BucketCommand.class,
-          ImportCommand.class,
-          ExportCommand.class,
-          ExplainCommand.class,
-          LocateCommand.class,
-          StatusCommand.class,
-          RingCommand.class,
-          RepairCommand.class,
-          BackupCommand.class,
-          RestoreCommand.class,
-          LeaveCommand.class,
-          RemoveCommand.class,
-          NodeCommand.class,
-          ClusterCommand.class,
-          LoadCommand.class,
-          TokenCommand.class,
-          SecretCommand.class,
-          ClassArchiveCommand.class,
-          CompletionCommand.class);
+          TaskGroup.of(
+              "Read and write keys",
+              GetCommand.class,
+              PutCommand.class,
+              DeleteCommand.class,
+              AddCommand.class,
+              TouchCommand.class,
+              BatchCommand.class),
+          TaskGroup.of(
+              "Work with buckets",
+              ListCommand.class,
+              WatchCommand.class,
+              ConflictsCommand.class,
+              BucketCommand.class,
+              ExportCommand.class,
+              ImportCommand.class),
+          TaskGroup.of(
+              "Inspect a cluster",
+              StatusCommand.class,
+              RingCommand.class,
+              LocateCommand.class,
+              ExplainCommand.class),
+          TaskGroup.of(
+              "Operate a cluster",
+              RepairCommand.class,
+              BackupCommand.class,
+              RestoreCommand.class,
+              LeaveCommand.class,
+              RemoveCommand.class),
+          TaskGroup.of("Create credentials", SecretCommand.class, TokenCommand.class),
+          TaskGroup.of(
+              "Run and benchmark nodes",
+              NodeCommand.class,
+              ClusterCommand.class,
+              LoadCommand.class),
+          TaskGroup.of(
+              "Set up the command line", ClassArchiveCommand.class, CompletionCommand.class));
+  private static final List<Class<?>> SUBCOMMANDS =
+      GROUPS.stream().flatMap(group -> group.subcommands().stream()).toList();
+
+  /** The width of the help's column of subcommand names, including its indent. */
+  private static final int NAME_COLUMN_WIDTH = 17;
 
   @Spec private CommandSpec spec;
   private final Console console;
@@ -84,7 +115,7 @@ public final class AittaCommand implements Runnable {
   }
 
   /**
-   * Carries out the command line of this process.
+   * Executes the command line of this process.
    *
    * @return the exit code
    */
@@ -99,51 +130,78 @@ public final class AittaCommand implements Runnable {
   }
 
   /**
-   * Makes the command line with other streams for input and output. It has only the verb that the
-   * arguments name, as describing all takes longer than most verbs do, and all where they name
-   * none.
+   * Builds the picocli command line on the given streams.
+   *
+   * <p>If the first argument names a subcommand, only that subcommand is registered, because
+   * registering all of them takes longer than most subcommands take to run.
    */
   public static CommandLine commandLine(Console console, String... arguments) {
     List<Class<?>> named =
-        VERBS.stream().filter(verb -> arguments.length > 0 && isNamed(verb, arguments[0])).toList();
+        SUBCOMMANDS.stream()
+            .filter(subcommand -> arguments.length > 0 && isNamed(subcommand, arguments[0]))
+            .toList();
     CommandLine aitta = new CommandLine(new AittaCommand(console));
-    (named.isEmpty() ? VERBS : named).forEach(aitta::addSubcommand);
+    (named.isEmpty() ? SUBCOMMANDS : named).forEach(aitta::addSubcommand);
     aitta.getSubcommands().values().forEach(AittaCommand::complete);
+    aitta
+        .getHelpSectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, AittaCommand::groupedSubcommands);
     return aitta
-        .setExpandAtFiles(false) // keys and values may begin with @
+        .setExpandAtFiles(false) // Keys and values may begin with @.
         .registerConverter(Duration.class, AittaCommand::duration)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(AittaCommand::onWrongUse)
         .setExecutionExceptionHandler(AittaCommand::onException);
   }
 
-  /** Converts durations written as in the API. */
+  /** Renders the subcommands by task, each with the first line of its description. */
+  private static String groupedSubcommands(Help help) {
+    int width = help.commandSpec().usageMessage().width();
+    StringBuilder text = new StringBuilder();
+    for (TaskGroup group : GROUPS) {
+      TextTable table =
+          TextTable.forColumns(
+              help.colorScheme(),
+              new Column(NAME_COLUMN_WIDTH, 2, Overflow.SPAN),
+              new Column(width - NAME_COLUMN_WIDTH, 0, Overflow.WRAP));
+      for (Class<?> subcommand : group.subcommands()) {
+        Command command = subcommand.getAnnotation(Command.class);
+        table.addRowValues(command.name(), command.description()[0]);
+      }
+      text.append(help.createHeading("%n%s:%n", group.heading())).append(table);
+    }
+    return text.toString();
+  }
+
+  /** Parses a duration in the syntax of the HTTP API, such as {@code 500ms} or {@code 7d}. */
   private static Duration duration(String text) {
     Duration duration = DurationText.parse(text);
     if (duration == null) {
       throw new TypeConversionException(
           "'"
               + text
-              + "' is not a duration; write an integer and ms, s, m, h or d, such as 500ms or 7d");
+              + "' is not a duration; write an integer followed by ms, s, m, h or d, such as"
+              + " 500ms or 7d");
     }
     return duration;
   }
 
-  private static boolean isNamed(Class<?> verb, String name) {
-    return verb.getSimpleName().equalsIgnoreCase(name.replace("-", "") + "Command");
+  private static boolean isNamed(Class<?> subcommand, String name) {
+    return subcommand.getSimpleName().equalsIgnoreCase(name.replace("-", "") + "Command");
   }
 
-  /** Adds help and version to a verb, after its own options. */
-  private static void complete(CommandLine verb) {
-    verb.getCommandSpec()
+  /** Adds {@code --help} and {@code --version} to a subcommand and its nested subcommands. */
+  private static void complete(CommandLine subcommand) {
+    subcommand
+        .getCommandSpec()
         .mixinStandardHelpOptions(true)
         .versionProvider(new Version())
         .usageMessage()
         .sortOptions(false);
-    if (verb.getCommand() instanceof BucketSetCommand) {
-      verb.getCommandSpec().usageMessage().description(BucketSetCommand.properties());
+    if (subcommand.getCommand() instanceof BucketSetCommand) {
+      subcommand.getCommandSpec().usageMessage().description(BucketSetCommand.properties());
     }
-    verb.getSubcommands().values().forEach(AittaCommand::complete);
+    subcommand.getSubcommands().values().forEach(AittaCommand::complete);
   }
 
   Console console() {
@@ -152,35 +210,44 @@ public final class AittaCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "no verb; to try Aitta: cluster --nodes 3");
+    throw new ParameterException(
+        spec.commandLine(), "a subcommand is missing; to try Aitta, run 'aitta cluster --nodes 3'");
   }
 
   /**
-   * Reports wrong usage in one line and a pointer to the help; the whole usage would push the error
-   * off the screen.
+   * Reports a usage error in one line, followed by a pointer to {@code --help}. Printing the full
+   * usage text would push the error off the screen.
    */
   private static int onWrongUse(ParameterException exception, String[] args) {
     CommandLine command = exception.getCommandLine();
     command.getErr().println("aitta: " + inPlainWords(exception));
-    command.getErr().println("More with: " + command.getCommandSpec().qualifiedName() + " --help");
+    command
+        .getErr()
+        .println("For usage, run: " + command.getCommandSpec().qualifiedName() + " --help");
     return command.getCommandSpec().exitCodeOnInvalidInput();
   }
 
   private static String inPlainWords(ParameterException exception) {
     CommandLine command = exception.getCommandLine();
     List<String> unmatched = command.getUnmatchedArguments();
-    if (!unmatched.isEmpty()) { // also where a parameter is missing: the word may be meant for it
+    // An unknown argument is reported before a missing one, which it may be a typo of.
+    if (!unmatched.isEmpty()) {
       String word = unmatched.get(0);
       List<String> known = new ArrayList<>(command.getSubcommands().keySet());
       command.getCommandSpec().options().forEach(option -> known.addAll(List.of(option.names())));
-      return "'" + word + "' is not understood" + NearestName.hint(word, known);
+      return "'"
+          + word
+          + "' is not a known subcommand, option or argument"
+          + NearestName.hint(word, known);
     }
-    return exception.getMessage().replaceFirst(" is not an? (int|long|double)$", " is no number");
+    return exception
+        .getMessage()
+        .replaceFirst(" is not an? (int|long|double)$", " is not a valid number");
   }
 
   /**
-   * Reports errors that the user can fix in one line; any other exception is a defect and shown
-   * with its stack trace.
+   * Reports an error that the user can fix in one line. Any other exception is a bug and is
+   * rethrown, so that picocli prints its stack trace.
    */
   private static int onException(Exception exception, CommandLine command, ParseResult parsed)
       throws Exception {
@@ -198,7 +265,9 @@ public final class AittaCommand implements Runnable {
       String open = failure.mayHaveTakenEffect() ? " (an attempt may have taken effect)" : "";
       command.getErr().println("aitta: " + inFlags(failure, command) + open);
       if (failure.getCause() instanceof ConnectException) {
-        command.getErr().println("Is a node running there? --url or AITTA_URL names others");
+        command
+            .getErr()
+            .println("Is a node running there? Use --url or AITTA_URL to set the address.");
       }
       return ExitCodes.of(failure);
     }
@@ -232,22 +301,25 @@ public final class AittaCommand implements Runnable {
     }
   }
 
-  /** Names of flags, in place of those of HTTP, in what a node says about a request. */
+  /**
+   * Rewrites a node's error message so that it names command-line flags instead of HTTP parameters
+   * and headers. For example, {@code force=true} becomes {@code --force}.
+   */
   private static final class FlagNames {
     private static final Pattern PARAMETER = Pattern.compile("parameter '([a-z-]+)'");
     private static final Pattern SWITCH = Pattern.compile("\\b(accept-loss|dry-run|force)=true\\b");
 
     private FlagNames() {}
 
-    /** Replaces those parameters and headers that the user gave as flags of {@code verb}. */
-    static String in(String text, CommandSpec verb) {
+    /** Returns {@code text} with HTTP parameter and header names replaced by the matching flags. */
+    static String in(String text, CommandSpec subcommand) {
       String switches = SWITCH.matcher(text).replaceAll("--$1");
       return PARAMETER
           .matcher(switches.replace("header Aitta-Context", "--context"))
           .replaceAll(
               found ->
                   Matcher.quoteReplacement(
-                      verb.findOption("--" + found.group(1)) == null
+                      subcommand.findOption("--" + found.group(1)) == null
                           ? found.group()
                           : "--" + found.group(1)));
     }

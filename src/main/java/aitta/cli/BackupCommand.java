@@ -23,12 +23,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Make each node write its share of a backup to its AITTA_BACKUP_DIR; wait until all are done,"
-          + " and show where they are. The backup has every write acknowledged before its start.",
-      "With --every, nodes go on to save what changes, so that 'aitta restore --at' can go back to"
-          + " any time. Without NAME, show how old the last save of each node is.",
-      "To check a backup and see the time span that it covers, use 'aitta restore --verify-only'.",
-      "Exit code 1: it is incomplete. 6: it is not done after --wait; it continues."
+      "Back up the whole cluster, once or continuously.",
+      "Each node writes its share of the data to its AITTA_BACKUP_DIR. The command"
+          + " waits for all nodes and prints the paths. The backup contains every write"
+          + " acknowledged before it started.",
+      "With --every, the nodes keep writing incremental backups, which 'aitta restore"
+          + " --at' uses for point-in-time recovery. Without NAME, the command shows the age"
+          + " of each node's latest incremental backup.",
+      "To check a backup and see the time span that it covers, use 'aitta restore"
+          + " --verify-only'.",
+      "Exit code 1 means that the backup is incomplete. Exit code 6 means that --wait"
+          + " expired; the backup continues in the background."
     })
 final class BackupCommand extends ClientVerb {
   @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the backup; must be new.")
@@ -40,7 +45,7 @@ final class BackupCommand extends ClientVerb {
   @Option(
       names = "--every",
       paramLabel = "TIME",
-      description = "Save what has changed again and again, such as 1m; at least 1s.")
+      description = "Write an incremental backup at this interval, such as 1m (minimum: 1s).")
   private Duration every;
 
   @Option(
@@ -49,7 +54,7 @@ final class BackupCommand extends ClientVerb {
       description = "How far back a restore can go; 7d by default. Requires --every.")
   private Duration keep;
 
-  @Option(names = "--stop", description = "End a backup that was begun with --every.")
+  @Option(names = "--stop", description = "Stop a continuous backup that was started with --every.")
   private boolean stop;
 
   @Mixin private ProgressWait waiting;
@@ -58,15 +63,17 @@ final class BackupCommand extends ClientVerb {
   @Override
   int run(AittaClient client) throws InterruptedException {
     if (keep != null && every == null || every != null && stop) {
-      throw wrong("--keep is for --every, and --stop is not");
+      throw wrong("--keep requires --every, and --stop cannot be combined with --every");
     }
     if (name == null && (every != null || stop)) {
-      throw wrong("name the backup");
+      throw wrong("NAME is missing; --every and --stop need the name of the backup");
     }
     if (name == null) {
       BackupSchedule schedule = client.cluster().backupSchedule();
       if (schedule == null) {
-        say("aitta: no backup goes on by itself; begin one with 'aitta backup NAME --every 1m'");
+        say(
+            "aitta: no continuous backup is running; start one with 'aitta backup NAME"
+                + " --every 1m'");
         return ExitCodes.FAILED;
       }
       name = schedule.name();
@@ -113,7 +120,10 @@ final class BackupCommand extends ClientVerb {
     return nodes(report, this::isAwaited).isEmpty() && (every == null || !report.nodes().isEmpty());
   }
 
-  /** Whether a node has yet to save everything, or to hear that it should begin. */
+  /**
+   * Returns whether the node is still writing its initial snapshot, or has not yet learned of a
+   * continuous backup.
+   */
   private boolean isAwaited(BackupReport.Node node) {
     return node.state() == BackupReport.State.RUNNING && node.saved() == null
         || node.state() == BackupReport.State.MISSING && every != null;

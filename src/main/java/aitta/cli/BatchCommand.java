@@ -46,23 +46,24 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code aitta batch}: carries out many operations, one per line. */
+/** {@code aitta batch}: executes many operations, which it reads as one JSON document per line. */
 @Command(
     name = "batch",
     description = {
-      "Carry out many operations, one per line of JSON as in the API's /v1/batch, for example",
+      "Execute many operations from a file or standard input.",
+      "Each line is one JSON operation as in the API's /v1/batch, for example:",
       "  {\"op\":\"put\",\"bucket\":\"barn\",\"key\":\"rye\",\"value\":\"dHdlbHZl\"}",
-      "Keys are percent-encoded, values base64. Results are printed in the same order, one per"
-          + " line.",
+      "Keys are percent-encoded and values are base64. Results are printed in the same"
+          + " order, one per line.",
       "Fields, add, ifMatch and ifNoneMatch need a strong bucket.",
-      "The operations are independent: exit code 1 says that at least one failed."
+      "The operations are independent. Exit code 1 means that at least one failed."
     })
 final class BatchCommand extends ClientVerb {
   /**
-   * Limit on the characters of a request's operations. A request may have 16 MiB; base64 and names
-   * need extra room.
+   * The maximum number of input characters per batch request. The server accepts 16 MiB; the margin
+   * leaves room for encoding overhead.
    */
-  private static final long MOST_CHARACTERS = 8 * 1024 * 1024;
+  private static final long MAX_REQUEST_CHARACTERS = 8 * 1024 * 1024;
 
   private static final ObjectReader OPERATIONS =
       Json.MAPPER
@@ -72,7 +73,7 @@ final class BatchCommand extends ClientVerb {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "File of operations (default, or -: standard input).")
+      description = "File of operations; omit it or use - for standard input.")
   private Path file;
 
   @Option(
@@ -91,7 +92,7 @@ final class BatchCommand extends ClientVerb {
   @Mixin private ReadFlags read;
 
   private boolean failed;
-  private long done; // number of the last line whose operation was sent
+  private long done; // The number of the last input line that was sent.
 
   @Override
   boolean tellsWhoIsAway() {
@@ -101,7 +102,7 @@ final class BatchCommand extends ClientVerb {
   @Override
   int run(AittaClient client) throws IOException {
     if (size < 1 || size > 1000) {
-      throw wrong("--size is 1 to 1000, not " + size);
+      throw wrong("--size must be from 1 to 1000, not " + size);
     }
     Printer printer = printer(OutputFormat.TABLE);
     printer.begin(List.of("STATUS", "BUCKET", "KEY", "ETAG", "DETAIL"));
@@ -119,7 +120,8 @@ final class BatchCommand extends ClientVerb {
         }
         List<BatchOperation> more = operations(line, number);
         boolean isFull =
-            operations.size() + more.size() > size || characters + line.length() > MOST_CHARACTERS;
+            operations.size() + more.size() > size
+                || characters + line.length() > MAX_REQUEST_CHARACTERS;
         if (isFull && !operations.isEmpty()) {
           send(client, operations, printer);
           done = number - 1;
@@ -131,7 +133,7 @@ final class BatchCommand extends ClientVerb {
       send(client, operations, printer);
     } finally {
       if (done > 0) {
-        printer.end(); // results are shown even if a later line is invalid
+        printer.end(); // Print the results so far even if a later line is invalid.
       }
     }
     printer.end();
@@ -148,40 +150,45 @@ final class BatchCommand extends ClientVerb {
     operations.clear();
   }
 
-  /** Operations of a line, usually one. */
+  /** Parses the operations on one input line. A line usually has exactly one. */
   private List<BatchOperation> operations(String line, long number) {
     try (MappingIterator<BatchRequest.Operation> all = OPERATIONS.readValues(line)) {
       return all.readAll().stream().map(BatchCommand::operation).toList();
     } catch (IOException | RuntimeException e) {
       String why =
           e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
-      String before = done == 0 ? "nothing was done" : "those to line " + done + " were sent";
+      String before =
+          done == 0 ? "nothing was done" : "the operations up to line " + done + " were sent";
       throw wrong("line " + number + " is not an operation: " + why + "; " + before);
     }
   }
 
   private static BatchOperation operation(BatchRequest.Operation read) {
     if (read.op() == null || read.bucket() == null || read.key() == null) {
-      throw new IllegalArgumentException("op, bucket and key must be there");
+      throw new IllegalArgumentException("the fields op, bucket and key are required");
     }
     if (read.op().equals("put") && read.value() == null && read.set() == null) {
-      throw new IllegalArgumentException("a put has a value, in base64");
+      throw new IllegalArgumentException("a put requires a value in base64");
     }
     boolean isPut = read.op().equals("put");
     boolean isAdd = read.op().equals("add");
     if (!isPut && isAny(read.value(), read.contentType(), read.contentEncoding())
         || !isPut && !isAdd && read.ttl() != null) {
-      throw new IllegalArgumentException("value, its type, its encoding and ttl are for a put");
+      throw new IllegalArgumentException(
+          "value, contentType and contentEncoding are valid only for a put, and ttl only"
+              + " for a put or an add");
     }
     if (isAdd != (read.number() != null)) {
-      throw new IllegalArgumentException("an add has a number, and no other operation has");
+      throw new IllegalArgumentException(
+          "the field number is required for an add and not allowed for other operations");
     }
     if ((read.op().equals("get") || isAdd)
         && isAny(read.context(), read.ifMatch(), read.ifNoneMatch())) {
-      throw new IllegalArgumentException("context, ifMatch and ifNoneMatch are for writes");
+      throw new IllegalArgumentException(
+          "context, ifMatch and ifNoneMatch are valid only for writes (put and delete)");
     }
     if (read.op().equals("get") && read.idempotencyKey() != null) {
-      throw new IllegalArgumentException("idempotencyKey is for writes");
+      throw new IllegalArgumentException("idempotencyKey is valid only for writes");
     }
     Key key = key(read);
     switch (read.op()) {
@@ -197,7 +204,7 @@ final class BatchCommand extends ClientVerb {
       case "add":
         return new BatchOperation.Add(key, new BigDecimal(read.number()), options(read));
       default:
-        throw new IllegalArgumentException("op is get, put, delete or add, not " + read.op());
+        throw new IllegalArgumentException("op must be get, put, delete or add, not " + read.op());
     }
   }
 
@@ -211,7 +218,8 @@ final class BatchCommand extends ClientVerb {
     parts.put(PartKind.STREAM, read.stream());
     parts.values().removeIf(Objects::isNull);
     if (parts.size() > 1) {
-      throw new IllegalArgumentException("map, set, ranking, list and stream don't go together");
+      throw new IllegalArgumentException(
+          "map, set, ranking, list and stream cannot be used together");
     }
     return parts.entrySet().stream()
         .map(part -> key.part(part.getKey(), KeyText.decode(part.getValue())))
@@ -229,13 +237,14 @@ final class BatchCommand extends ClientVerb {
       Duration ttl = DurationText.parse(read.ttl());
       if (ttl == null) {
         throw new IllegalArgumentException(
-            "ttl is a duration such as 15m or 7d, not " + read.ttl());
+            "ttl must be a duration such as 15m or 7d, not " + read.ttl());
       }
       options = options.ttl(ttl);
     }
     Stream<String> basis = Stream.of(read.context(), read.ifMatch(), read.ifNoneMatch());
     if (basis.filter(Objects::nonNull).count() > 1) {
-      throw new IllegalArgumentException("context, ifMatch and ifNoneMatch don't go together");
+      throw new IllegalArgumentException(
+          "context, ifMatch and ifNoneMatch cannot be used together");
     }
     if (read.context() != null) {
       boolean nothing = read.context().isEmpty() || read.context().equals("none");
@@ -244,7 +253,7 @@ final class BatchCommand extends ClientVerb {
     if (read.ifNoneMatch() != null) {
       if (!read.ifNoneMatch().equals("*")) {
         throw new IllegalArgumentException(
-            "ifNoneMatch of a write is *, not " + read.ifNoneMatch());
+            "ifNoneMatch of a write must be *, not " + read.ifNoneMatch());
       }
       return options.ifAbsent();
     }

@@ -24,11 +24,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code aitta bucket}: groups the verbs for buckets and their properties. */
+/** {@code aitta bucket}: groups the subcommands that manage buckets and their properties. */
 @Command(
     name = "bucket",
-    description =
-        "Create and list buckets, show, change and reset their properties, or delete their keys.",
+    description = "Create, list, configure and empty buckets.",
     subcommands = {
       BucketCommand.BucketCreateCommand.class,
       BucketCommand.BucketListCommand.class,
@@ -76,14 +75,17 @@ final class BucketCommand implements Runnable {
   /** {@code aitta bucket list}: lists buckets. */
   @Command(
       name = "list",
-      description = "List the buckets. --output json prints one document per line.")
+      description = {"List the buckets.", "--output json prints one document per line."})
   static final class BucketListCommand extends ClientVerb {
-    @Option(names = "--prefix", paramLabel = "NAME", description = "Only buckets with this prefix.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "NAME",
+        description = "List only buckets with this prefix.")
     private String prefix;
 
     @Option(
         names = {"-l", "--long"},
-        description = "Show how many keys and bytes each has, about.")
+        description = "Also show the approximate key count and size of each bucket.")
     private boolean isLong;
 
     @Override
@@ -118,7 +120,10 @@ final class BucketCommand implements Runnable {
   /** {@code aitta bucket get}: shows the properties of a bucket. */
   @Command(
       name = "get",
-      description = "Show the properties of a bucket: the defaults, if it was never used.")
+      description = {
+        "Show the properties of a bucket.",
+        "A bucket that was never configured has the default properties."
+      })
   static final class BucketGetCommand extends ClientVerb {
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     private String bucket;
@@ -130,7 +135,7 @@ final class BucketCommand implements Runnable {
     }
   }
 
-  /** {@code aitta bucket set}: changes properties. */
+  /** {@code aitta bucket set}: changes properties of a bucket. */
   @Command(name = "set")
   static final class BucketSetCommand extends ClientVerb {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
@@ -140,7 +145,7 @@ final class BucketCommand implements Runnable {
         index = "1",
         arity = "1..*",
         paramLabel = "PROPERTY=VALUE",
-        description = "As in: conflicts=latest w=all ttl=30d")
+        description = "Properties to change, such as conflicts=latest w=all ttl=30d.")
     private List<String> changes;
 
     @Override
@@ -149,7 +154,7 @@ final class BucketCommand implements Runnable {
       for (String text : changes) {
         int equals = text.indexOf('=');
         if (equals < 1) {
-          throw wrong("'" + text + "' is not a change; write for example conflicts=latest");
+          throw wrong("'" + text + "' must have the form PROPERTY=VALUE, such as conflicts=latest");
         }
         String name = text.substring(0, equals);
         change = change.with(name, value(name, text.substring(equals + 1)));
@@ -162,10 +167,10 @@ final class BucketCommand implements Runnable {
       return BucketProperty.find(name).map(one -> one.jsonOf(text)).orElse(text);
     }
 
-    /** Names all properties and their values, for the help. */
+    /** Returns the lines of the help text, which lists every property with its allowed values. */
     static String[] properties() {
       return Stream.concat(
-              Stream.of("Change properties of a bucket, then show all of them:"),
+              Stream.of("Change properties of a bucket, then show all of them."),
               Arrays.stream(BucketProperty.values())
                   .map(one -> "  " + one.label() + ": " + one.typed()))
           .toArray(String[]::new);
@@ -175,7 +180,7 @@ final class BucketCommand implements Runnable {
   /** {@code aitta bucket reset}: restores the default properties. */
   @Command(
       name = "reset",
-      description = "Restore the default properties of a bucket. Its keys stay.")
+      description = "Restore the default properties of a bucket. Its keys are kept.")
   static final class BucketResetCommand extends ClientVerb {
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     private String bucket;

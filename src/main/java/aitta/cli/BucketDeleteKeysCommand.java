@@ -16,19 +16,22 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "delete-keys",
     description = {
-      "Delete the keys of a bucket with a prefix. Runs in the cluster's background; waits for its"
-          + " end.",
-      "Deletes all keys only with --all. There is no way back.",
-      "Exit code 6: it is not done after --wait; it continues."
+      "Delete all keys of a bucket, or the keys with a prefix.",
+      "The deletion runs in the background on the cluster, and the command waits for"
+          + " it to complete. It cannot be undone.",
+      "Exit code 6 means that --wait expired; the deletion continues in the background."
     })
 final class BucketDeleteKeysCommand extends ClientVerb {
   @Parameters(paramLabel = "BUCKET", description = "The bucket.")
   private String bucket;
 
-  @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys with this prefix.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "KEY",
+      description = "Delete only keys with this prefix.")
   private String prefix;
 
-  @Option(names = "--all", description = "All keys.")
+  @Option(names = "--all", description = "Delete all keys of the bucket.")
   private boolean all;
 
   @Mixin private KeyNames names;
@@ -39,17 +42,19 @@ final class BucketDeleteKeysCommand extends ClientVerb {
   @Override
   int run(AittaClient client) throws InterruptedException {
     if (all == (prefix != null)) {
-      throw wrong("say which keys: either --prefix KEY or --all");
+      throw wrong("specify the keys to delete with either --prefix KEY or --all");
     }
     if (!all && prefix.isEmpty()) {
-      throw wrong("--prefix is empty; --all is for all keys");
+      throw wrong("--prefix must not be empty; use --all to delete all keys");
     }
-    String place =
+    String statusUrl =
         all
             ? client.buckets().deleteAllKeys(legal(bucket))
             : client.buckets().deleteKeys(legal(bucket), names.typed(prefix, this));
-    if (place == null || !waiting.isWanted()) {
-      say("begun" + (place == null ? "" : "; its progress: " + place));
+    if (statusUrl == null || !waiting.isWanted()) {
+      say(
+          "the deletion has started"
+              + (statusUrl == null ? "" : "; its progress is at " + statusUrl));
       return ExitCodes.OK;
     }
     ProgressBar bar = progress.bar(console(), "delete", "keys");
@@ -57,7 +62,7 @@ final class BucketDeleteKeysCommand extends ClientVerb {
     boolean over =
         waiting.until(
             () -> {
-              now[0] = client.buckets().deletion(place);
+              now[0] = client.buckets().deletion(statusUrl);
               bar.heldUpBy(Stream.ofNullable(now[0].detail()).toList());
               bar.at(now[0].deleted(), 0, 0);
               return now[0].state() != DeletionReport.State.RUNNING;
@@ -68,7 +73,12 @@ final class BucketDeleteKeysCommand extends ClientVerb {
     }
     bar.breakOff();
     String why = now[0].detail() == null ? "" : ": " + now[0].detail();
-    say("aitta: " + (over ? "the deletion failed" : "it continues; its progress: " + place) + why);
+    say(
+        "aitta: "
+            + (over
+                ? "the deletion failed"
+                : "the deletion is not complete; it continues, and its progress is at " + statusUrl)
+            + why);
     return over ? ExitCodes.FAILED : ExitCodes.UNAVAILABLE;
   }
 }

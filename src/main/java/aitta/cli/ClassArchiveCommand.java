@@ -18,22 +18,29 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /**
- * {@code aitta class-archive}: puts beside the jar what the JVM needs for a quick start, and a link
- * to the Java that it is for, which the launcher uses from then on.
+ * {@code aitta class-archive}: creates a class data sharing (CDS) archive that speeds up JVM
+ * startup.
+ *
+ * <p>The archive is stored next to the jar, together with a symbolic link to the Java executable
+ * that created it. The launcher script uses both from then on.
  */
 @Command(
     name = "class-archive",
     description = {
-      "Make an archive of all classes, with which nodes and verbs start in half the time.",
-      "It is for the Java of JAVA_HOME, or else for the newest one here, which is used from then",
-      "on. From Java 25 on it also has what the compiler learns in half a minute under load."
+      "Create a JVM class archive that halves startup time.",
+      "The archive is built for the Java in JAVA_HOME or, if that is unset, for the"
+          + " newest installed Java, which the launcher then uses. With Java 25 or later, it"
+          + " also contains JIT profiles from half a minute under load."
     })
 final class ClassArchiveCommand extends Verb {
-  /** First Java that archives what its compilers have learned, too. Only nodes gain by that. */
-  private static final int LEARNS = 25;
+  /**
+   * The first Java version whose ahead-of-time (AOT) cache also stores JIT profiles. Only nodes
+   * benefit from these profiles.
+   */
+  private static final int FIRST_AOT_VERSION = 25;
 
-  /** Where Linux distributions install them. */
-  private static final Path INSTALLED = Path.of("/usr/lib/jvm");
+  /** The directory in which Linux distributions install Java runtimes. */
+  private static final Path JVM_DIRECTORY = Path.of("/usr/lib/jvm");
 
   private record Java(Path home, int version) {
     String command() {
@@ -44,29 +51,34 @@ final class ClassArchiveCommand extends Verb {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Path jar = ChildJvm.thisJar().toAbsolutePath();
-    Java java = chosen();
+    Java java = chooseJava();
     Path work = Files.createTempDirectory("aitta");
     try {
       Path classes = work.resolve("classes");
-      Path learned = work.resolve("learned");
+      Path aotCache = work.resolve("learned");
       boolean made = list(java, jar, work, classes);
-      if (!made || java.version() >= LEARNS && !learn(java, jar, work, learned)) {
+      if (!made
+          || java.version() >= FIRST_AOT_VERSION && !createAotCache(java, jar, work, aotCache)) {
         List<String> said = Files.readAllLines(work.resolve("said"));
         said.subList(Math.max(0, said.size() - 5), said.size()).forEach(error()::println);
-        error().println("aitta: " + java.command() + " has made no archive");
+        error()
+            .println(
+                "aitta: "
+                    + java.command()
+                    + " failed to create the class archive; see its output above");
         return ExitCodes.FAILED;
       }
-      Files.deleteIfExists(beside(jar, ".aot"));
-      replace(beside(jar, ".jsa"), classes);
-      if (Files.exists(learned)) {
-        replace(beside(jar, ".aot"), learned);
+      Files.deleteIfExists(siblingOfJar(jar, ".aot"));
+      replace(siblingOfJar(jar, ".jsa"), classes);
+      if (Files.exists(aotCache)) {
+        replace(siblingOfJar(jar, ".aot"), aotCache);
       }
       Path link = Files.createSymbolicLink(work.resolve("jvm"), Path.of(java.command()));
-      replace(beside(jar, ".jvm"), link);
+      replace(siblingOfJar(jar, ".jvm"), link);
     } finally {
       delete(work);
     }
-    spec.commandLine().getOut().println("Starts will be quick with " + java.command());
+    spec.commandLine().getOut().println("Created the class archive for " + java.command());
     return ExitCodes.OK;
   }
 
@@ -74,11 +86,11 @@ final class ClassArchiveCommand extends Verb {
     return spec.commandLine().getErr();
   }
 
-  private static Path beside(Path jar, String ending) {
+  private static Path siblingOfJar(Path jar, String ending) {
     return jar.resolveSibling(jar.getFileName().toString().replaceFirst("\\.jar$", "") + ending);
   }
 
-  /** Replaces a file at once: nodes may start at any moment. */
+  /** Replaces a file by renaming a complete copy, because a node may start at any moment. */
   private static void replace(Path file, Path with) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".new");
     Files.copy(with, next, StandardCopyOption.REPLACE_EXISTING, LinkOption.NOFOLLOW_LINKS);
@@ -93,17 +105,20 @@ final class ClassArchiveCommand extends Verb {
     }
   }
 
-  /** Finds the newest Java, if a newer one than that of this process is worth it. */
-  private static Java chosen() throws IOException {
+  /**
+   * Chooses the Java runtime for the archive. This is the current runtime, unless {@code JAVA_HOME}
+   * is unset and a newer runtime with an AOT cache is installed.
+   */
+  private static Java chooseJava() throws IOException {
     Java newest = new Java(Path.of(System.getProperty("java.home")), Runtime.version().feature());
     String asked = System.getenv("JAVA_HOME");
-    if (asked != null && !asked.isEmpty() || !Files.isDirectory(INSTALLED)) {
+    if (asked != null && !asked.isEmpty() || !Files.isDirectory(JVM_DIRECTORY)) {
       return newest;
     }
-    try (DirectoryStream<Path> homes = Files.newDirectoryStream(INSTALLED)) {
+    try (DirectoryStream<Path> homes = Files.newDirectoryStream(JVM_DIRECTORY)) {
       for (Path home : homes) {
         int version = version(home);
-        if (version >= LEARNS && version > newest.version()) {
+        if (version >= FIRST_AOT_VERSION && version > newest.version()) {
           newest = new Java(home, version);
         }
       }
@@ -111,7 +126,7 @@ final class ClassArchiveCommand extends Verb {
     return newest;
   }
 
-  /** Reads the version of an installation; 0 if it is none. */
+  /** Returns the major version of the Java installation in {@code home}, or 0 if there is none. */
   private static int version(Path home) throws IOException {
     Path release = home.resolve("release");
     if (!Files.isReadable(release) || !Files.isExecutable(home.resolve("bin").resolve("java"))) {
@@ -125,7 +140,7 @@ final class ClassArchiveCommand extends Verb {
     return Integer.parseInt(version.replaceFirst("\\D.*", ""));
   }
 
-  private static boolean learn(Java java, Path jar, Path work, Path made)
+  private static boolean createAotCache(Java java, Path jar, Path work, Path made)
       throws IOException, InterruptedException {
     return run(
         java,
@@ -138,8 +153,8 @@ final class ClassArchiveCommand extends Verb {
       throws IOException, InterruptedException {
     String list = work.resolve("list").toString();
     List<String> jvm = List.of("-XX:TieredStopAtLevel=1", "-cp", jar.toString());
-    List<String> rehearsal = List.of(Rehearsal.class.getName(), work.toString());
-    return run(java, work, and(jvm, "-XX:DumpLoadedClassList=" + list), rehearsal)
+    List<String> trainingRun = List.of(Rehearsal.class.getName(), work.toString());
+    return run(java, work, and(jvm, "-XX:DumpLoadedClassList=" + list), trainingRun)
         && run(
             java,
             work,

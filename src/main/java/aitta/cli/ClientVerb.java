@@ -23,29 +23,36 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Base of all verbs that call a cluster: provides a client and the output format. */
+/**
+ * The base class of subcommands that send requests to a cluster. It provides the client and the
+ * output format.
+ */
 abstract class ClientVerb extends Verb {
-  /** Time after which somebody wonders what a verb waits for. */
-  private static final Duration PATIENCE = Duration.ofMillis(1_200);
+  /** How long a subcommand may run before it prints which nodes are unreachable. */
+  private static final Duration SLOW_NOTICE_DELAY = Duration.ofMillis(1_200);
 
-  private final Set<String> told = ConcurrentHashMap.newKeySet(); // nodes that are away
+  // The ids of the unreachable nodes that were already reported.
+  private final Set<String> reportedNodes = ConcurrentHashMap.newKeySet();
 
   @Mixin private ConnectionOptions connection;
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORM",
-      description = "table (for people), json, or raw (for shells): ${COMPLETION-CANDIDATES}.")
+      description = "Output format: table (for people), json, or raw (for shell scripts).")
   private OutputFormat format;
 
   /**
-   * Runs the verb.
+   * Runs the subcommand. The caller closes {@code client} afterwards.
    *
    * @return the exit code
    */
   abstract int run(AittaClient client) throws Exception;
 
-  /** Whether the verb sends so much, or takes so long, that it pays to learn of all nodes first. */
+  /**
+   * Returns whether the client should fetch the ring first. The extra requests pay off only for
+   * subcommands that send many requests or run for a long time.
+   */
   boolean asksMuch() {
     return false;
   }
@@ -59,10 +66,10 @@ abstract class ClientVerb extends Verb {
       throw wrong(e.getMessage());
     }
     try (client) {
-      int code = runOrTellWhoIsAway(client);
+      int code = runAndReportUnreachable(client);
       IOException failure = console().failure();
       if (failure != null && !Console.isLeft(failure)) {
-        throw failure; // the result did not reach its destination
+        throw failure; // The output could not be written, for example to a full disk.
       }
       return code;
     } finally {
@@ -70,19 +77,19 @@ abstract class ClientVerb extends Verb {
     }
   }
 
-  /** Whether somebody who waits for the verb is told which nodes can't be reached. */
+  /** Returns whether unreachable nodes are printed when the subcommand is slow to complete. */
   boolean tellsWhoIsAway() {
     return false;
   }
 
-  private int runOrTellWhoIsAway(AittaClient client) throws Exception {
+  private int runAndReportUnreachable(AittaClient client) throws Exception {
     AtomicBoolean isOver = new AtomicBoolean();
     if (tellsWhoIsAway()) {
-      CompletableFuture.delayedExecutor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+      CompletableFuture.delayedExecutor(SLOW_NOTICE_DELAY.toMillis(), TimeUnit.MILLISECONDS)
           .execute(
               () -> {
                 if (!isOver.get()) {
-                  tellAway(client);
+                  reportUnreachable(client);
                 }
               });
     }
@@ -92,7 +99,7 @@ abstract class ClientVerb extends Verb {
       Throwable reason = e instanceof TransferException transfer ? transfer.reason() : e;
       if (reason instanceof RefusedException refused
           && refused.type().filter(ProblemType.QUORUM_NOT_MET::equals).isPresent()) {
-        tellAway(client);
+        reportUnreachable(client);
       }
       throw e;
     } finally {
@@ -100,30 +107,30 @@ abstract class ClientVerb extends Verb {
     }
   }
 
-  private void tellAway(AittaClient client) {
+  private void reportUnreachable(AittaClient client) {
     ClusterReport report;
     try {
       report = client.cluster().status();
     } catch (AittaException e) {
-      return; // the first failure is told, and says more
+      return; // This lookup is best effort; the original error is more informative.
     }
     report.nodes().stream()
         .filter(node -> node.status() == ClusterReport.Status.UNREACHABLE)
-        .filter(node -> told.add(node.id()))
+        .filter(node -> reportedNodes.add(node.id()))
         .forEach(node -> say(away(node)));
   }
 
-  /** Says that a node can't be reached, and what starts it again if that is known. */
+  /** Formats a notice that a node is unreachable, with the command that restarts it if known. */
   static String away(ClusterReport.Node node) {
-    String start = node.start() == null ? "" : "; this starts it again: " + node.start();
+    String start = node.start() == null ? "" : "; restart it with: " + node.start();
     return "Node " + node.id() + " can't be reached" + start;
   }
 
-  final Printer printer(OutputFormat otherwise) {
-    return new Printer(format(otherwise), console().out());
+  final Printer printer(OutputFormat defaultFormat) {
+    return new Printer(format(defaultFormat), console().out());
   }
 
-  /** Prints a result: as a table, unless the user wants another form. */
+  /** Prints a result as a table, unless {@code --output} selects another format. */
   final void printTable(Report report) {
     printer(OutputFormat.TABLE).print(report);
   }
@@ -132,11 +139,11 @@ abstract class ClientVerb extends Verb {
     printTable(new Report(heading, rows, document));
   }
 
-  final OutputFormat format(OutputFormat otherwise) {
-    return format == null ? otherwise : format;
+  final OutputFormat format(OutputFormat defaultFormat) {
+    return format == null ? defaultFormat : format;
   }
 
-  /** Checks the name of a bucket. */
+  /** Returns {@code bucket} if it is a valid bucket name, and throws a usage error otherwise. */
   final String legal(String bucket) {
     if (!Key.isLegalBucket(bucket)) {
       throw wrong(

@@ -9,15 +9,13 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * {@code aitta cluster}: starts a few nodes on this machine, each in a process of its own, to try
- * Aitta.
- */
+/** {@code aitta cluster}: starts a trial cluster on this machine, with one process per node. */
 @Command(
     name = "cluster",
     description = {
-      "Start some nodes on this machine, each in its own process, on loopback.",
-      "Ctrl-C stops them all; the same command continues with the data."
+      "Start a trial cluster on this machine.",
+      "Each node runs in its own process and listens on the loopback interface. Ctrl-C"
+          + " stops all nodes. Running the same command again reuses their data."
     })
 final class ClusterCommand extends Verb {
   @Option(
@@ -39,21 +37,27 @@ final class ClusterCommand extends Verb {
       names = "--http-port",
       paramLabel = "PORT",
       defaultValue = "8080",
-      description = "HTTP port of n1; the others have the next ones (default: ${DEFAULT-VALUE}).")
+      description =
+          "HTTP port of n1; the other nodes use the following ports (default:"
+              + " ${DEFAULT-VALUE}).")
   private int httpPort;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       defaultValue = "7600",
-      description = "Peer port of n1; the others have the next ones (default: ${DEFAULT-VALUE}).")
+      description =
+          "Peer port of n1; the other nodes use the following ports (default:"
+              + " ${DEFAULT-VALUE}).")
   private int port;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       defaultValue = "data/cluster",
-      description = "Data and log of each node, in DIR/n1 and so on (default: ${DEFAULT-VALUE}).")
+      description =
+          "Directory for the nodes' data and logs, in DIR/n1 and so on (default:"
+              + " ${DEFAULT-VALUE}).")
   private Path data;
 
   @Override
@@ -69,7 +73,7 @@ final class ClusterCommand extends Verb {
     plan = plan.under(System.getenv()).offeringRedis(System.getenv());
     PrintWriter out = spec.commandLine().getOut();
     out.println(
-        "Aitta " + AittaCommand.Version.number() + ", heap " + heap + " a node, data in " + data);
+        "Aitta " + AittaCommand.Version.number() + ", heap " + heap + " per node, data in " + data);
     return new LocalCluster(plan, jvm::command, out).run();
   }
 }

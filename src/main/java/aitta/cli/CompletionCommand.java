@@ -8,7 +8,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "completion",
     description = {
-      "Print a script with which bash or zsh completes verbs and flags:",
+      "Print a tab completion script for bash and zsh.",
+      "To enable completion, run:",
       "  alias aitta=/path/to/target/aitta",
       "  source <(aitta completion)"
     })

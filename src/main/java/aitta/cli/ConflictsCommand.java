@@ -14,15 +14,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code aitta conflicts}: lists the keys that have several versions. */
+/** {@code aitta conflicts}: lists the keys that have siblings (concurrent versions). */
 @Command(
     name = "conflicts",
     description = {
-      "List the keys that have several versions now, in one bucket or all.",
-      "The list may lag writes by a few seconds. --output json prints one document per line."
+      "List the keys that have siblings (concurrent versions).",
+      "The list may lag writes by a few seconds. --output json prints one document per" + " line."
     })
 final class ConflictsCommand extends ClientVerb {
-  @Parameters(arity = "0..1", paramLabel = "BUCKET", description = "Only this bucket.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "BUCKET",
+      description = "Bucket to search (default: all buckets).")
   private String bucket;
 
   @Mixin private KeyNames names;

@@ -11,9 +11,10 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "delete",
     description = {
-      "Delete a key, or one field of it. Succeeds also if it does not exist.",
-      "With --context, versions that it does not cover survive.",
-      "Exit code 5: the condition did not hold."
+      "Delete a key or one of its fields.",
+      "The command also succeeds if the key does not exist. With --context, only the"
+          + " versions that the context covers are deleted.",
+      "Exit code 5 means that the precondition failed."
     })
 final class DeleteCommand extends ClientVerb {
   @Mixin private FieldArgument key;

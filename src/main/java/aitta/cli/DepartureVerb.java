@@ -18,23 +18,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Base of the verbs that take a node out of the cluster: shows what would move, or starts the
- * change and waits for its end.
+ * The base class of {@code aitta leave} and {@code aitta remove}, which take a node out of the
+ * cluster. It either shows which ranges would move, or starts the change and waits for it to
+ * complete.
  */
 abstract class DepartureVerb extends ClientVerb {
-  @Parameters(paramLabel = "NODE", description = "Id of the node, as status shows it.")
+  @Parameters(paramLabel = "NODE", description = "Id of the node, as shown by 'aitta status'.")
   private String node;
 
-  @Option(names = "--dry-run", description = "Change nothing; show what would move.")
+  @Option(names = "--dry-run", description = "Only show which ranges would move.")
   private boolean dryRun;
 
   @Mixin private ProgressWait waiting;
   @Mixin private ProgressOptions progress;
-  private int most; // ranges that it has had meanwhile
-  private int left;
+  private int totalRanges; // The highest number of ranges that the node was seen to own.
+  private int remainingRanges;
   private List<HeldUpBy> heldUpBy = List.of();
 
-  /** Name of the verb, shown in the progress line. */
+  /** Returns the name of the subcommand, which is shown in the progress line. */
   abstract String verb();
 
   abstract MovePlan plan(AittaClient client, String node);
@@ -43,7 +44,7 @@ abstract class DepartureVerb extends ClientVerb {
 
   @Override
   final boolean asksMuch() {
-    return true; // the contacted node may be the one that stops, so the client must know others
+    return true; // The contacted node may be the one that stops, so the client must know others.
   }
 
   @Override
@@ -60,17 +61,17 @@ abstract class DepartureVerb extends ClientVerb {
       return ExitCodes.OK;
     }
     ProgressBar bar = progress.bar(console(), verb() + " " + node, "ranges");
-    isGone(client); // counts what it has
+    isGone(client); // Records how many ranges the node owns at the start.
     begin(client, node);
     boolean gone =
         waiting.until(
             () -> {
               boolean isGone = isGone(client);
               bar.heldUpBy(heldUpBy);
-              bar.at(most - left, most - left, most);
+              bar.at(totalRanges - remainingRanges, totalRanges - remainingRanges, totalRanges);
               return isGone;
             });
-    bar.end(gone ? most : most - left, gone);
+    bar.end(gone ? totalRanges : totalRanges - remainingRanges, gone);
     if (!gone) {
       HeldUpBy.advice(heldUpBy).ifPresent(this::say);
     }
@@ -82,12 +83,12 @@ abstract class DepartureVerb extends ClientVerb {
     try {
       report = client.cluster().status();
     } catch (AittaException e) {
-      return false; // the node that was asked may be the one that leaves; the next is another
+      return false; // The contacted node may be the departing one; the next poll tries another.
     }
     Optional<ClusterReport.Node> found =
         report.nodes().stream().filter(one -> one.id().equals(node)).findFirst();
-    left = found.map(ClusterReport.Node::rangesOwned).orElse(0);
-    most = Math.max(most, left);
+    remainingRanges = found.map(ClusterReport.Node::rangesOwned).orElse(0);
+    totalRanges = Math.max(totalRanges, remainingRanges);
     heldUpBy = report.heldUpBy();
     return found.isEmpty();
   }

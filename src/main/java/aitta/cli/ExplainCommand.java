@@ -14,8 +14,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "explain",
     description = {
-      "Show the versions of a key, or of a field, that each owner and fallback node holds.",
-      "A key with fields has no versions of its own: name one of the fields."
+      "Show the versions of a key on each of its replicas.",
+      "The output covers owners and fallback nodes. For a key with fields, select one"
+          + " field with --map, --set or --ranking."
     })
 final class ExplainCommand extends ClientVerb {
   @Mixin private FieldArgument key;

@@ -26,10 +26,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "export",
     description = {
-      "Write the keys of a bucket, with all that is stored under them, to a file or to standard"
-          + " output.",
-      "After a failure, the same command continues the export.",
-      "It has every key that exists during the whole export; others may be missing."
+      "Export a bucket to a file or to standard output.",
+      "After a failure, run the same command again to resume the export.",
+      "The export contains every key that exists for its whole duration. Keys that are"
+          + " created or deleted meanwhile may be missing."
     })
 final class ExportCommand extends ClientVerb {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
@@ -39,16 +39,21 @@ final class ExportCommand extends ClientVerb {
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "Target (default, or -: standard output, which cannot be continued).")
+      description = "Output file; omit it or use - for standard output, which cannot be resumed.")
   private Path file;
 
   @Option(
       names = "--format",
       paramLabel = "FORM",
-      description = "ndjson or tar (default: by the ending of FILE, else ndjson).")
+      description =
+          "File format: ndjson or tar (default: from the extension of FILE, otherwise"
+              + " ndjson).")
   private Format format;
 
-  @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys with this prefix.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "KEY",
+      description = "Export only keys with this prefix.")
   private String prefix;
 
   @Option(names = "--verify", description = "Read the file back and compare it with the cluster.")
@@ -82,11 +87,14 @@ final class ExportCommand extends ClientVerb {
     byte[] begin = names.typed(prefix, this);
     Format form = format != null ? format : Format.of(standard ? "" : file.toString());
     if (form.isTable()) {
-      throw wrong("export writes ndjson or tar: a table has no place for all that is stored");
+      throw wrong(
+          "export supports only ndjson and tar, because csv and tsv cannot represent all"
+              + " stored data");
     }
     ProgressBar bar = progress.bar(console(), "export", "keys");
     if (!standard && file.toString().matches(".*[.]t?gz")) {
-      throw wrong("an export is not packed; leave out FILE and pipe it: | gzip > " + file);
+      throw wrong(
+          "export does not compress its output; omit FILE and use a pipe: | gzip > " + file);
     }
     Export export = new Export(client, legal(bucket), form, begin, bar);
     if (standard) {
@@ -101,7 +109,7 @@ final class ExportCommand extends ClientVerb {
     if (refusal != null) {
       throw wrong(refusal);
     }
-    long different = verify ? compared(client, form) : 0;
+    long different = verify ? countDifferences(client, form) : 0;
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("bucket", bucket);
     document.put("prefix", begin == null ? null : KeyText.encode(begin));
@@ -115,13 +123,15 @@ final class ExportCommand extends ClientVerb {
     return different == 0 ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  /** Number of keys that differ between the file and the cluster. */
-  private long compared(AittaClient client, Format form) throws IOException {
+  /** Compares the exported file with the cluster and returns the number of keys that differ. */
+  private long countDifferences(AittaClient client, Format form) throws IOException {
     ProgressBar bar = progress.bar(console(), "compare", "keys");
     Import check = new Import(client, bucket, form, false, new LeftOut(null), bar);
     check.compare(file, console().in());
     if (check.different() > 0) {
-      say("aitta: different: " + String.join(" ", check.shown()));
+      say(
+          "aitta: in the file and the cluster, these keys are different: "
+              + String.join(" ", check.shown()));
     }
     return check.different();
   }

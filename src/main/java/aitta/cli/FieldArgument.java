@@ -6,7 +6,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Arguments that name a key, or one field of it. */
+/** The command-line arguments that identify a key, or one field of a key. */
 final class FieldArgument {
   @Mixin private KeyArgument key;
   @ArgGroup private Field field;
@@ -32,21 +32,21 @@ final class FieldArgument {
   }
 
   /**
-   * Makes the key.
+   * Returns the key or field that the arguments identify.
    *
-   * @param verb reports an invalid key
+   * @param command the subcommand that reports an invalid key as a usage error
    */
-  Key of(ClientVerb verb) {
+  Key of(ClientVerb command) {
     if (field == null) {
-      return key.of(verb);
+      return key.of(command);
     }
     PartKind kind =
         field.map != null ? PartKind.MAP : field.set != null ? PartKind.SET : PartKind.RANKING;
     String name = field.map != null ? field.map : field.set != null ? field.set : field.ranking;
     try {
-      return key.of(verb).part(kind, key.names().typed(name, verb));
+      return key.of(command).part(kind, key.names().typed(name, command));
     } catch (IllegalArgumentException e) {
-      throw verb.wrong(e.getMessage());
+      throw command.wrong(e.getMessage());
     }
   }
 

@@ -15,16 +15,16 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.util.List;
 
-/** Prints the fields of an object, one page in memory at a time. */
+/** Prints the fields of a key. Only one page of fields is held in memory at a time. */
 record FieldReports(AittaClient client, KeyNames names, Printer printer) {
-  private static final int LONGEST = 100;
+  private static final int MAX_SHOWN_BYTES = 100;
 
   /**
-   * Prints fields.
+   * Prints the fields of {@code object}, fetching further pages as needed.
    *
-   * @param first page in the wanted order
-   * @param options by which it was read
-   * @param limit most fields to print
+   * @param first the first page, in the requested order
+   * @param options the options with which the first page was read
+   * @param limit the maximum number of fields to print
    */
   void print(Key object, ReadResult.Fields first, FieldOptions options, long limit) {
     printer.begin(
@@ -54,9 +54,9 @@ record FieldReports(AittaClient client, KeyNames names, Printer printer) {
     }
   }
 
-  /** A short text; of any other value its size and type. */
+  /** Returns the value itself if it is short printable text, and otherwise its size and type. */
   static String shown(Value value) {
-    String text = value.bytes().length > LONGEST ? null : KeyNames.printable(value.bytes());
+    String text = value.bytes().length > MAX_SHOWN_BYTES ? null : KeyNames.printable(value.bytes());
     return text != null ? text : Amounts.bytes(value.bytes().length) + " of " + value.contentType();
   }
 }

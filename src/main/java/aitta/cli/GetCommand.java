@@ -21,10 +21,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "get",
     description = {
-      "Print the value of a key, or of a field of it, byte for byte.",
-      "Of a key with fields it prints these: a ranking from the highest number on, else by name.",
-      "Exit code 3: the key does not exist. Exit code 4: it has several versions; they are listed,"
-          + " and --sibling prints one."
+      "Print the value of a key or of one of its fields.",
+      "The value is printed byte for byte. For a key with fields, the command lists"
+          + " the fields by name, or a sorted set by descending score.",
+      "Exit code 3 means that the key does not exist. Exit code 4 means that the key"
+          + " has siblings; they are listed, and --sibling prints one of them."
     })
 final class GetCommand extends ClientVerb {
   @Mixin private FieldArgument key;
@@ -33,16 +34,19 @@ final class GetCommand extends ClientVerb {
   @Option(
       names = "--sibling",
       paramLabel = "ETAG",
-      description = "Print this one of several versions.")
+      description = "Print the sibling with this ETag.")
   private String sibling;
 
   @Option(
       names = "--order",
       paramLabel = "ORDER",
-      description = "Order of a ranking: highest, lowest or name (default: highest).")
+      description = "Order of a sorted set: highest, lowest or name (default: highest).")
   private Order order;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Most fields to print (default: all).")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Maximum number of fields to print (default: all).")
   private long limit = Long.MAX_VALUE;
 
   @Option(
@@ -65,7 +69,7 @@ final class GetCommand extends ClientVerb {
   @Override
   int run(AittaClient client) throws IOException {
     if (limit < 1) {
-      throw wrong("--limit is 1 or more, not " + limit);
+      throw wrong("--limit must be at least 1, not " + limit);
     }
     Key named = key.of(this);
     ReadResult result =
@@ -101,7 +105,9 @@ final class GetCommand extends ClientVerb {
 
   private void print(AittaClient client, Key object, ReadResult.Fields found) {
     if (file != null) {
-      throw wrong("the key has fields, and no value for --file; export writes them to files");
+      throw wrong(
+          "--file needs a single value, but the key has fields; select one field, or use"
+              + " 'aitta export'");
     }
     FieldOptions options = FieldOptions.of(found.kind());
     if (found.kind() == PartKind.RANKING && order != Order.NAME) {

@@ -25,18 +25,22 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description = {
-      "Write the keys of a file into a bucket. Existing keys are overwritten.",
-      "After a break the same command continues, if cluster, bucket and file are the same.",
-      "A line of ndjson is {\"key\":\"a%%2Fb\",\"value\":\"base64\"}; contentType, contentEncoding,"
-          + " and ttl or expires may follow. Fields are"
-          + " {\"key\":\"k\",\"map\":\"f\",\"number\":\"5\"}. In a tar archive that export did not"
-          + " write, the names of files are the keys.",
-      "csv and tsv are tables of a spreadsheet. Their first line names the columns: key and value,"
-          + " or key and others. The other columns become one JSON object in an eventual bucket, and"
-          + " the fields of a map in a strong bucket. Any file may be compressed with gzip.",
-      "Fields need a strong bucket. In an eventual bucket the import stops at the first field, even with --skip-bad.",
-      "The first field of a key in the file replaces all that was under the key. If more than"
-          + " 100000 keys have fields, they must be in byte order, as export writes them."
+      "Import keys from a file into a bucket.",
+      "Existing keys are overwritten. After an interruption, the same command resumes"
+          + " the import if the cluster, bucket and file are unchanged. Any input may be"
+          + " compressed with gzip.",
+      "An ndjson line has the form {\"key\":\"a%%2Fb\",\"value\":\"base64\"},"
+          + " optionally with contentType, contentEncoding, and ttl or expires. A field has"
+          + " the form {\"key\":\"k\",\"map\":\"f\",\"number\":\"5\"}. In a tar archive that"
+          + " was not written by 'aitta export', the file names are the keys.",
+      "In csv and tsv files, the first line names the columns: key and value, or key"
+          + " and any others. The other columns become one JSON object in an eventual"
+          + " bucket, and the fields of a map in a strong bucket.",
+      "Fields need a strong bucket. In an eventual bucket the import stops at the"
+          + " first field, even with --skip-bad.",
+      "The first field of a key in the file replaces all existing data of that key. If"
+          + " more than 100000 keys have fields, the keys must be sorted in byte order, as"
+          + " 'aitta export' writes them."
     })
 final class ImportCommand extends ClientVerb {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
@@ -46,28 +50,34 @@ final class ImportCommand extends ClientVerb {
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "Source (default, or -: standard input).")
+      description = "Input file; omit it or use - for standard input.")
   private Path file;
 
   @Option(
       names = "--format",
       paramLabel = "FORM",
-      description = "ndjson, tar, csv or tsv (default: by the ending of FILE, else ndjson).")
+      description =
+          "File format: ndjson, tar, csv or tsv (default: from the extension of FILE,"
+              + " otherwise ndjson).")
   private Format format;
 
-  @Option(names = "--verify", description = "Read back and compare all of the file.")
+  @Option(
+      names = "--verify",
+      description = "Read the imported keys back and compare them with the file.")
   private boolean verify;
 
-  @Option(names = "--verify-only", description = "Write nothing; only compare.")
+  @Option(
+      names = "--verify-only",
+      description = "Compare the file with the bucket without writing.")
   private boolean verifyOnly;
 
   @Option(
       names = "--skip-bad",
       paramLabel = "FILE",
-      description = "Go on after lines that can't be imported, and append them to FILE.")
+      description = "Skip lines that cannot be imported, and append them to FILE.")
   private Path bad;
 
-  @Option(names = "--restart", description = "Start over, whatever an earlier run has done.")
+  @Option(names = "--restart", description = "Ignore the checkpoint and start from the beginning.")
   private boolean restart;
 
   @Option(
@@ -83,8 +93,11 @@ final class ImportCommand extends ClientVerb {
     return true;
   }
 
-  /** Default path of the checkpoint; null beside a pipe, or where nothing can be written. */
-  private static Path beside(Path file) {
+  /**
+   * Returns the default path of the checkpoint file, or null if the input is not a regular file or
+   * its directory is not writable.
+   */
+  private static Path defaultCheckpoint(Path file) {
     Path note = Transfers.beside(file);
     Path folder = note.toAbsolutePath().getParent();
     return Files.isRegularFile(file) && Files.isWritable(folder) ? note : null;
@@ -100,9 +113,9 @@ final class ImportCommand extends ClientVerb {
     boolean standard = file == null || file.toString().equals("-");
     Format form = format != null ? format : Format.of(standard ? "" : file.toString());
     ProgressBar bar = progress.bar(console(), verifyOnly ? "compare" : "import", "keys");
-    Path note = checkpoint != null || standard ? checkpoint : beside(file);
+    Path note = checkpoint != null || standard ? checkpoint : defaultCheckpoint(file);
     if (bad != null && !standard && Files.exists(bad) && Files.isSameFile(bad, file)) {
-      throw wrong("--skip-bad needs another file than that of the import");
+      throw wrong("--skip-bad must name a different file from the one being imported");
     }
     LeftOut leftOut = new LeftOut(bad);
     Import work = new Import(client, legal(bucket), form, verify, leftOut, bar);
@@ -116,12 +129,16 @@ final class ImportCommand extends ClientVerb {
     }
     boolean verified = verify || verifyOnly;
     if (verified && work.different() > 0) {
-      say("aitta: different: " + String.join(" ", work.shown()));
+      say(
+          "aitta: in the file and the cluster, these keys are different: "
+              + String.join(" ", work.shown()));
     }
     if (leftOut.count() > 0) {
       String what =
-          bad == null ? " entries that are no files" : "; what could be kept is in " + bad;
-      say("aitta: left out " + leftOut.count() + what);
+          bad == null
+              ? " archive entries that are not regular files"
+              : " entries; those that could be saved are in " + bad;
+      say("aitta: skipped " + leftOut.count() + what);
     }
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("bucket", bucket);

@@ -4,7 +4,7 @@ import aitta.core.model.Key;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Arguments that name a key. */
+/** The command-line arguments that identify a key. */
 final class KeyArgument {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "The key's bucket.")
   private String bucket;
@@ -19,16 +19,16 @@ final class KeyArgument {
   }
 
   /**
-   * Makes the key.
+   * Returns the key that the arguments identify.
    *
-   * @param verb reports an invalid key
+   * @param command the subcommand that reports an invalid key as a usage error
    */
-  Key of(ClientVerb verb) {
-    byte[] bytes = names.typed(name, verb);
+  Key of(ClientVerb command) {
+    byte[] bytes = names.typed(name, command);
     try {
       return new Key(bucket, bytes);
     } catch (IllegalArgumentException e) {
-      throw verb.wrong(e.getMessage());
+      throw command.wrong(e.getMessage());
     }
   }
 }

@@ -7,31 +7,35 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Option;
 
-/** Converts keys between bytes and the text that users type and see, percent-encoded on request. */
+/**
+ * Converts keys between bytes and the text that users type and see. With {@code --encoded}, the
+ * text is percent-encoded.
+ */
 final class KeyNames {
   @Option(
       names = {"-e", "--encoded"},
-      description = "Keys are percent-encoded, as in a%%2Fb, in what is read and what is shown.")
+      description = "Treat keys in arguments and output as percent-encoded, as in a%%2Fb.")
   private boolean encoded;
 
   /**
-   * Bytes of a key, or of a part of one.
+   * Converts a key, prefix or field name from the command line to bytes.
    *
-   * @param typed null for none
-   * @param verb reports invalid text
+   * @param typed the argument, or null if it was not given
+   * @param command the subcommand that reports invalid text as a usage error
+   * @return the bytes, or null if {@code typed} is null
    */
-  byte[] typed(String typed, ClientVerb verb) {
+  byte[] typed(String typed, ClientVerb command) {
     if (typed == null) {
       return null;
     }
     try {
       return encoded ? KeyText.decode(typed) : Key.utf8(typed);
     } catch (IllegalArgumentException e) {
-      throw verb.wrong(e.getMessage());
+      throw command.wrong(e.getMessage());
     }
   }
 
-  /** Shows a key as text where it is printable text, else percent-encoded. */
+  /** Returns the key as text if it is printable, and percent-encoded otherwise. */
   String shown(Key key) {
     return shown(key.name());
   }
@@ -41,7 +45,7 @@ final class KeyNames {
     return text == null ? KeyText.encode(name) : text;
   }
 
-  /** Text in UTF-8 without control characters; null for other bytes. */
+  /** Decodes UTF-8, or returns null if the bytes are invalid or contain control characters. */
   static String printable(byte[] bytes) {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

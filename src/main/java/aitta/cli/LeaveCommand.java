@@ -9,11 +9,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "leave",
     description = {
-      "Make a node hand off its data and stop; wait until it is gone.",
-      "Exit code 6: it is not gone after --wait; it continues to leave."
+      "Decommission a running node.",
+      "The node hands off its data to the other nodes and stops. The command waits"
+          + " until the node has left.",
+      "Exit code 6 means that --wait expired; the node continues to leave in the" + " background."
     })
 final class LeaveCommand extends DepartureVerb {
-  @Option(names = "--force", description = "Also if fewer nodes than replicas would be left.")
+  @Option(
+      names = "--force",
+      description = "Proceed even if fewer nodes than replicas would remain.")
   private boolean force;
 
   @Override

@@ -23,8 +23,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "list",
     description = {
-      "List the keys of a bucket in byte order, in constant memory.",
-      "The list may lag writes by a few seconds. --output json prints one document per line."
+      "List the keys of a bucket in byte order.",
+      "The output is streamed, and may lag writes by a few seconds. --output json"
+          + " prints one document per line."
     })
 final class ListCommand extends ClientVerb {
   private static final int PAGE = 1000;
@@ -32,18 +33,21 @@ final class ListCommand extends ClientVerb {
   @Parameters(paramLabel = "BUCKET", description = "The bucket.")
   private String bucket;
 
-  @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys with this prefix.")
+  @Option(names = "--prefix", paramLabel = "KEY", description = "List only keys with this prefix.")
   private String prefix;
 
-  @Option(names = "--after", paramLabel = "KEY", description = "Only keys after this one.")
+  @Option(names = "--after", paramLabel = "KEY", description = "List only keys after this one.")
   private String after;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Most keys to list (default: all).")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Maximum number of keys to list (default: all).")
   private long limit = Long.MAX_VALUE;
 
   @Option(
       names = {"-l", "--long"},
-      description = "Show size, type, times and ETag; siblings on separate lines.")
+      description = "Also show size, type, timestamps and ETag, with one line per sibling.")
   private boolean isLong;
 
   @Mixin private KeyNames names;
@@ -51,7 +55,7 @@ final class ListCommand extends ClientVerb {
   @Override
   int run(AittaClient client) {
     if (limit < 1) {
-      throw wrong("--limit is 1 or more, not " + limit);
+      throw wrong("--limit must be at least 1, not " + limit);
     }
     ListOptions options =
         new ListOptions(
@@ -61,7 +65,7 @@ final class ListCommand extends ClientVerb {
             (int) Math.max(1, Math.min(limit, PAGE)),
             null,
             false);
-    // Keys alone need no heading, which would be one more key for a shell.
+    // A list of bare keys has no heading, because a shell script would mistake it for a key.
     Printer printer = printer(isLong ? OutputFormat.TABLE : OutputFormat.RAW);
     printer.begin(
         isLong ? List.of("KEY", "SIZE", "TYPE", "MODIFIED", "EXPIRES", "ETAG") : List.of("KEY"));
@@ -70,7 +74,7 @@ final class ListCommand extends ClientVerb {
       for (long i = 0; i < limit && iterator.hasNext(); i++) {
         print(printer, iterator.next());
         if (i % PAGE == 0 && console().isClosed()) {
-          return ExitCodes.OK; // the reader of the output has gone
+          return ExitCodes.OK; // Standard output was closed, for example by `| head`.
         }
       }
     }

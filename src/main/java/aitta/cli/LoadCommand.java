@@ -21,14 +21,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code aitta load}: puts load on running nodes, checks what it reads, and reports latency and CPU
- * time.
+ * {@code aitta load}: generates load on a running cluster, verifies the values that it reads, and
+ * reports latency and CPU time.
  */
 @Command(
     name = "load",
     description = {
-      "Put load on running nodes, check all reads, and report latency and CPU time.",
-      "Writes the keys first, warms up, then measures. Ends by --duration or --operations."
+      "Run a load test and report latency and CPU time.",
+      "The test writes all keys, warms up, and then measures until --duration or"
+          + " --operations is reached. Every read is verified."
     })
 final class LoadCommand extends Verb {
   private enum Protocol {
@@ -42,8 +43,8 @@ final class LoadCommand extends Verb {
       defaultValue = "${env:AITTA_URL:-http://127.0.0.1:8080}",
       split = ",",
       description =
-          "URL of a node; repeat it, or use commas, for several (default: AITTA_URL, else"
-              + " http://127.0.0.1:8080).")
+          "URL of a node; repeat the option or use commas for several (default: AITTA_URL,"
+              + " or http://127.0.0.1:8080).")
   private List<URI> urls;
 
   @Option(
@@ -51,8 +52,8 @@ final class LoadCommand extends Verb {
       paramLabel = "http|redis",
       defaultValue = "http",
       description =
-          "redis: speak to the ports for clients of Redis; then URLs are redis://host:port, and the"
-              + " bucket is redis-0 (default: ${DEFAULT-VALUE}).")
+          "Protocol to use (default: ${DEFAULT-VALUE}). With redis, URLs have the form"
+              + " redis://host:port and the default bucket is redis-0.")
   private Protocol protocol;
 
   @Mixin private CredentialOptions credentials;
@@ -62,7 +63,8 @@ final class LoadCommand extends Verb {
       paramLabel = "A|B|C|W",
       defaultValue = "A",
       description =
-          "Reads to writes: A 50/50, B 95/5, C reads, W writes (default: ${DEFAULT-VALUE}).")
+          "Ratio of reads to writes: A is 50/50, B is 95/5, C only reads, W only writes"
+              + " (default: ${DEFAULT-VALUE}).")
   private Workload workload;
 
   @Option(
@@ -70,7 +72,7 @@ final class LoadCommand extends Verb {
       paramLabel = "N",
       defaultValue = "64",
       description =
-          "Connections over all nodes, each with one request at a time (default:"
+          "Total number of connections, each with one request in flight (default:"
               + " ${DEFAULT-VALUE}).")
   private int connections;
 
@@ -78,10 +80,9 @@ final class LoadCommand extends Verb {
       names = "--rate",
       paramLabel = "N",
       defaultValue = "0",
-      description = {
-        "Operations per second, whether the nodes keep up or not; latency counts from when one"
-            + " was due. 0: as fast as the connections allow (default)."
-      })
+      description =
+          "Fixed rate in operations per second; latency is measured from when an operation"
+              + " was due. The default, 0, sends as fast as the connections allow.")
   private double rate;
 
   @Option(
@@ -95,15 +96,14 @@ final class LoadCommand extends Verb {
       names = "--operations",
       paramLabel = "N",
       defaultValue = "1000000000",
-      description =
-          "Number of operations after which it ends, if earlier (default: ${DEFAULT-VALUE}).")
+      description = "Maximum number of operations to measure (default: ${DEFAULT-VALUE}).")
   private long operations;
 
   @Option(
       names = "--warmup",
       paramLabel = "TIME",
       defaultValue = "5s",
-      description = "Duration of the same load before the measurement (default: ${DEFAULT-VALUE}).")
+      description = "Duration of the warm-up before the measurement (default: ${DEFAULT-VALUE}).")
   private Duration warmup;
 
   @Option(
@@ -127,8 +127,8 @@ final class LoadCommand extends Verb {
       defaultValue = "0",
       fallbackValue = "0.99",
       description =
-          "Exponent of Zipf's law, by which some keys are hot (default: uniform; without a number:"
-              + " 0.99).")
+          "Choose keys from a Zipfian distribution with this exponent, or 0.99 if no"
+              + " number is given (default: uniform).")
   private double theta;
 
   @Option(names = "--no-fill", description = "Do not write the keys first.")
@@ -140,21 +140,23 @@ final class LoadCommand extends Verb {
   @Option(
       names = "--conflicts",
       paramLabel = "POLICY",
-      description = "Conflict policy to set, latest or siblings; keep leaves it (default: latest).")
+      description =
+          "Conflict policy to set on the bucket: latest, siblings, or keep to leave it"
+              + " unchanged (default: latest).")
   private String conflicts;
 
   @Option(
       names = "--r",
       paramLabel = "R",
       defaultValue = "",
-      description = "Replicas that must answer (default: the bucket's).")
+      description = "Read quorum (default: the bucket's).")
   private String r;
 
   @Option(
       names = "--w",
       paramLabel = "W",
       defaultValue = "",
-      description = "Replicas that must answer (default: the bucket's).")
+      description = "Write quorum (default: the bucket's).")
   private String w;
 
   @Option(
@@ -168,7 +170,7 @@ final class LoadCommand extends Verb {
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Seed of the order of operations (default: ${DEFAULT-VALUE}).")
+      description = "Random seed for the sequence of operations (default: ${DEFAULT-VALUE}).")
   private long seed;
 
   @Option(
@@ -181,11 +183,10 @@ final class LoadCommand extends Verb {
       names = "--hdr",
       paramLabel = "FILE",
       description =
-          "Write the histograms to this file, as an HdrHistogram log (ns), which its plotter"
-              + " draws.")
+          "Write the latency histograms to this file as an HdrHistogram log, in nanoseconds.")
   private Path hdr;
 
-  @Option(names = "--quiet", description = "Print no line of progress each second.")
+  @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;
 
   @Override

@@ -10,9 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code aitta locate}: shows the range and owners of a key. */
-@Command(
-    name = "locate",
-    description = "Show where a key is stored: its hash, range, owners and fallback nodes.")
+@Command(name = "locate", description = "Show a key's hash, range, owners and fallback nodes.")
 final class LocateCommand extends ClientVerb {
   @Mixin private KeyArgument key;
 

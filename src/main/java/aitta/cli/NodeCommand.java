@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
     name = "node",
     description = {
       "Start one node.",
-      "Settings: environment variables (AITTA_NODE_ID, AITTA_PORT, AITTA_HTTP_PORT, AITTA_SEEDS,"
-          + " ...) override FILE, which overrides the defaults; conf/aitta.conf explains them all."
+      "Environment variables (AITTA_NODE_ID, AITTA_PORT, AITTA_HTTP_PORT, AITTA_SEEDS,"
+          + " ...) override the settings in FILE, which override the defaults."
+          + " conf/aitta.conf documents all settings."
     })
 final class NodeCommand implements Callable<Integer> {
   @Option(
@@ -30,11 +31,11 @@ final class NodeCommand implements Callable<Integer> {
       description = "Settings that differ from the defaults, in HOCON.")
   private Path config;
 
-  // Used by "cluster" only: its nodes must not outlive it.
+  // Only `aitta cluster` passes this flag, so that its nodes do not outlive it.
   @Option(names = "--die-with-parent", hidden = true)
   private boolean diesWithParent;
 
-  // Used by the scripts of "cluster" only.
+  // Only the restart scripts that `aitta cluster` writes pass this flag.
   @Option(names = "--again", hidden = true)
   private boolean again;
 

@@ -9,19 +9,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Arguments of the process as they were typed. */
+/** Recovers the process arguments as they were typed, regardless of the locale. */
 final class ProcessArguments {
-  private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline"); // on Linux alone
+  private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline"); // Exists only on Linux.
 
-  private static final int REPLACEMENT = 0xfffd; // of bytes that are not UTF-8
+  private static final int REPLACEMENT = 0xfffd; // Java substitutes this for invalid UTF-8.
 
   private ProcessArguments() {}
 
   /**
-   * Restores characters that Java has lost. In a plain C locale, as under cron and in containers,
-   * it makes a question mark of each byte above 127, and one key of many.
+   * Returns the arguments with any characters restored that the JVM lost while decoding them.
    *
-   * @throws IllegalArgumentException if an argument is not UTF-8
+   * <p>In the C locale, which is common under cron and in containers, the JVM replaces every byte
+   * above 127 with a placeholder. Distinct keys would then collapse into the same key.
+   *
+   * @throws IllegalArgumentException if an argument is not valid UTF-8
    */
   static String[] restored(String[] args) throws IOException {
     String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
@@ -35,16 +37,19 @@ final class ProcessArguments {
         : args;
   }
 
-  /** The last arguments of a command line in which each ends with a zero byte. */
+  /** Returns the last {@code count} arguments of a command line of NUL-terminated arguments. */
   private static String[] last(int count, byte[] commandLine) {
     String text;
     try {
       text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(commandLine)).toString();
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException(
-          "an argument is not UTF-8; --encoded takes any key, percent-encoded", e);
+          "an argument is not valid UTF-8; to pass a binary key, percent-encode it and add"
+              + " --encoded",
+          e);
     }
-    String[] all = text.split("\0", -1); // the last is empty, behind the last zero byte
+    // The last element is the empty string after the final NUL.
+    String[] all = text.split("\0", -1);
     return Arrays.copyOfRange(all, all.length - 1 - count, all.length - 1);
   }
 }

@@ -22,15 +22,18 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "put",
     description = {
-      "Store a value from the argument, a file or standard input, under a key or in a field of it.",
-      "A member of a set has no value.",
-      "Without --context, --beside, --if-absent or --if-match it overwrites all versions.",
-      "Fields, --if-absent and --if-match need a strong bucket (aitta bucket create --strong).",
-      "Exit code 5: the condition did not hold."
+      "Store a value under a key or in one of its fields.",
+      "The value comes from the argument, a file or standard input. A member of a set"
+          + " has no value.",
+      "Without --context, --beside, --if-absent or --if-match, the write overwrites"
+          + " all versions.",
+      "Fields, --if-absent and --if-match need a strong bucket (aitta bucket create"
+          + " --strong).",
+      "Exit code 5 means that the precondition failed."
     })
 final class PutCommand extends ClientVerb {
-  /** Largest value that a cluster can be configured to accept. */
-  private static final int LARGEST = 16 * 1024 * 1024;
+  /** The largest value size, in bytes, that a cluster can be configured to accept. */
+  private static final int MAX_VALUE_BYTES = 16 * 1024 * 1024;
 
   @Mixin private FieldArgument key;
 
@@ -51,7 +54,8 @@ final class PutCommand extends ClientVerb {
       names = {"-t", "--type"},
       paramLabel = "TYPE",
       description =
-          "Its content type (default: text/plain of an argument, else application/octet-stream).")
+          "Content type of the value (default: text/plain for an argument, otherwise"
+              + " application/octet-stream).")
   private String type;
 
   @Option(
@@ -76,7 +80,7 @@ final class PutCommand extends ClientVerb {
   @Override
   int run(AittaClient client) throws IOException {
     if (text != null && file != null) {
-      throw wrong("VALUE and --file don't go together: give one of them");
+      throw wrong("VALUE and --file cannot be used together; give only one of them");
     }
     Key named = key.of(this);
     boolean isMember = named.kind() == PartKind.SET && text == null && file == null;
@@ -98,9 +102,9 @@ final class PutCommand extends ClientVerb {
     }
     boolean standard = file == null || file.toString().equals("-");
     try (InputStream in = standard ? console().in() : Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(LARGEST + 1);
-      if (bytes.length > LARGEST) {
-        throw wrong("a value has at most 16 MiB");
+      byte[] bytes = in.readNBytes(MAX_VALUE_BYTES + 1);
+      if (bytes.length > MAX_VALUE_BYTES) {
+        throw wrong("the value is too large; the maximum size is 16 MiB");
       }
       return bytes;
     }

@@ -17,16 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs two nodes and a few verbs in this process, so that the JVM notes which classes they take,
- * and learns how to run them. Part of {@code aitta class-archive}.
+ * The training run for {@code aitta class-archive}. It runs two nodes and a few subcommands in one
+ * process, so that the JVM can record which classes they load and profile their hot code.
  */
 public final class Rehearsal {
   private static final int NODES = 2;
 
-  /** Time after which nearly all code of a request was compiled. */
-  private static final String LEARNING = "25s";
+  /** The duration of the load, after which the JIT has compiled nearly all of the request path. */
+  private static final String LOAD_DURATION = "25s";
 
-  /** With a pause between them, enough for nodes that start on a busy machine. */
+  /** The number of attempts at the first write; enough for nodes that start on a busy machine. */
   private static final int ATTEMPTS = 240;
 
   private static final long PAUSE_MILLIS = 500;
@@ -34,7 +34,10 @@ public final class Rehearsal {
   private Rehearsal() {}
 
   /**
-   * @param arguments a folder for the nodes' data; {@code load} to put load on them
+   * Performs the training run and exits.
+   *
+   * @param arguments a directory for the nodes' data, optionally followed by {@code load} to add a
+   *     longer load phase
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Path folder = Path.of(arguments[0]);
@@ -62,7 +65,7 @@ public final class Rehearsal {
         String redis = "redis://127.0.0.1:" + ports.get(2 * NODES);
         run("load", "--url", redis, "--warmup", "0s", "--duration", "1s", "--quiet");
         if (arguments.length > 1) {
-          run("load", "--url", url, "--connections", "32", "--duration", LEARNING, "--quiet");
+          run("load", "--url", url, "--connections", "32", "--duration", LOAD_DURATION, "--quiet");
         }
         System.exit(code);
       }
@@ -72,8 +75,8 @@ public final class Rehearsal {
   }
 
   /**
-   * Runs a subcommand. Its words are not the arguments of this process, so they are used as they
-   * are.
+   * Runs a subcommand in this process. It bypasses {@link ProcessArguments}, because {@code words}
+   * are not the arguments of this process.
    */
   private static int run(String... words) {
     return AittaCommand.commandLine(Console.ofProcess(), words).execute(words);

@@ -5,20 +5,21 @@ import aitta.client.AittaClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code aitta remove}: removes a dead node from the cluster for good. */
+/** {@code aitta remove}: permanently removes a dead node from the cluster. */
 @Command(
     name = "remove",
     description = {
-      "Remove a dead node for good; the others re-create its replicas. Wait until that is done.",
-      "Exit code 6: it is not done after --wait; it continues."
+      "Permanently remove a dead node from the cluster.",
+      "The other nodes re-create its replicas, and the command waits until they are done.",
+      "Exit code 6 means that --wait expired; the removal continues in the background."
     })
 final class RemoveCommand extends DepartureVerb {
   @Option(
       names = "--force",
-      description = {
-        "Also if it is alive, fewer nodes than replicas would be left, or ranges would lose a",
-        "majority of their owners. Writes that only lost owners had are lost."
-      })
+      description =
+          "Proceed even if the node is alive, fewer nodes than replicas would remain, or a"
+              + " range would lose a majority of its owners. Writes that only the removed owners"
+              + " stored are lost.")
   private boolean force;
 
   @Override

@@ -21,13 +21,17 @@ import picocli.CommandLine.Option;
 @Command(
     name = "repair",
     description = {
-      "Make the owners of each range compare their replicas now and send each other what is"
-          + " missing; then show the state of the ranges.",
-      "Unreachable owners are left out: the ranges wait for them.",
-      "Exit code 6: it is not done after --wait; it continues."
+      "Run an anti-entropy repair now.",
+      "The owners of each range compare their replicas and exchange missing data. The"
+          + " command then shows the state of the ranges. Unreachable owners are skipped and"
+          + " listed under WAITING-FOR.",
+      "Exit code 6 means that --wait expired; the repair continues in the background."
     })
 final class RepairCommand extends ClientVerb {
-  @Option(names = "--range", paramLabel = "N", description = "Only this range (default: all).")
+  @Option(
+      names = "--range",
+      paramLabel = "N",
+      description = "Repair only this range (default: all).")
   private Integer range;
 
   @Option(names = "--status", description = "Only show the state of the ranges.")
@@ -36,14 +40,14 @@ final class RepairCommand extends ClientVerb {
   @Option(
       names = "--accept-loss",
       description =
-          "Let a range continue with the data that is left, where too few owners remain that have"
-              + " all acknowledged writes; without --range, all ranges without any such reachable"
-              + " owner. Writes that the remaining owners lack are lost.")
+          "Let a range resume service with the remaining data when too few of its owners"
+              + " have all acknowledged writes. Without --range, this applies to every range"
+              + " that has no such reachable owner. Writes that the remaining owners lack are lost.")
   private boolean acceptLoss;
 
   @Option(
       names = "--dry-run",
-      description = "Change nothing; show the ranges that --accept-loss would be about.")
+      description = "Only show the ranges that --accept-loss would affect.")
   private boolean dryRun;
 
   @Mixin private ProgressWait waiting;
@@ -53,7 +57,7 @@ final class RepairCommand extends ClientVerb {
   int run(AittaClient client) throws InterruptedException {
     if (dryRun) {
       if (!acceptLoss) {
-        throw wrong("--dry-run goes with --accept-loss alone");
+        throw wrong("--dry-run requires --accept-loss");
       }
       print(client.cluster().lostRanges());
       return ExitCodes.OK;
@@ -75,7 +79,8 @@ final class RepairCommand extends ClientVerb {
     Map<Integer, String> earlier = new HashMap<>();
     wanted(before).forEach(one -> earlier.put(one.range(), one.lastRun()));
     client.cluster().ring().ranges().stream()
-        .filter(one -> one.owners().size() < 2) // there is nothing to compare
+        // A range with one owner has no other replica to compare with.
+        .filter(one -> one.owners().size() < 2)
         .forEach(one -> earlier.remove(one.range()));
     RepairReport[] now = {before};
     boolean done =
@@ -96,7 +101,10 @@ final class RepairCommand extends ClientVerb {
     say("ranges whose loss was accepted: " + report.accepted());
     if (!report.silent().isEmpty()) {
       String silent = String.join(", ", report.silent());
-      say("no answer from " + silent + ": ranges that they own may still wait; repeat this");
+      say(
+          "no answer from "
+              + silent
+              + ": their ranges may still be blocked; run this command again");
     }
   }
 
@@ -104,7 +112,10 @@ final class RepairCommand extends ClientVerb {
     return report.ranges().stream().filter(one -> range == null || one.range() == range).toList();
   }
 
-  /** Compares two times of the cluster's clock; this machine's own may differ. */
+  /**
+   * Returns whether the range has been repaired since the earlier report. Both timestamps come from
+   * the cluster, because this machine's clock may differ.
+   */
   private static boolean isNewer(RepairReport.Range now, Map<Integer, String> earlier) {
     return earlier.containsKey(now.range())
         && now.lastRun() != null

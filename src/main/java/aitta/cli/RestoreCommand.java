@@ -37,24 +37,31 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Restore a backup into an empty cluster of any size: all keys with their siblings, types and"
-          + " times, and the properties of buckets. In a new cluster, values keep their ETag and"
-          + " Last-Modified, and their contexts stay valid.",
-      "With --bucket, restore one bucket into a running cluster. Keys that were deleted since the"
-          + " backup come back as new versions.",
-      "The backup is verified first, and nothing is changed if it is damaged or lacks what you"
-          + " asked for."
+      "Restore a cluster or one bucket from a backup.",
+      "By default, the whole backup is restored into an empty cluster of any size: all"
+          + " keys with their siblings, types and timestamps, and the bucket properties. In"
+          + " a new cluster, values keep their ETag and Last-Modified, and their contexts"
+          + " stay valid.",
+      "With --bucket, one bucket is restored into a running cluster. Keys that were"
+          + " deleted since the backup come back as new versions.",
+      "The backup is verified first. Nothing is changed if it is damaged or lacks the"
+          + " requested data."
     })
 final class RestoreCommand extends ClientVerb {
   private static final int MAX_BUCKETS_SHOWN = 20;
 
-  /** The time that {@code aitta backup} reports can be slightly later than the file name says. */
+  /**
+   * The slack allowed for {@code --at}. The time that {@code aitta backup} reports can be slightly
+   * later than the time in the name of the backup file.
+   */
   private static final Duration TIME_TOLERANCE = Duration.ofSeconds(1);
 
   @Parameters(
       arity = "1..*",
       paramLabel = "FOLDER",
-      description = "Shares of all nodes, or folders with them: AITTA_BACKUP_DIR/NAME.")
+      description =
+          "Backup directories of all nodes, or directories that contain them, such as"
+              + " AITTA_BACKUP_DIR/NAME.")
   private List<Path> folders;
 
   @Option(
@@ -66,7 +73,9 @@ final class RestoreCommand extends ClientVerb {
 
   @Option(
       names = "--partial",
-      description = "Also without the shares of some nodes; writes that only they had are missing.")
+      description =
+          "Restore even if some nodes' shares of the backup are missing. Writes that only"
+              + " those nodes stored are not restored.")
   private boolean partial;
 
   @Option(
@@ -79,23 +88,23 @@ final class RestoreCommand extends ClientVerb {
       names = "--at",
       paramLabel = "TIME",
       description =
-          "Of a backup that was begun with --every: everything as it was at this time, such as"
-              + " 2026-12-21T10:15:00Z; as last saved by default.")
+          "Restore the state at this time, such as 2026-12-21T10:15:00Z (default: the"
+              + " latest state). Requires a backup that was started with --every.")
   private Instant at;
 
-  @Option(names = "--bucket", paramLabel = "BUCKET", description = "Only this bucket.")
+  @Option(names = "--bucket", paramLabel = "BUCKET", description = "Restore only this bucket.")
   private String bucket;
 
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
-      description = "Only keys with this prefix; requires --bucket.")
+      description = "Restore only keys with this prefix; requires --bucket.")
   private String prefix;
 
   @Option(
       names = "--as",
       paramLabel = "BUCKET",
-      description = "Into a bucket with this name; requires --bucket.")
+      description = "Restore into a bucket with this name; requires --bucket.")
   private String as;
 
   @Mixin private KeyNames keys;
@@ -120,7 +129,7 @@ final class RestoreCommand extends ClientVerb {
   @Override
   int run(AittaClient client) throws IOException {
     if (bucket == null && (prefix != null || as != null)) {
-      throw wrong("--prefix and --as are for one bucket: name it with --bucket");
+      throw wrong("--prefix and --as require --bucket");
     }
     if (verifyOnly && noVerify) {
       throw wrong("--verify-only and --no-verify contradict each other; give only one");
@@ -148,7 +157,8 @@ final class RestoreCommand extends ClientVerb {
     if (!backup.missing().isEmpty() && !partial) {
       return "the shares of "
           + String.join(", ", backup.missing())
-          + " are missing, and may have writes that no other has; --partial continues without them";
+          + " are missing from the backup and may contain writes that no other node stored;"
+          + " --partial continues without them";
     }
     if (!backup.incompleteRanges().isEmpty() && !partial) {
       return ("the backup lacks the strong buckets of the ranges %s, because its nodes were still"
@@ -176,11 +186,11 @@ final class RestoreCommand extends ClientVerb {
   }
 
   /**
-   * Counts the live keys of each bucket. The backup is opened again for this, because a continuous
-   * backup can be read only once.
+   * Counts the live keys of each bucket in the backup. The backup is opened again for this, because
+   * a continuous backup can be read only once.
    *
-   * @param wanted the keys to look for; null to count in any case
-   * @return null as soon as a range has a live key that is wanted
+   * @param wanted the keys to look for, or null to count unconditionally
+   * @return the counts by bucket, or null if the backup contains a live key that is wanted
    */
   private Map<String, Long> contentsUnlessFound(Selection wanted) throws IOException {
     Map<String, Long> contents = new TreeMap<>();
@@ -190,7 +200,7 @@ final class RestoreCommand extends ClientVerb {
       for (int range = 0; range < backup.ranges() && !isFound[0]; range++) {
         backup.visit(
             range,
-            warning -> {}, // the restore itself reports them
+            warning -> {}, // The restore itself reports these warnings.
             entry -> {
               if (entry.siblings().hasLive(now)) {
                 contents.merge(entry.key().bucket(), 1L, Long::sum);
@@ -219,7 +229,7 @@ final class RestoreCommand extends ClientVerb {
     return contents.isEmpty() ? "no live keys" : shown;
   }
 
-  /** Returns why the cluster cannot take the restore, or null if it can. */
+  /** Returns why the backup cannot be restored into the cluster, or null if it can. */
   private String refusalOfCluster(AittaClient client, Selection selection) {
     ClusterReport cluster = client.cluster().status();
     List<String> away =
@@ -228,7 +238,7 @@ final class RestoreCommand extends ClientVerb {
             .map(ClusterReport.Node::id)
             .toList();
     if (!away.isEmpty()) {
-      return "nodes of the cluster are not up: " + String.join(", ", away);
+      return "a restore needs all nodes, but these are not up: " + String.join(", ", away);
     }
     if (merge || fromRange != null) {
       return null;
@@ -342,7 +352,7 @@ final class RestoreCommand extends ClientVerb {
     return ExitCodes.OK;
   }
 
-  /** Says how much a failed restore has written, and how to complete it. */
+  /** Formats a message that says how much a failed restore has written and how to complete it. */
   private static String incomplete(Exception failure, long written, int nextRange) {
     boolean needsStrongBucket =
         failure instanceof RefusedException refused

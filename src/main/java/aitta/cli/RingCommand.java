@@ -9,7 +9,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code aitta ring}: shows the owners of all ranges. */
-@Command(name = "ring", description = "Show which nodes own which range of keys.")
+@Command(name = "ring", description = "Show which nodes own each key range.")
 final class RingCommand extends ClientVerb {
   @Override
   int run(AittaClient client) {

@@ -12,21 +12,24 @@ import java.security.SecureRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code aitta secret}: makes a secret for the nodes of a cluster. Contacts no node. */
+/**
+ * {@code aitta secret}: generates the shared secret with which nodes authenticate each other. It
+ * contacts no node.
+ */
 @Command(
     name = "secret",
     description = {
-      "Make a secret of 256 random bits, by which the nodes of a cluster know each other.",
-      "Run it once, and copy the file that AITTA_SECRET_FILE names to each node."
+      "Generate the secret that authenticates nodes to each other.",
+      "The secret has 256 random bits. Generate it once, and copy the file that"
+          + " AITTA_SECRET_FILE names to every node."
     })
 final class SecretCommand extends Verb {
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = {
-        "Append it to FILE, and print nothing. Nodes accept peers by any line, and use the first",
-        "themselves."
-      })
+      description =
+          "Append the secret to FILE instead of printing it. A node accepts peers that use"
+              + " any secret in the file, and uses the first one itself.")
   private Path file;
 
   @Override

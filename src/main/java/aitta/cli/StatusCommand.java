@@ -17,9 +17,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code aitta status}: shows the nodes and the transfers between them. */
-@Command(
-    name = "status",
-    description = "Show the nodes of the cluster, and the transfers between them.")
+@Command(name = "status", description = "Show the nodes and the data transfers between them.")
 final class StatusCommand extends ClientVerb {
   @Override
   int run(AittaClient client) {
@@ -66,7 +64,7 @@ final class StatusCommand extends ClientVerb {
             node.id(), node.setAside(), node.setAside() == 1 ? "" : "s");
   }
 
-  /** Such as "500 for n3, 2 for n4". */
+  /** Formats the hints that a node holds for other nodes, such as "500 for n3, 2 for n4". */
   private static String hints(ClusterReport.Node node) {
     return node.hintsHeld() == 0
         ? "0"

@@ -22,19 +22,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code aitta token}: makes a new token, and its line for the tokens file. Contacts no node. */
+/**
+ * {@code aitta token}: generates an access token and its line for the tokens file. It contacts no
+ * node.
+ */
 @Command(
     name = "token",
     description = {
-      "Make a random token, and the line for the file that AITTA_TOKENS_FILE names on each node.",
-      "Nodes adopt changes of the file within two seconds. The token itself is not stored.",
-      "To change a token: aitta token ID --replace --keep 1h --file FILE"
+      "Generate an access token for clients.",
+      "The command also produces the token's line for the file that AITTA_TOKENS_FILE"
+          + " names on each node. The file stores only a hash of the token. Nodes reload the"
+          + " file within two seconds.",
+      "To rotate a token, run: aitta token ID --replace --keep 1h --file FILE"
     })
 final class TokenCommand extends Verb {
   @Parameters(
       index = "0",
       paramLabel = "ID",
-      description = "Id of the token in logs: 1 to 64 of A-Z a-z 0-9 _ -; unique in the file.")
+      description =
+          "Name of the token in logs: 1 to 64 characters of A-Z a-z 0-9 _ -, unique in the"
+              + " file.")
   private String id;
 
   @Parameters(
@@ -43,28 +50,31 @@ final class TokenCommand extends Verb {
       paramLabel = "ROLE[:PREFIX]",
       converter = AsGrant.class,
       description = {
-        "reader, writer or admin, on buckets whose names begin with PREFIX, or on all.",
-        "reader: reads and lists. writer: also writes. admin: also changes buckets' properties;",
-        "without PREFIX also administers the cluster.",
-        "With --replace none is needed: the new token may do what the old one may."
+        "Role to grant on the buckets whose names begin with PREFIX, or on all buckets."
+            + " A reader can read and list, a writer can also write, and an admin can also"
+            + " change bucket properties. An admin without PREFIX can also administer the"
+            + " cluster.",
+        "With --replace, the roles default to those of the old token."
       })
   private List<Grant> grants = List.of();
 
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "Append the line to FILE, and print the token alone.")
+      description = "Append the line to FILE, and print only the token.")
   private Path file;
 
   @Option(
       names = "--replace",
-      description = "Take the place of the token of this ID in FILE, which ends at once.")
+      description =
+          "Replace the token with this ID in FILE. The old token is revoked immediately"
+              + " unless --keep is given.")
   private boolean replace;
 
   @Option(
       names = "--keep",
       paramLabel = "TIME",
-      description = "With --replace: the old token stays valid for so long, such as 1h.")
+      description = "With --replace, keep the old token valid for this long, such as 1h.")
   private Duration keep;
 
   static final class AsGrant implements ITypeConverter<Grant> {
@@ -73,7 +83,9 @@ final class TokenCommand extends Verb {
       int colon = text.indexOf(':');
       if (colon == text.length() - 1 && colon >= 0) {
         throw new TypeConversionException(
-            "nothing follows the colon of '" + text + "'; a role on all buckets has no colon");
+            "the bucket prefix is missing in '"
+                + text
+                + "'; omit the colon to grant the role on all buckets");
       }
       String word = colon < 0 ? text : text.substring(0, colon);
       try {
@@ -91,7 +103,7 @@ final class TokenCommand extends Verb {
       throw wrong("id '" + id + "' must be 1 to 64 characters of A-Z a-z 0-9 _ -");
     }
     if (replace ? file == null : keep != null) {
-      throw wrong(replace ? "--replace takes --file, too" : "--keep takes --replace, too");
+      throw wrong(replace ? "--replace requires --file" : "--keep requires --replace");
     }
     String before = file != null && Files.exists(file) ? Files.readString(file) : "";
     List<Grant> granted = replace && grants.isEmpty() ? check(before).grants(id) : grants;
@@ -99,7 +111,7 @@ final class TokenCommand extends Verb {
       throw wrong(
           replace && grants.isEmpty()
               ? "there is no token '" + id + "' in " + file
-              : "what may the token do? Add reader, writer or admin");
+              : "a role is missing; add reader, writer or admin");
     }
     String token = TokenText.fresh(id, new SecureRandom());
     String line = TokensFile.line(id, TokenText.hash(token), granted);
@@ -123,7 +135,7 @@ final class TokenCommand extends Verb {
     }
   }
 
-  /** Adds the line to the file, and refuses a file that nodes would reject. */
+  /** Appends the line to the tokens file, unless nodes would reject the resulting file. */
   private void write(String before, String line) throws IOException {
     String others = before;
     if (replace) {

@@ -12,9 +12,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "touch",
     description = {
-      "Give a stored value a new time to live, counted from now.",
+      "Set a new time to live for a key, counted from now.",
       "Needs a strong bucket (aitta bucket create --strong).",
-      "Exit code 3: the key does not exist."
+      "Exit code 3 means that the key does not exist."
     })
 final class TouchCommand extends ClientVerb {
   @Mixin private KeyArgument key;

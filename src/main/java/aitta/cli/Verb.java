@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Base of all verbs: their streams, and how they refuse wrong usage. */
+/** The base class of subcommands. It provides the standard streams and usage errors. */
 abstract class Verb implements Callable<Integer> {
   @Spec CommandSpec spec;
 
@@ -14,7 +14,7 @@ abstract class Verb implements Callable<Integer> {
     return ((AittaCommand) spec.root().userObject()).console();
   }
 
-  /** Makes an exception for wrong usage. */
+  /** Creates the exception for a usage error, which results in exit code 2. */
   final ParameterException wrong(String message) {
     return new ParameterException(spec.commandLine(), message);
   }

@@ -26,22 +26,23 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code aitta watch}: tells what changes in a bucket. */
+/** {@code aitta watch}: follows the change feed of a bucket. */
 @Command(
     name = "watch",
     description = {
-      "Print what changes in a bucket as it happens, one line of JSON per change, as in the API.",
-      "Goes on through other nodes where one fails, and may then repeat some changes. Ctrl-C ends"
-          + " it."
+      "Follow the change feed of a bucket.",
+      "Each change is printed as one line of JSON, as in the HTTP API. If a node"
+          + " fails, the command fails over to another node and may repeat some changes."
+          + " Ctrl-C stops it."
     })
 final class WatchCommand extends ClientVerb {
-  /** Time for a change that is being dealt with when the process is asked to end. */
-  private static final int LAST_SECONDS = 5;
+  /** How long shutdown waits for the change that is currently being processed. */
+  private static final int SHUTDOWN_WAIT_SECONDS = 5;
 
   @Parameters(paramLabel = "BUCKET", description = "The bucket.")
   private String bucket;
 
-  @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys with this prefix.")
+  @Option(names = "--prefix", paramLabel = "KEY", description = "Watch only keys with this prefix.")
   private String prefix;
 
   @Option(names = "--values", description = "Show the values, too.")
@@ -51,37 +52,43 @@ final class WatchCommand extends ClientVerb {
       names = "--exec",
       paramLabel = "COMMAND",
       description =
-          "Run this in a shell for each change, one after the other, with the line as its standard"
-              + " input, instead of printing it. If it fails, so does the verb.")
+          "Run this shell command for each change, in order, instead of printing the"
+              + " change. The command receives the JSON line on standard input. If it fails,"
+              + " watch exits with code 1.")
   private String command;
 
   @Option(
       names = "--since",
       paramLabel = "FILE",
       description =
-          "Keep the place in this file, behind what is done, and go on there the next time.")
-  private Path place;
+          "Save the feed cursor in this file as changes are processed, and resume from it"
+              + " on the next run.")
+  private Path cursorFile;
 
   @Option(
       names = "--all",
-      description = "Begin with every key that there is, unless FILE has a place.")
+      description = "Start with all existing keys, unless the --since file already has a cursor.")
   private boolean all;
 
-  @Option(names = "--once", description = "End once all is told that has changed by now.")
+  @Option(
+      names = "--once",
+      description = "Exit after catching up with the feed instead of waiting for new changes.")
   private boolean once;
 
   @Option(
       names = "--part",
       paramLabel = "I/N",
-      description = "One of N parts of the bucket, such as 3/32; each needs a FILE of its own.")
+      description =
+          "Watch only part I of N parts of the bucket, such as 3/32. Each part needs its"
+              + " own --since file.")
   private String part;
 
   @Mixin private KeyNames names;
 
-  private volatile boolean isAskedToEnd;
-  private boolean hasTold;
+  private volatile boolean isShuttingDown;
+  private boolean hasPrinted;
 
-  /** Else it would not know the other nodes, at which it goes on. */
+  /** Returns true, because the client must know the other nodes in order to fail over to them. */
   @Override
   boolean asksMuch() {
     return true;
@@ -98,13 +105,14 @@ final class WatchCommand extends ClientVerb {
       try {
         return follow(changes);
       } finally {
-        forget(ending);
+        removeHook(ending);
       }
     } catch (CursorExpiredException e) {
-      String what = place == null ? "the last cursor" : "the cursor in " + place;
+      String what = cursorFile == null ? "the last cursor" : "the cursor in " + cursorFile;
       say("aitta: " + what + " has expired: it is too old, or the data was rolled back since");
       say(
-          "Start over with --all and without that file, and drop the keys that are not printed then");
+          "To start over, delete the cursor file and run with --all. Treat keys that are"
+              + " not printed then as deleted.");
       return ExitCodes.FAILED;
     } finally {
       console().out().flush();
@@ -113,28 +121,28 @@ final class WatchCommand extends ClientVerb {
   }
 
   private String since() throws IOException {
-    if (place != null && Files.exists(place)) {
-      return Files.readString(place).strip();
+    if (cursorFile != null && Files.exists(cursorFile)) {
+      return Files.readString(cursorFile).strip();
     }
     return all ? "0" : "now";
   }
 
-  /** Ends in order when the process is asked to, as by Ctrl-C: what is begun is done first. */
+  /** The shutdown hook: closes the feed and waits for the current change to be processed. */
   private void end(Changes changes, CountDownLatch isOver) {
-    isAskedToEnd = true;
+    isShuttingDown = true;
     changes.close();
     try {
-      isOver.await(LAST_SECONDS, TimeUnit.SECONDS);
+      isOver.await(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static void forget(Thread ending) {
+  private static void removeHook(Thread ending) {
     try {
       Runtime.getRuntime().removeShutdownHook(ending);
     } catch (IllegalStateException e) {
-      return; // it runs already
+      return; // The JVM is shutting down, so the hook is already running.
     }
   }
 
@@ -149,31 +157,31 @@ final class WatchCommand extends ClientVerb {
     while (changes.hasNext()) {
       FeedEvent event = changes.next();
       if (event instanceof FeedEvent.Mark mark) {
-        if (hasTold) {
+        if (hasPrinted) {
           printer.flush();
         }
-        keep(mark);
+        saveCursor(mark);
       } else if (command == null) {
         print(printer, (FeedEvent.Change) event);
-      } else if (!isDone((FeedEvent.Change) event)) {
+      } else if (!runCommand((FeedEvent.Change) event)) {
         return ExitCodes.FAILED;
       }
       if (console().isClosed()) {
-        return ExitCodes.OK; // the reader of the output has gone
+        return ExitCodes.OK; // Standard output was closed, for example by `| head`.
       }
     }
     printer.end();
     return ExitCodes.OK;
   }
 
-  private void keep(FeedEvent.Mark mark) throws IOException {
-    if (place != null && !console().isClosed()) {
-      Transfers.replace(place, (mark.cursor() + "\n").getBytes(StandardCharsets.US_ASCII));
+  private void saveCursor(FeedEvent.Mark mark) throws IOException {
+    if (cursorFile != null && !console().isClosed()) {
+      Transfers.replace(cursorFile, (mark.cursor() + "\n").getBytes(StandardCharsets.US_ASCII));
     }
   }
 
   private void print(Printer printer, FeedEvent.Change change) {
-    hasTold = true;
+    hasPrinted = true;
     String key = names.shown(change.key());
     Object size = change.isDeleted() ? "deleted" : change.line().size();
     String modified = change.line().lastModified();
@@ -190,22 +198,23 @@ final class WatchCommand extends ClientVerb {
     };
   }
 
-  /** Has the command deal with a change. */
-  private boolean isDone(FeedEvent.Change change) throws IOException {
+  /** Runs the {@code --exec} command for one change and returns whether the command succeeded. */
+  private boolean runCommand(FeedEvent.Change change) throws IOException {
     Process process =
         new ProcessBuilder("sh", "-c", command)
             .redirectOutput(ProcessBuilder.Redirect.INHERIT)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    give(process, change);
+    writeInput(process, change);
     int code;
     try {
       code = process.waitFor();
     } catch (InterruptedException e) {
-      throw new IOException("interrupted while the command ran", e);
+      throw new IOException("interrupted while waiting for the --exec command", e);
     }
-    if (code != 0 && !isAskedToEnd) {
-      String again = place == null ? "" : "; the same call begins there again";
+    if (code != 0 && !isShuttingDown) {
+      String again =
+          cursorFile == null ? "" : "; run the same command again to resume from the saved cursor";
       say(
           "aitta: the command failed at "
               + names.shown(change.key())
@@ -216,12 +225,12 @@ final class WatchCommand extends ClientVerb {
     return code == 0;
   }
 
-  private static void give(Process process, FeedEvent.Change change) {
+  private static void writeInput(Process process, FeedEvent.Change change) {
     try (OutputStream input = process.getOutputStream()) {
       input.write(Json.bytes(change.line()));
       input.write('\n');
     } catch (IOException e) {
-      return; // a command may read as much as it likes
+      return; // The command does not have to read all of its input.
     }
   }
 }

@@ -1,13 +1,13 @@
 /**
- * Command line: one class per verb, under {@link aitta.cli.AittaCommand}.
+ * The command line: one class per subcommand, registered in {@link aitta.cli.AittaCommand}.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A verb returns its exit code; only {@code main} exits. The codes are in {@link
+ *   <li>A subcommand returns its exit code; only {@code main} exits. The codes are in {@link
  *       aitta.cli.option.ExitCodes}.
- *   <li>Errors that the user can fix are one sentence; a stack trace means a defect.
- *   <li>Verbs of clients load no class of the server.
+ *   <li>An error that the user can fix is reported in one line; a stack trace indicates a bug.
+ *   <li>Subcommands that only act as clients load no server class.
  * </ul>
  */
 package aitta.cli;

@@ -34,11 +34,25 @@ class AittaCommandTest {
   }
 
   @Test
-  void helpNamesEveryVerbAndExitCodeButNothingHidden() {
+  void helpListsSubcommandsAndExitCodesButNoHiddenOptions() {
     execute("--help");
     assertThat(out.toString()).contains("  node  ", "  cluster  ", "  0  ", "  1  ", "  2  ");
     execute("node", "--help");
     assertThat(out.toString()).contains("--config").doesNotContain("die-with-parent");
+  }
+
+  @Test
+  void helpListsEachSubcommandOnceUnderItsTaskWithAOneLineSummary() {
+    execute("--help");
+    assertThat(out.toString())
+        .containsSubsequence(
+            "Read and write keys:", "  get ", "Operate a cluster:", "  repair ", "Exit codes:");
+    for (String name : AittaCommand.commandLine(Console.ofProcess()).getSubcommands().keySet()) {
+      assertThat(out.toString().lines().filter(line -> line.startsWith("  " + name + " ")))
+          .singleElement()
+          .asString()
+          .matches(" +[a-z-]+ +[A-Z].*\\.");
+    }
   }
 
   @ParameterizedTest
@@ -54,55 +68,56 @@ class AittaCommandTest {
         "cluster --port 65535",
         "cluster --port 8081",
       })
-  void wrongUseIsExitCodeTwoWithALineThatSaysWhy(String line) {
+  void usageErrorExitsWithCodeTwoAndOneLineReason(String line) {
     assertThat(execute(line.split(" "))).isEqualTo(2);
     assertThat(err.toString().lines()).hasSize(2);
-    assertThat(err.toString()).startsWith("aitta: ").contains("More with: aitta");
+    assertThat(err.toString()).startsWith("aitta: ").contains("For usage, run: aitta");
   }
 
   @ParameterizedTest
   @CsvSource({"gte b k, get", "list b --limt 3, --limit", "bucket lst, list"})
-  void mistypedWordIsNamedWithTheNearest(String line, String meant) {
+  void typoErrorSuggestsTheClosestName(String line, String meant) {
     assertThat(execute(line.split(" "))).isEqualTo(2);
-    assertThat(err.toString()).contains("is not understood; did you mean " + meant + "?");
+    assertThat(err.toString())
+        .contains("is not a known subcommand, option or argument; did you mean " + meant + "?");
   }
 
   @Test
-  void wrongWordIsNamedWhateverElseIsMissing() {
-    List<String> untold = new ArrayList<>();
-    for (List<String> verb : verbs(AittaCommand.commandLine(Console.ofProcess()))) {
+  void unknownArgumentIsReportedBeforeMissingArguments() {
+    List<String> unreported = new ArrayList<>();
+    for (List<String> subcommand : subcommands(AittaCommand.commandLine(Console.ofProcess()))) {
       for (List<String> between : List.of(List.<String>of(), List.of("b"), List.of("b", "k"))) {
-        List<String> line = new ArrayList<>(verb);
+        List<String> line = new ArrayList<>(subcommand);
         line.addAll(between);
         line.add("--nonsense=1");
         err.getBuffer().setLength(0);
         int code = execute(line.toArray(String[]::new));
         if (code != 2 || !err.toString().matches("(?s).*'(b|k|--nonsense=1)' is not .*")) {
-          untold.add(line + " " + code + " " + err);
+          unreported.add(line + " " + code + " " + err);
         }
       }
     }
-    assertThat(untold).isEmpty();
+    assertThat(unreported).isEmpty();
   }
 
-  private static List<List<String>> verbs(CommandLine command) {
+  private static List<List<String>> subcommands(CommandLine command) {
     if (command.getSubcommands().isEmpty()) {
       return List.of(List.of(command.getCommandSpec().qualifiedName().split(" ")));
     }
     return command.getSubcommands().values().stream()
-        .flatMap(verb -> verbs(verb).stream())
+        .flatMap(subcommand -> subcommands(subcommand).stream())
         .map(words -> words.get(0).equals("aitta") ? words.subList(1, words.size()) : words)
         .toList();
   }
 
   @Test
-  void noVerbIsWrongUse() {
+  void missingSubcommandIsAUsageError() {
     assertThat(execute()).isEqualTo(2);
     assertThat(err.toString()).contains("cluster --nodes 3");
   }
 
   @Test
-  void invalidSettingIsExitCodeTwoAndNamed() throws IOException {
+  void invalidSettingExitsWithCodeTwoAndNamesTheSetting() throws IOException {
     Path file = Files.writeString(folder.resolve("node.conf"), "aitta.ring.replicas = 99");
     assertThat(execute("node", "--config", file.toString())).isEqualTo(2);
     assertThat(err.toString())
@@ -111,7 +126,7 @@ class AittaCommandTest {
   }
 
   @Test
-  void portInUseIsExitCodeOneAndNamedWithItsFlag() throws IOException {
+  void portInUseExitsWithCodeOneAndNamesTheFlag() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
       int other = freePort();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests of the verbs import, bucket, status, ring, locate, explain, repair, leave, remove and
+ * Tests the subcommands import, bucket, status, ring, locate, explain, repair, leave, remove and
  * completion.
  */
 class ClusterVerbsTest {
@@ -37,7 +37,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void sizesAndConflictsAreListed() {
+  void listsBucketSizesAndConflicts() {
     String sizes = "{\"buckets\":[{\"bucket\":\"barn\",\"keys\":3,\"bytes\":2048}]}";
     cluster.first(
         asked -> asked.target().contains("include=size") ? Answer.json(200, sizes) : null);
@@ -91,7 +91,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void deletionThatFailsOrTakesTooLongSaysSo() {
+  void deleteKeysReportsFailureAndTimeout() {
     String report =
         "{\"id\":\"1\",\"bucket\":\"b\",\"prefix\":\"\",\"state\":\"%s\",\"deleted\":3,"
             + "\"detail\":\"a reason\"}";
@@ -112,7 +112,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void statusShowsNodesAndIsReadableByPrograms() throws IOException {
+  void statusPrintsNodesAsTableRawAndJson() throws IOException {
     assertThat(aitta.run("status")).isZero();
     assertThat(aitta.out()).contains("ring version 1", "NODE  STATUS", "n3    up", "2.0 KiB");
     assertThat(aitta.run("status -o raw")).isZero();
@@ -122,7 +122,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void statusShowsWhatMoves() {
+  void statusShowsRangeTransfers() {
     cluster.first(
         asked ->
             Answer.json(
@@ -135,7 +135,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void statusShowsAFullDiskAndForWhomHintsWait() {
+  void statusShowsFullDiskAndHintCountsPerTargetNode() {
     cluster.first(
         asked ->
             Answer.json(
@@ -167,7 +167,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void ringAndPlacesAreShown() {
+  void ringLocateAndExplainShowReplicaPlacement() {
     assertThat(aitta.run("ring")).isZero();
     assertThat(aitta.out().lines()).hasSize(17);
     Key key = Key.of("b", "a/b");
@@ -180,7 +180,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void repairIsWatchedToItsEnd() throws IOException {
+  void repairWaitsUntilTheRepairCompletes() throws IOException {
     AtomicInteger reports = new AtomicInteger();
     cluster.first(
         asked -> {
@@ -204,7 +204,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void repairThatDoesNotEndInTimeIsExitCodeSix() {
+  void repairTimeoutExitsWithCodeSix() {
     assertThat(aitta.run("repair --wait 1ms --progress none")).isEqualTo(6);
     assertThat(aitta.err()).isEmpty();
     assertThat(aitta.run("repair --no-wait --range 3 --accept-loss")).isZero();
@@ -216,7 +216,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void rangesWhoseLossWouldBeAcceptedAreShownFirst() {
+  void acceptLossDryRunOnlyListsAffectedRanges() {
     assertThat(aitta.run("repair --accept-loss --dry-run")).isZero();
     assertThat(aitta.out().lines()).hasSize(3).first().asString().startsWith("RANGE");
     assertThat(cluster.asked(""))
@@ -226,7 +226,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void nodesLeaveAndAreWatched() {
+  void leaveAndRemoveWaitUntilTheNodeIsGone() {
     AtomicInteger reports = new AtomicInteger();
     cluster.first(
         asked ->
@@ -255,7 +255,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void whatHoldsUpAChangeIsInItsOutputAndInTheStatus() {
+  void removeRepairAndStatusNameTheBlockingNode() {
     String held = ",\"heldUpBy\":[{\"node\":\"n3\",\"reason\":\"unreachable\",\"ranges\":7}]}";
     String ranges = "{\"ranges\":[{\"range\":0,\"lastRun\":null,\"waitingFor\":[]}]";
     String nodes =
@@ -279,7 +279,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void requestWithoutQuorumAndStatusNameNodesThatAreAway() {
+  void quorumFailureAndStatusNameUnreachableNodes() {
     String away =
         "{\"nodes\":[{\"id\":\"n3\",\"status\":\"unreachable\",\"hintsFor\":{},\"start\":\"start-n3\"}],"
             + "\"transfers\":[],\"heldUpBy\":[{\"node\":\"n1\",\"reason\":\"catching-up\",\"ranges\":1}]}";
@@ -288,7 +288,7 @@ class ClusterVerbsTest {
             asked.line().equals("GET /v1/cluster")
                 ? Answer.json(200, away)
                 : Answer.problem(503, "quorum-not-met").with("Retry-After", "60"));
-    String told = "Node n3 can't be reached; this starts it again: start-n3";
+    String told = "Node n3 can't be reached; restart it with: start-n3";
     assertThat(aitta.run("put b k v")).isEqualTo(6);
     assertThat(aitta.err()).contains(told);
     assertThat(aitta.run("status")).isZero();
@@ -298,7 +298,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void whatTheClusterSaysNamesFlags() {
+  void serverErrorsNameFlagsInsteadOfHttpParameters() {
     String problem = "{\"type\":\"/problems/%s\",\"title\":\"No\",\"status\":%d,\"detail\":\"%s\"}";
     cluster.first(
         asked ->
@@ -318,7 +318,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void completionKnowsVerbsAndFlags() {
+  void completionScriptContainsSubcommandsAndFlags() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(out);
     int code =
@@ -331,13 +331,13 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void missingBackupIsNamed() {
+  void restoreReportsMissingBackupDirectory() {
     assertThat(aitta.run("restore nowhere")).isEqualTo(1);
     assertThat(aitta.err()).isEqualToIgnoringNewLines("aitta: nowhere is not a folder");
   }
 
   @Test
-  void importGoesOnWithoutBadLinesIfAsked() throws IOException {
+  void importWithSkipBadContinuesAfterInvalidLines() throws IOException {
     String good = "{\"key\":\"%s\",\"value\":\"MQ==\"}\n";
     String bad = good.formatted("b").replace("value", "valuf");
     Path file =
@@ -347,16 +347,17 @@ class ClusterVerbsTest {
     assertThat(aitta.run("import b " + file + " -o raw --skip-bad " + folder.resolve("bad")))
         .isZero();
     assertThat(aitta.out()).isEqualTo("b\t2\t0\tno\t0\n");
-    assertThat(aitta.err()).contains("left out 1; what could be kept is in ");
+    assertThat(aitta.err()).contains("skipped 1 entries; those that could be saved are in ");
     assertThat(folder.resolve("bad")).hasContent(bad);
     Path same =
-        folder.resolve(".").resolve("f"); // would grow for ever, read while it is appended to
+        // Appending rejected lines to the input file itself would make the import run forever.
+        folder.resolve(".").resolve("f");
     assertThat(aitta.run("import b " + file + " --skip-bad " + same)).isEqualTo(2);
     assertThat(aitta.run("export b " + folder.resolve("b.tar.gz"))).isEqualTo(2);
   }
 
   @Test
-  void tablesAreImportedByNameOrOption() throws IOException {
+  void importSelectsCsvByFileExtensionOrFormatOption() throws IOException {
     Path table = Files.writeString(folder.resolve("stock.CSV"), "key;value\nrye;12 sacks\n");
     assertThat(aitta.run("import barn " + table)).as(aitta.err()).isZero();
     assertThat(aitta.run("get barn rye")).isZero();
@@ -377,7 +378,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void importGoesOnWithoutSiblingsThatAreRefusedIfAsked() throws IOException {
+  void importWithSkipBadContinuesAfterTooManySiblings() throws IOException {
     String two = "{\"key\":\"a\",\"siblings\":[{\"value\":\"MQ==\"},{\"value\":\"Mg==\"}]}\n";
     Path file = Files.writeString(folder.resolve("f"), two + two.replace("\"a\"", "\"b\""));
     cluster.first(
@@ -386,7 +387,7 @@ class ClusterVerbsTest {
     assertThat(aitta.err()).contains("key a: ");
     Path bad = folder.resolve("bad");
     assertThat(aitta.run("import b " + file + " --verify --skip-bad " + bad)).isZero();
-    assertThat(aitta.err()).contains("left out 1; what could be kept is in ");
+    assertThat(aitta.err()).contains("skipped 1 entries; those that could be saved are in ");
     assertThat(bad).content().contains("\"key\":\"a\"").doesNotContain("\"key\":\"b\"");
   }
 }

@@ -19,19 +19,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of the finished jar, called from a shell. */
+/** Tests the packaged jar by running it from a shell. */
 class CommandLineIT {
   @TempDir Path folder;
   private Path jar = Path.of(System.getProperty("aitta.jar"));
 
   @Test
-  void versionIsThatOfTheJar() throws Exception {
+  void versionFlagPrintsTheJarVersion() throws Exception {
     assertThat(run(Map.of(), "--version")).isZero();
     assertThat(output("out")).containsPattern("^Aitta [0-9]+\\.[0-9]+\\.[0-9]+").contains("Java");
   }
 
   @Test
-  void uselessArchiveOfClassesIsNoTrouble() throws Exception {
+  void invalidClassArchiveIsSilentlyIgnored() throws Exception {
     jar = Files.copy(jar, folder.resolve("aitta.jar"));
     Files.writeString(folder.resolve("aitta.jsa"), "of another Java");
     Files.createSymbolicLink(
@@ -41,10 +41,10 @@ class CommandLineIT {
     assertThat(output("err")).isEmpty();
   }
 
-  /** What the container's image does when it is built. */
+  /** The build of the container image runs {@code class-archive} in the same way. */
   @Test
   @Tag("endurance")
-  void newestJavaIsUsedOnceItHasAnArchive() throws Exception {
+  void launcherUsesTheJavaThatCreatedTheClassArchive() throws Exception {
     jar = Files.copy(jar, folder.resolve("aitta.jar"));
     Map<String, String> any = Map.of("JAVA_HOME", "", "LC_ALL", "C");
     assertThat(run(any, "class-archive")).as(output("err")).isZero();
@@ -58,14 +58,14 @@ class CommandLineIT {
   }
 
   @Test
-  void wrongUseIsExitCodeTwo() throws Exception {
+  void usageErrorExitsWithCodeTwo() throws Exception {
     assertThat(run(Map.of(), "fly")).isEqualTo(2);
     assertThat(output("out")).isEmpty();
     assertThat(output("err")).startsWith("aitta: ");
   }
 
   @Test
-  void invalidVariableEndsTheStartWithOneLine() throws Exception {
+  void invalidEnvironmentVariableFailsStartupWithOneLineError() throws Exception {
     assertThat(run(Map.of("AITTA_RANGES", "100"), "node")).isEqualTo(2);
     assertThat(output("err").lines())
         .singleElement()
@@ -76,19 +76,19 @@ class CommandLineIT {
   }
 
   @Test
-  void defaultIsNotBlamedOnAFile() throws Exception {
+  void errorAboutADefaultSettingNamesNoConfigFile() throws Exception {
     assertThat(run(Map.of("AITTA_PORT", "8080"), "node")).isEqualTo(2);
     assertThat(output("err")).startsWith("aitta: aitta.http.port = 8080: must differ from");
   }
 
   @Test
-  void doesNotRunOpenWhereProtectionWasAskedFor() throws Exception {
+  void nodeRefusesToStartIfTokensFileIsMissing() throws Exception {
     assertThat(run(Map.of("AITTA_TOKENS_FILE", "tokens"), "node")).isEqualTo(2);
     assertThat(output("err")).contains("aitta.security.tokens-file", "there is no file tokens");
   }
 
   @Test
-  void verbsOfClientsLoadNothingOfTheServer() throws Exception {
+  void clientSubcommandsLoadNoServerClasses() throws Exception {
     try (MemoryCluster cluster = new MemoryCluster(1)) {
       Map<String, String> url = Map.of("AITTA_URL", cluster.node(0).url());
       assertThat(run(List.of("-verbose:class"), url, "put", "b", "k", "v")).isZero();
@@ -114,7 +114,7 @@ class CommandLineIT {
   }
 
   @Test
-  void keysAndValuesStayApartWithoutALocale() throws Exception {
+  void nonAsciiKeysAndValuesSurviveTheCLocale() throws Exception {
     try (MemoryCluster cluster = new MemoryCluster(1)) {
       Map<String, String> environment = Map.of("AITTA_URL", cluster.node(0).url(), "LC_ALL", "C");
       for (String word : List.of("käse", "köse")) {
@@ -139,19 +139,19 @@ class CommandLineIT {
   }
 
   @Test
-  void watchEndsInOrderWhenAskedTo() throws Exception {
+  void watchFinishesTheCurrentChangeOnSigterm() throws Exception {
     try (ScriptedNode node =
         ScriptedNode.answering(
             Answer.of(200)
                 .with("Content-Type", "application/x-ndjson")
                 .body("{\"key\":\"rye\"}\n{\"cursor\":\"c1\"}\n"))) {
-      Path place = folder.resolve("place");
+      Path cursorFile = folder.resolve("place");
       Map<String, String> url = Map.of("AITTA_URL", node.url());
       String command = "touch begun; sleep 1; cat >> done";
       Process watch =
-          start(List.of(), url, "watch", "b", "--since", place.toString(), "--exec", command);
+          start(List.of(), url, "watch", "b", "--since", cursorFile.toString(), "--exec", command);
       await().until(() -> Files.exists(folder.resolve("begun")));
-      watch.destroy(); // SIGINT would be ignored by what was started in the background
+      watch.destroy(); // Sends SIGTERM, because background processes ignore SIGINT.
       assertThat(watch.waitFor()).isEqualTo(143);
       assertThat(folder.resolve("done")).content().startsWith("{\"key\":\"rye\"}");
       assertThat(output("err")).isEmpty();
@@ -184,9 +184,7 @@ class CommandLineIT {
     return builder.start();
   }
 
-  /**
-   * Spells an argument in ASCII, so that it arrives as UTF-8 whatever the locale of this JVM is.
-   */
+  /** Encodes an argument as octal escapes, so that it arrives as UTF-8 in any locale. */
   private static String shellWord(String argument) {
     StringBuilder octal = new StringBuilder();
     for (byte one : argument.getBytes(StandardCharsets.UTF_8)) {

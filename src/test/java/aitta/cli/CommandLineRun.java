@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 
-/** Runs verbs in this process as a user would, and keeps what they print. */
+/** Runs subcommands in the test's process and captures their output. */
 public final class CommandLineRun {
   private final List<String> url;
   private ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -23,9 +23,9 @@ public final class CommandLineRun {
   }
 
   /**
-   * Prepares the command line.
+   * Creates a runner that passes {@code --url} to every subcommand.
    *
-   * @param urls of nodes; none for verbs that ask no node
+   * @param urls the URLs of the nodes; empty for subcommands that contact no node
    */
   public CommandLineRun(String... urls) {
     this.url = urls.length == 0 ? List.of() : List.of("--url", String.join(",", urls));
@@ -40,7 +40,7 @@ public final class CommandLineRun {
     return this;
   }
 
-  /** Runs a line of words without spaces in them. */
+  /** Splits {@code line} into arguments at spaces, runs them, and returns the exit code. */
   public int run(String line) {
     return run(line.split(" "));
   }

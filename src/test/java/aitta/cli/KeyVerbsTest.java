@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Tests of the verbs get, put, delete, touch, list and batch. */
+/** Tests the subcommands get, put, delete, touch, list and batch. */
 class KeyVerbsTest {
   private static final WriteOptions BESIDE = WriteOptions.DEFAULT.beside();
 
@@ -47,7 +47,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void valueComesFromTheArgumentAndGoesOutByteForByte() {
+  void putStoresTheArgumentAndGetPrintsItUnchanged() {
     assertThat(aitta.run("put", "barn", "rye", "twelve sacks")).isZero();
     assertThat(aitta.out()).startsWith("ETAG").contains("v1");
     assertThat(client.get(Key.of("barn", "rye")).single()).contains(Value.text("twelve sacks"));
@@ -56,7 +56,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void valueComesFromAFileOrStandardInput() throws IOException {
+  void putReadsTheValueFromAFileOrStandardInput() throws IOException {
     byte[] bytes = {0, 1, (byte) 0xff, '\n'};
     Path file = Files.write(folder.resolve("value"), bytes);
     assertThat(aitta.run("put b k --type image/png --content-encoding br -f " + file)).isZero();
@@ -77,7 +77,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void flagsOfReadsAndWritesGoOverTheWire() {
+  void flagsAreSentAsQueryParametersAndHeaders() {
     aitta.run("put b k v --w all --strict --timeout 3s --ttl 7d");
     aitta.run("put b k v --context c1");
     aitta.run("put b k v --beside");
@@ -104,7 +104,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void missingKeyIsExitCodeThree() {
+  void missingKeyExitsWithCodeThree() {
     cluster.createStrong("b");
     assertThat(aitta.run("get b none")).isEqualTo(3);
     assertThat(aitta.err()).isEqualTo("aitta: the key does not exist" + System.lineSeparator());
@@ -113,7 +113,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void severalVersionsAreExitCodeFourAndShown() throws IOException {
+  void getListsSiblingsAndExitsWithCodeFour() throws IOException {
     client.put(Key.of("b", "k"), Value.text("one"), BESIDE);
     client.put(Key.of("b", "k"), Value.text("two!"), BESIDE);
     assertThat(aitta.run("get b k")).isEqualTo(4);
@@ -133,7 +133,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void conditionThatDoesNotHoldIsExitCodeFive() {
+  void failedPreconditionExitsWithCodeFive() {
     cluster.createStrong("b");
     aitta.run("put b k v");
     assertThat(aitta.run("put b k v --if-absent")).isEqualTo(5);
@@ -152,7 +152,7 @@ class KeyVerbsTest {
     "429, overloaded, 6",
     "503, quorum-not-met, 6"
   })
-  void refusalsHaveExitCodesAndALine(int status, String name, int code) {
+  void errorResponsesMapToExitCodesAndOneLineMessages(int status, String name, int code) {
     // A Retry-After beyond the deadline prevents a retry.
     cluster.first(asked -> Answer.problem(status, name).with("Retry-After", "60"));
     assertThat(aitta.run("put b k v --timeout 30s")).isEqualTo(code);
@@ -161,7 +161,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void unreachableClusterIsExitCodeSix() {
+  void unreachableClusterExitsWithCodeSix() {
     CommandLineRun away = new CommandLineRun("http://127.0.0.1:1");
     long start = System.nanoTime();
     assertThat(away.run("get b k --deadline 1m")).isEqualTo(6);
@@ -169,13 +169,13 @@ class KeyVerbsTest {
     assertThat(away.err())
         .contains("had no answer")
         .contains("http://127.0.0.1:1: no connection")
-        .contains("Is a node running there? --url or AITTA_URL names others");
+        .contains("Is a node running there? Use --url or AITTA_URL to set the address.");
     assertThat(away.run("load")).isEqualTo(6);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "/", "/v1", "/v1/"})
-  void addressMayEndAsThatOfTheApiDoes(String end) {
+  void urlMayEndWithSlashOrApiVersion(String end) {
     aitta.run("put b k v");
     CommandLineRun other = new CommandLineRun(cluster.urls()[0] + end);
     assertThat(other.run("get b k")).as(other.err()).isZero();
@@ -194,7 +194,7 @@ class KeyVerbsTest {
         "explain b k",
         "status"
       })
-  void addressThatIsNoNodeIsAFailureAndNotAKeyThatIsNotThere(String line) {
+  void http404FromAnotherServerIsAnErrorNotAMissingKey(String line) {
     cluster.first(asked -> Answer.of(404).with("Content-Type", "text/html").body("<h1>Hello"));
     assertThat(aitta.run(line)).isEqualTo(1);
     assertThat(aitta.err()).contains("is this an Aitta node?", "<h1>Hello");
@@ -209,7 +209,7 @@ class KeyVerbsTest {
     "export b, No space left on device, 1",
     "export b, Broken pipe, 1"
   })
-  void outputThatDoesNotArriveIsAFailureUnlessItsReaderHasLeft(
+  void outputErrorFailsTheCommandExceptBrokenPipeInGetAndList(
       String line, String reason, int code) {
     client.put(Key.of("b", "k"), Value.text("v"));
     OutputStream closed =
@@ -260,14 +260,14 @@ class KeyVerbsTest {
         "export b --verify",
         "import b none --format zip"
       })
-  void wrongUseIsExitCodeTwoAndNothingIsSent(String line) {
+  void usageErrorExitsWithCodeTwoAndSendsNoRequest(String line) {
     assertThat(aitta.run(line)).isEqualTo(2);
     assertThat(aitta.err().lines()).hasSize(2);
     assertThat(cluster.node(0).asked()).isEmpty();
   }
 
   @Test
-  void fieldsAreNamedByTheKindOfTheirObject() {
+  void mapAndSetOptionsAddressSingleFields() {
     cluster.createStrong("shop");
     assertThat(aitta.run("put shop cart two --map apples")).isZero();
     assertThat(aitta.run("put", "shop", "cart", "a\tb", "--map", "p/1")).isZero();
@@ -295,7 +295,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void rankingIsShownFromTheHighestNumberOnUnlessAskedOtherwise() {
+  void sortedSetIsPrintedHighestScoreFirstByDefault() {
     cluster.createStrong("shop");
     assertThat(aitta.run("put shop scores 7 --ranking ann --type text/plain")).isZero();
     aitta.run("get shop scores");
@@ -312,7 +312,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void additionPrintsTheNewNumber() {
+  void addPrintsTheNewCounterValue() {
     cluster.first(
         asked ->
             asked.path().endsWith("/add")
@@ -346,7 +346,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void listShowsWhatWasAskedFor() {
+  void listHonorsPrefixAfterLimitAndLongOptions() {
     for (int i = 0; i < 30; i++) {
       client.put(Key.of("b", "k%02d".formatted(i)), Value.text("x".repeat(i)));
     }
@@ -363,7 +363,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void batchDoesOneOperationALine() throws IOException {
+  void batchExecutesOneOperationPerLine() throws IOException {
     String lines =
         """
         {"op":"put","bucket":"b","key":"a%2Fb","value":"cnll","contentType":"text/plain"}
@@ -398,12 +398,12 @@ class KeyVerbsTest {
     assertThat(aitta.out()).isEmpty();
     assertThat(aitta.input(lines + "{\"op\":\"fly\"}").run("batch --size 2")).isEqualTo(2);
     assertThat(aitta.err())
-        .contains("line 7", "op, bucket and key must be there", "to line 5 were sent");
+        .contains("line 7", "op, bucket and key are required", "to line 5 were sent");
     assertThat(aitta.out().lines()).hasSize(5);
   }
 
   @Test
-  void batchNamesFieldsAndAdds() {
+  void batchSupportsFieldWritesAndIncrements() {
     cluster.first(
         asked ->
             asked.path().equals("/v1/batch")
@@ -428,7 +428,7 @@ class KeyVerbsTest {
   }
 
   @Test
-  void anAtSignIsACharacterLikeAnyOther() {
+  void leadingAtSignIsNotExpandedAsAnArgumentFile() {
     assertThat(aitta.run("put b @@k @pom.xml")).isZero();
     assertThat(cluster.asked("PUT").get(0).path()).endsWith("/%40%40k");
     assertThat(cluster.asked("PUT").get(0).text()).isEqualTo("@pom.xml");
@@ -451,7 +451,8 @@ class KeyVerbsTest {
     "get,idempotencyKey,5-a,for writes",
     "add,number,many,not an operation"
   })
-  void batchRefusesAFieldThatItCannotObey(String op, String field, String text, String why) {
+  void batchRejectsUnknownOrInapplicableJsonFields(
+      String op, String field, String text, String why) {
     String value = op.equals("put") ? ",\"value\":\"\"" : "";
     String line =
         "{\"op\":\"%s\",\"bucket\":\"b\",\"key\":\"k\"%s,\"%s\":\"%s\"}"

@@ -10,18 +10,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of the script in front of the jar, with {@code echo} for Java. */
+/** Tests the launcher script that is prepended to the jar. {@code echo} replaces {@code java}. */
 class LauncherTest {
   @TempDir Path folder;
   private String home;
 
   @BeforeEach
-  void usesAnyJava() {
+  void setJavaHome() {
     home = folder.toString();
   }
 
-  /** Returns what Java is called with. */
-  private String started(String options, String verb) throws IOException {
+  /** Runs the launcher and returns the arguments that it passes to {@code java}. */
+  private String javaArguments(String options, String subcommand) throws IOException {
     Path bin = Files.createDirectories(folder.resolve("bin"));
     if (!Files.exists(bin.resolve("java"))) {
       Files.createSymbolicLink(bin.resolve("java"), Path.of("/bin/echo"));
@@ -31,40 +31,43 @@ class LauncherTest {
     if (!Files.exists(jar)) {
       Files.writeString(jar, script + "echo ran the jar\n");
     }
-    ProcessBuilder shell = new ProcessBuilder("sh", jar.toString(), verb).redirectErrorStream(true);
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", jar.toString(), subcommand).redirectErrorStream(true);
     shell.environment().put("JAVA_HOME", home);
     shell.environment().put("JAVA_OPTS", options);
     return new String(shell.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   @Test
-  void jvmGetsOneGarbageCollector() throws IOException {
-    assertThat(started("-Xmx1g", "get"))
+  void userGarbageCollectorReplacesTheDefault() throws IOException {
+    assertThat(javaArguments("-Xmx1g", "get"))
         .contains("-XX:+UseSerialGC", "-Xmx1g", "/a jar aitta.Main get");
-    assertThat(started("-Xmx1g -XX:+UseZGC", "get")).contains("ZGC").doesNotContain("SerialGC");
+    assertThat(javaArguments("-Xmx1g -XX:+UseZGC", "get"))
+        .contains("ZGC")
+        .doesNotContain("SerialGC");
   }
 
   @Test
-  void verbsThatAreNotClientsAloneGetWhatTheManifestOpens() throws IOException {
-    assertThat(started("", "node")).contains("-jar " + folder + "/a jar node");
-    assertThat(started("", "restore")).contains("-jar " + folder + "/a jar restore");
+  void nodeAndRestoreRunWithDashJarSoTheManifestApplies() throws IOException {
+    assertThat(javaArguments("", "node")).contains("-jar " + folder + "/a jar node");
+    assertThat(javaArguments("", "restore")).contains("-jar " + folder + "/a jar restore");
   }
 
   @Test
-  void jarIsNeverReadAsAScript() throws IOException {
-    assertThat(started("-Da=b|cat", "get")).doesNotContain("ran the jar");
+  void shellNeverExecutesTheJarBytesAfterTheScript() throws IOException {
+    assertThat(javaArguments("-Da=b|cat", "get")).doesNotContain("ran the jar");
   }
 
   @Test
-  void archiveIsForTheJavaThatMadeIt() throws IOException {
-    started("", "get");
+  void classArchiveIsUsedOnlyWithTheJavaThatCreatedIt() throws IOException {
+    javaArguments("", "get");
     Files.writeString(folder.resolve("a jar.jsa"), "");
     Files.writeString(folder.resolve("a jar.aot"), "");
-    assertThat(started("", "node")).doesNotContain("a jar.aot");
+    assertThat(javaArguments("", "node")).doesNotContain("a jar.aot");
     Files.createSymbolicLink(folder.resolve("a jar.jvm"), folder.resolve("bin").resolve("java"));
-    assertThat(started("", "node")).contains("-XX:AOTCache=" + folder + "/a jar.aot ");
+    assertThat(javaArguments("", "node")).contains("-XX:AOTCache=" + folder + "/a jar.aot ");
     home = "";
-    assertThat(started("", "get"))
+    assertThat(javaArguments("", "get"))
         .contains("-XX:SharedArchiveFile=" + folder + "/a jar.jsa ", "/a jar aitta.Main get");
   }
 }

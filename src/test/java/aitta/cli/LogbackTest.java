@@ -30,7 +30,7 @@ class LogbackTest {
   private final LoggerContext context = new LoggerContext();
 
   @BeforeEach
-  void giveItWhatTheStaticLoggerContextHas() {
+  void installMdcAdapter() {
     context.setMDCAdapter(new LogbackMDCAdapter());
   }
 
@@ -41,14 +41,14 @@ class LogbackTest {
   }
 
   @Test
-  void withoutAFileAllGoesToTheConsole() throws JoranException {
+  void logsToTheConsoleIfNoLogFileIsSet() throws JoranException {
     configure(Map.of());
     assertThat(context.getLogger("ROOT").getAppender("file")).isNull();
     assertThat(passesConsole(Level.INFO)).isTrue();
   }
 
   @Test
-  void withAFileTheConsoleShowsWarningsAndWorseAlone() throws JoranException, IOException {
+  void consoleShowsOnlyWarningsAndErrorsIfALogFileIsSet() throws JoranException, IOException {
     Path file = folder.resolve("node.log");
     configure(Map.of("AITTA_LOG_FILE", file.toString()));
     assertThat(passesConsole(Level.INFO)).isFalse();
@@ -59,7 +59,7 @@ class LogbackTest {
   }
 
   @Test
-  void levelIsThatOfTheSettingsAndLibrariesAreQuiet() throws JoranException {
+  void configuredLevelAppliesToAittaButNotToLibraries() throws JoranException {
     configure(Map.of("AITTA_LOG_LEVEL", "debug"));
     assertThat(context.getLogger("aitta.core.ring.Ring").getEffectiveLevel())
         .isEqualTo(Level.DEBUG);

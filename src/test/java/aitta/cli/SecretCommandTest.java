@@ -14,7 +14,7 @@ class SecretCommandTest {
   private final CommandLineRun aitta = new CommandLineRun();
 
   @Test
-  void secretGoesToAFileOfItsOwnerAloneAndTheNextOneBelowIt() throws Exception {
+  void appendsSecretsToAFileThatOnlyItsOwnerCanRead() throws Exception {
     Path file = folder.resolve("secret");
     assertThat(aitta.run("secret --file " + file)).isZero();
     assertThat(aitta.out()).isEmpty();
@@ -27,13 +27,13 @@ class SecretCommandTest {
   }
 
   @Test
-  void withoutAFileItIsPrinted() throws Exception {
+  void printsTheSecretIfNoFileIsGiven() throws Exception {
     assertThat(aitta.run("secret")).isZero();
     assertThat(PeerSecret.parse(aitta.out())).hasSize(1);
   }
 
   @Test
-  void fileOfTokensIsNotTakenForOneOfSecrets() throws Exception {
+  void refusesToAppendToATokensFile() throws Exception {
     Path file = folder.resolve("tokens");
     aitta.run("token ops admin --file " + file);
     String before = Files.readString(file);

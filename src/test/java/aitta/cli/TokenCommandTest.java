@@ -38,7 +38,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void withoutAFileTheLineIsShown() throws Exception {
+  void printsTokenAndTokensFileLineIfNoFileIsGiven() throws Exception {
     assertThat(aitta.run("token ci reader")).isZero();
     List<String> lines = aitta.out().lines().map(line -> line.substring(22)).toList();
     assertThat(TokensFile.parse(lines.get(1)).authenticate(lines.get(0)).id()).isEqualTo("ci");
@@ -58,23 +58,23 @@ class TokenCommandTest {
         "token a admin --keep 1h",
         "token a --replace --file no-such-file"
       })
-  void invalidArgumentsAreExitCodeTwo(String call) {
+  void invalidArgumentsExitWithCodeTwo(String call) {
     assertThat(aitta.run(call)).isEqualTo(2);
     assertThat(aitta.out()).isEmpty();
   }
 
   @Test
-  void tokenIsReplacedByOneThatMayDoTheSame() throws Exception {
+  void replacementTokenInheritsTheRolesOfTheOldToken() throws Exception {
     Path file = folder.resolve("tokens");
-    String old = made("token shop writer:shop- reader --file " + file);
-    String other = made("token ops admin --file " + file);
+    String old = createToken("token shop writer:shop- reader --file " + file);
+    String other = createToken("token ops admin --file " + file);
     Files.writeString(file, "# ours\n" + Files.readString(file));
-    String next = made("token shop --replace --keep 1h --file " + file);
+    String next = createToken("token shop --replace --keep 1h --file " + file);
     TokenTable table = TokensFile.parse(Files.readString(file));
     assertThat(table.authenticate(next)).isEqualTo(table.authenticate(old)).isNotNull();
     assertThat(Files.readString(file)).startsWith("# ours").contains("\"until\":\"");
 
-    String last = made("token shop reader --replace --file " + file);
+    String last = createToken("token shop reader --replace --file " + file);
     table = TokensFile.parse(Files.readString(file));
     assertThat(table.authenticate(old)).isNull();
     assertThat(table.authenticate(next)).isNull();
@@ -83,13 +83,13 @@ class TokenCommandTest {
     assertThat(Files.readString(file)).hasLineCount(3);
   }
 
-  private String made(String call) {
+  private String createToken(String call) {
     assertThat(aitta.run(call)).as(aitta.err()).isZero();
     return aitta.out().strip();
   }
 
   @Test
-  void repeatedIdIsRefusedAndTheFileStays() throws Exception {
+  void duplicateIdIsRejectedAndTheFileIsUnchanged() throws Exception {
     Path file = folder.resolve("tokens");
     aitta.run("token ops admin --file " + file);
     String before = Files.readString(file);

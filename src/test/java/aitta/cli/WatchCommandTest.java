@@ -30,7 +30,7 @@ class WatchCommandTest {
     return Answer.of(200).with("Content-Type", "application/x-ndjson").body(lines);
   }
 
-  /** Feeds that it was asked for, beside questions about the cluster. */
+  /** Returns the change feed requests that the node received, omitting all other requests. */
   private List<String> feeds() {
     return node.lines().stream().filter(line -> line.contains("/changes")).toList();
   }
@@ -41,7 +41,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void changesAreTheLinesOfTheApi() {
+  void printsChangesAsTheApiReturnsThem() {
     assertThat(aitta.run("watch barn --once --prefix r%C3%B6 -e --values --part 1/4")).isZero();
     assertThat(aitta.out()).isEqualTo(RYE + OATS);
     assertThat(feeds())
@@ -56,24 +56,24 @@ class WatchCommandTest {
   }
 
   @Test
-  void placeIsKeptAndGoneOnFrom() throws IOException {
-    Path place = folder.resolve("place");
-    assertThat(aitta.run("watch barn --once --all --since " + place)).isZero();
-    assertThat(place).hasContent("c2");
-    assertThat(aitta.run("watch barn --once --all --since " + place)).isZero();
+  void savesTheCursorAndResumesFromIt() throws IOException {
+    Path cursorFile = folder.resolve("place");
+    assertThat(aitta.run("watch barn --once --all --since " + cursorFile)).isZero();
+    assertThat(cursorFile).hasContent("c2");
+    assertThat(aitta.run("watch barn --once --all --since " + cursorFile)).isZero();
     assertThat(feeds())
         .containsExactly(
             "GET /v1/buckets/barn/changes?since=0", "GET /v1/buckets/barn/changes?since=c2");
     node.script(asked -> Answer.problem(410, "cursor-expired"));
-    assertThat(aitta.run("watch barn --once --since " + place)).isEqualTo(1);
-    assertThat(aitta.err()).contains(place.toString(), "--all").doesNotContain("since=0");
-    assertThat(place).hasContent("c2");
+    assertThat(aitta.run("watch barn --once --since " + cursorFile)).isEqualTo(1);
+    assertThat(aitta.err()).contains(cursorFile.toString(), "--all").doesNotContain("since=0");
+    assertThat(cursorFile).hasContent("c2");
   }
 
   @Test
-  void commandGetsEachLineAndNothingOfItIsRun() {
+  void execPassesChangesOnStandardInputWithoutShellExpansion() {
     Path seen = folder.resolve("seen");
-    Path place = folder.resolve("place");
+    Path cursorFile = folder.resolve("place");
     String command = "cd " + folder + " && cat >> seen";
     assertThat(aitta.run("watch", "barn", "--once", "--exec", command)).isZero();
     assertThat(seen).hasContent(RYE + OATS);
@@ -82,10 +82,12 @@ class WatchCommandTest {
     assertThat(aitta.run("watch", "barn", "--once", "--exec", "true")).isZero();
 
     String failing = "grep -v deleted > /dev/null";
-    assertThat(aitta.run("watch", "barn", "--once", "--exec", failing, "--since", place.toString()))
+    assertThat(
+            aitta.run(
+                "watch", "barn", "--once", "--exec", failing, "--since", cursorFile.toString()))
         .isEqualTo(1);
     assertThat(aitta.err()).contains("failed at $(touch bad) with code 1");
-    assertThat(place).hasContent("c1");
+    assertThat(cursorFile).hasContent("c1");
     assertThat(folder.toFile().list()).containsExactlyInAnyOrder("seen", "place");
   }
 }

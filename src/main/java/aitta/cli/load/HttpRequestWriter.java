@@ -5,7 +5,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Writes requests of HTTP/1.1. */
+/** Writes HTTP/1.1 GET and PUT requests for the load generator. */
 final class HttpRequestWriter implements RequestWriter {
   private final byte[] readBefore;
   private final byte[] readAfter;
@@ -13,8 +13,11 @@ final class HttpRequestWriter implements RequestWriter {
   private final byte[] writeAfter;
 
   /**
-   * @param readQuery empty, or beginning with a question mark, as is {@code writeQuery}
-   * @param token empty for none
+   * Precomputes the constant parts of the requests.
+   *
+   * @param readQuery the query string of reads, including the question mark, or empty
+   * @param writeQuery the query string of writes, in the same form
+   * @param token the access token, or empty to send none
    */
   HttpRequestWriter(
       URI url, String bucket, String readQuery, String writeQuery, String token, int valueBytes) {

@@ -3,8 +3,8 @@ package aitta.cli.load;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Parses as much of HTTP/1.1 as the answers of a node need, one at a time: a status line, headers,
- * and a body of known length.
+ * Parses the subset of HTTP/1.1 that a node's responses use: a status line, headers, and a body of
+ * known length.
  */
 final class HttpResponseParser extends ResponseParser {
   private static final byte[] LENGTH = "\r\ncontent-length:".getBytes(StandardCharsets.US_ASCII);
@@ -25,11 +25,11 @@ final class HttpResponseParser extends ResponseParser {
 
   @Override
   boolean parse() {
-    if (bodyAt == 0 && !readHead()) { // as it is until the head is complete
+    if (bodyAt == 0 && !readHead()) { // bodyAt stays 0 until the headers are complete.
       return false;
     }
     if (end > bodyAt + bodyLength) {
-      throw new IllegalStateException("more bytes than the answer has");
+      throw new IllegalStateException("received unexpected bytes after the HTTP response");
     }
     return end == bodyAt + bodyLength;
   }
@@ -46,18 +46,18 @@ final class HttpResponseParser extends ResponseParser {
       }
     }
     if (end > MAX_HEAD) {
-      throw new IllegalStateException("a head without an end");
+      throw new IllegalStateException("the HTTP response headers exceed 64 KiB");
     }
     return false;
   }
 
   private void interpret() {
     if (bodyAt < 15 || bytes[0] != 'H' || bytes[5] != '1' || bytes[8] != ' ') {
-      throw new IllegalStateException("no HTTP/1.1 answer");
+      throw new IllegalStateException("the response has no valid HTTP/1.1 status line");
     }
     status = digit(9) * 100 + digit(10) * 10 + digit(11);
     if (find(CHUNKED) >= 0) {
-      throw new IllegalStateException("an answer in chunks");
+      throw new IllegalStateException("chunked HTTP responses are not supported");
     }
     closes = find(CLOSE) >= 0;
     int at = find(LENGTH);
@@ -68,7 +68,7 @@ final class HttpResponseParser extends ResponseParser {
           length = length * 10 + digit(at);
         }
         if (length > MAX_BODY) {
-          throw new IllegalStateException("a body of more than " + MAX_BODY + " bytes");
+          throw new IllegalStateException("the response body exceeds " + MAX_BODY + " bytes");
         }
       }
     }
@@ -78,12 +78,12 @@ final class HttpResponseParser extends ResponseParser {
   private int digit(int at) {
     int digit = bytes[at] - '0';
     if (digit < 0 || digit > 9) {
-      throw new IllegalStateException("no digit where one should be");
+      throw new IllegalStateException("the HTTP status or Content-Length is not a number");
     }
     return digit;
   }
 
-  /** Position of the header line {@code line}, given in lower case; -1 where absent. */
+  /** Returns the offset of the header {@code line}, given in lower case, or -1 if it is absent. */
   private int find(byte[] line) {
     int last = bodyAt - line.length;
     for (int i = 8; i <= last; i++) {

@@ -2,7 +2,7 @@ package aitta.cli.load;
 
 import java.util.random.RandomGenerator;
 
-/** Draws the number of a key, from 0 up to but excluding the number of keys. */
+/** Chooses a random key index, from 0 (inclusive) to the number of keys (exclusive). */
 @FunctionalInterface
 interface KeyChooser {
   int next(RandomGenerator random);
@@ -12,8 +12,9 @@ interface KeyChooser {
   }
 
   /**
-   * Chooser by Zipf's law with exponent {@code theta} below 1, after Gray et al., SIGMOD 1994, as
-   * in YCSB. Key 0 is the hottest; hashing spreads the hot keys over the ring.
+   * Returns a chooser with a Zipfian distribution whose exponent {@code theta} is below 1. It uses
+   * the algorithm of Gray et al., SIGMOD 1994, as YCSB does. Key 0 is the hottest; hashing spreads
+   * the hot keys over the ring.
    */
   static KeyChooser zipf(int keys, double theta) {
     double zeta = 0;

@@ -10,7 +10,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import javax.net.ssl.SSLContext;
 
-/** One connection with at most one request in flight. Used by one thread; nothing here blocks. */
+/** A non-blocking connection with at most one request in flight. Not thread-safe. */
 final class LoadConnection {
   final LoadOperation operation = new LoadOperation();
   final ResponseParser parser;
@@ -23,14 +23,16 @@ final class LoadConnection {
   private final RequestWriter writer;
   private final ByteBuffer out;
   private SocketChannel channel;
-  private TlsChannel tls; // null without encryption
+  private TlsChannel tls; // Null if the connection does not use TLS.
   private boolean ready;
-  private boolean greets; // before the next request
+  private boolean needsSetup; // Whether setup commands must precede the next request.
   private SelectionKey key;
   private long retryNanos;
 
   /**
-   * @param encryption null for none
+   * Creates a connection that is not yet connected.
+   *
+   * @param encryption the TLS context, or null for a plaintext connection
    */
   LoadConnection(
       InetSocketAddress address,
@@ -45,22 +47,22 @@ final class LoadConnection {
     this.out = ByteBuffer.allocateDirect(writer.longest(valueBytes));
   }
 
-  /** Whether a request can be sent. */
+  /** Returns whether the connection is established, including any TLS handshake. */
   boolean isReady() {
     return ready;
   }
 
   /**
-   * Starts to connect, unless an attempt is under way or the last one was recent.
+   * Starts to connect, unless the channel is already open or the retry delay has not elapsed.
    *
-   * @return whether the connection is ready
+   * @return whether this call established the connection
    */
   boolean connect(Selector selector, long nowNanos, long retryAfterNanos) throws IOException {
     if (channel != null || nowNanos - retryNanos < 0 && retryNanos != 0) {
       return false;
     }
     retryNanos = nowNanos + retryAfterNanos;
-    greets = true;
+    needsSetup = true;
     channel = SocketChannel.open();
     channel.configureBlocking(false);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -73,9 +75,9 @@ final class LoadConnection {
   }
 
   /**
-   * Continues to connect.
+   * Advances the TCP connect and the TLS handshake.
    *
-   * @return whether the connection is ready
+   * @return whether the connection is established
    */
   boolean goOn() throws IOException {
     if (!channel.finishConnect()) {
@@ -89,8 +91,8 @@ final class LoadConnection {
   /** Sends the request for {@link #operation}. */
   void send(TestValues values) throws IOException {
     out.clear();
-    parser.reset(greets ? writer.greet(out) : 0);
-    greets = false;
+    parser.reset(needsSetup ? writer.greet(out) : 0);
+    needsSetup = false;
     writer.write(out, operation, values);
     out.flip();
     busy = true;
@@ -114,29 +116,30 @@ final class LoadConnection {
   }
 
   /**
-   * Reads available bytes.
+   * Reads the available bytes.
    *
-   * @return whether the answer is complete
-   * @throws IOException also if the server closed the connection
+   * @return whether the response is complete
+   * @throws IOException if reading fails, the response is malformed, or the server closed the
+   *     connection
    */
   boolean receive(ByteBuffer scratch) throws IOException {
     while (true) {
       scratch.clear();
       int count = tls == null ? channel.read(scratch) : tls.read(channel, scratch);
       if (count < 0) {
-        throw new IOException("the server ended the connection");
+        throw new IOException("the server closed the connection");
       }
       if (count == 0) {
         return false;
       }
       if (!busy) {
-        throw new IOException("an answer that nobody asked for");
+        throw new IOException("received a response although no request was in flight");
       }
       if (taken(scratch.flip())) {
         return true;
       }
       if (tls == null) {
-        return false; // from here on the selector reports readiness
+        return false; // The selector reports when more bytes arrive.
       }
     }
   }
@@ -157,7 +160,7 @@ final class LoadConnection {
       try {
         channel.close();
       } catch (IOException e) {
-        // the connection is unusable whether closing worked or not
+        // The connection is discarded whether or not closing succeeded.
       }
       channel = null;
       key = null;

@@ -12,34 +12,35 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Drives all connections of a run on the calling thread. */
+/** The event loop of the load generator. It drives all connections on the calling thread. */
 final class LoadDriver implements AutoCloseable {
   private static final int SCRATCH_BYTES = 256 * 1024;
   private static final long SWEEP_NANOS = Duration.ofMillis(100).toNanos();
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
   private static final long GIVE_UP_NANOS = Duration.ofSeconds(10).toNanos();
-  private static final long NAP_NANOS = 50_000;
+  private static final long PARK_NANOS = 50_000;
 
   private final Selector selector;
-  private final List<LoadConnection> links;
+  private final List<LoadConnection> connections;
   private final Deque<LoadConnection> idle = new ArrayDeque<>();
   private final ByteBuffer scratch = ByteBuffer.allocateDirect(SCRATCH_BYTES);
   private OperationSource source;
   private LoadStatistics statistics;
-  private int underWay;
-  private long aliveNanos; // last time at which a connection was open
-  private IOException trouble; // the latest failure to connect
+  private int inFlight;
+  private long aliveNanos; // The last time at which any connection was open.
+  private IOException lastConnectFailure; // The most recent failure to connect.
 
-  LoadDriver(List<LoadConnection> links) throws IOException {
-    this.links = List.copyOf(links);
+  LoadDriver(List<LoadConnection> connections) throws IOException {
+    this.connections = List.copyOf(connections);
     this.selector = Selector.open();
   }
 
   /**
-   * Runs until a bound is reached or the source is empty, then waits for requests in flight.
+   * Sends operations until a limit is reached or the source is exhausted, then waits for the
+   * requests in flight.
    *
-   * @param progress called each second
+   * @param progress is called once per second with the statistics of that second
    */
   LoadStatistics run(
       OperationSource from,
@@ -59,7 +60,7 @@ final class LoadDriver implements AutoCloseable {
     long nextSweep = now + SWEEP_NANOS;
     sweep(now, bounds.patience().toNanos());
     long nextInterval = now + INTERVAL_NANOS;
-    while (more || underWay > 0) {
+    while (more || inFlight > 0) {
       more = more && now - end < 0 && sent < bounds.operations();
       while (more && !idle.isEmpty() && now - schedule.dueNanos(now) >= 0) {
         more = send(schedule, now);
@@ -91,7 +92,7 @@ final class LoadDriver implements AutoCloseable {
     connection.dueNanos = schedule.dueNanos(now);
     connection.sentNanos = now;
     schedule.take();
-    underWay++;
+    inFlight++;
     try {
       connection.send(source.values());
     } catch (IOException e) {
@@ -101,13 +102,14 @@ final class LoadDriver implements AutoCloseable {
     return true;
   }
 
-  /** Waits until a connection is ready or {@code dueNanos} is reached. */
+  /** Handles I/O events, waiting for them at most until {@code dueNanos}. */
   private void await(long dueNanos, long now) throws IOException {
     long wait = dueNanos - now;
-    if (wait > 2_000_000 || underWay == 0 && idle.isEmpty()) {
+    if (wait > 2_000_000 || inFlight == 0 && idle.isEmpty()) {
       selector.select(this::onReady, Math.max(1, Math.min(100, wait / 2_000_000)));
     } else if (selector.selectNow(this::onReady) == 0 && wait > 0) {
-      LockSupport.parkNanos(Math.min(wait, NAP_NANOS)); // selectors can't wait for less than 1 ms
+      // A selector cannot wait for less than 1 ms.
+      LockSupport.parkNanos(Math.min(wait, PARK_NANOS));
     }
   }
 
@@ -132,29 +134,34 @@ final class LoadDriver implements AutoCloseable {
   }
 
   private void answered(LoadConnection connection) {
-    ResponseParser answer = connection.parser;
+    ResponseParser response = connection.parser;
     LoadOperation operation = connection.operation;
     OperationSource.Verdict verdict =
         source.answered(
-            operation, answer.status(), answer.bytes(), answer.bodyOffset(), answer.bodyLength());
-    String failure = verdict == OperationSource.Verdict.FAILED ? "status " + answer.status() : null;
+            operation,
+            response.status(),
+            response.bytes(),
+            response.bodyOffset(),
+            response.bodyLength());
+    String failure =
+        verdict == OperationSource.Verdict.FAILED ? "status " + response.status() : null;
     statistics.done(operation.read, verdict, failure, System.nanoTime() - connection.dueNanos);
-    underWay--;
+    inFlight--;
     connection.busy = false;
-    if (answer.closes()) {
+    if (response.closes()) {
       connection.close();
     } else {
       idle.add(connection);
     }
   }
 
-  /** Closes a connection; the next sweep opens a new one. */
+  /** Closes a failed connection. The next periodic {@link #sweep} reconnects it. */
   private void broken(LoadConnection connection, IOException why) {
     if (connection.busy) {
-      failed(connection, why instanceof TimeoutException ? "no answer in time" : "connection lost");
+      failed(connection, why instanceof TimeoutException ? "timed out" : "connection lost");
     } else {
       idle.remove(connection);
-      trouble = why;
+      lastConnectFailure = why;
     }
     connection.close();
   }
@@ -162,20 +169,20 @@ final class LoadDriver implements AutoCloseable {
   private void failed(LoadConnection connection, String failure) {
     source.answered(connection.operation, 0, new byte[0], 0, 0);
     statistics.done(connection.operation.read, OperationSource.Verdict.FAILED, failure, 0);
-    underWay--;
+    inFlight--;
   }
 
   private static final class TimeoutException extends IOException {}
 
-  private void sweep(long now, long patienceNanos) throws IOException {
-    boolean anyReady = links.stream().anyMatch(LoadConnection::isReady);
+  private void sweep(long now, long timeoutNanos) throws IOException {
+    boolean anyReady = connections.stream().anyMatch(LoadConnection::isReady);
     aliveNanos = anyReady ? now : aliveNanos;
     if (now - aliveNanos > GIVE_UP_NANOS) {
-      String why = trouble == null ? "" : ": " + trouble.getMessage();
-      throw new IOException("no node has accepted a connection for 10 s" + why, trouble);
+      String why = lastConnectFailure == null ? "" : ": " + lastConnectFailure.getMessage();
+      throw new IOException("no node has accepted a connection for 10 s" + why, lastConnectFailure);
     }
-    for (LoadConnection connection : links) {
-      if (connection.busy && now - connection.sentNanos > patienceNanos) {
+    for (LoadConnection connection : connections) {
+      if (connection.busy && now - connection.sentNanos > timeoutNanos) {
         broken(connection, new TimeoutException());
       }
       connect(connection, now);
@@ -192,7 +199,10 @@ final class LoadDriver implements AutoCloseable {
     }
   }
 
-  /** Counts operations of an open loop that were due but never sent, with their waiting time. */
+  /**
+   * Records the operations of an open-loop run that were due but never sent. Their waiting time
+   * counts as latency, which avoids coordinated omission.
+   */
   private void countUnsent(RequestSchedule schedule, long end, long most) {
     LoadOperation drawn = new LoadOperation();
     for (long left = most; schedule.isOpen() && left > 0; left--) {
@@ -207,16 +217,16 @@ final class LoadDriver implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    links.forEach(LoadConnection::close);
+    connections.forEach(LoadConnection::close);
     selector.close();
   }
 
   /**
-   * Bounds of a phase of a run.
+   * The limits of one phase of a run.
    *
-   * @param duration after which no more operations are sent
-   * @param operations after which no more are sent
-   * @param patience with an operation in flight, before it counts as failed
+   * @param duration the time after which no more operations are sent
+   * @param operations the maximum number of operations to send
+   * @param patience the time after which an operation in flight counts as failed
    */
   record PhaseBounds(Duration duration, long operations, Duration patience) {}
 }

@@ -9,17 +9,18 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 
 /**
- * Parameters of a run.
+ * The parameters of a load test.
  *
- * @param theta exponent of Zipf's law; 0 for a uniform distribution
- * @param urls of nodes: all of HTTP, or all of their ports for clients of Redis
- * @param bucket for clients of Redis {@code redis-n}, which is their database n
- * @param connections over all urls together
- * @param rate operations per second; 0 for a closed loop
- * @param r empty for the bucket's own, as is {@code w}
- * @param conflicts conflict policy to set on the bucket; empty to leave it as it is
- * @param fill whether every key is written first
- * @param access credentials
+ * @param urls the addresses of the nodes, either all HTTP or all Redis
+ * @param bucket the bucket to use; with the Redis protocol, {@code redis-n} selects database n
+ * @param theta the exponent of the Zipfian key distribution, or 0 for a uniform distribution
+ * @param connections the total number of connections across all URLs
+ * @param rate the operations per second, or 0 for a closed loop
+ * @param r the read quorum, or empty for the bucket's default
+ * @param w the write quorum, or empty for the bucket's default
+ * @param conflicts the conflict policy to set on the bucket, or empty to leave it unchanged
+ * @param fill whether every key is written once before the test
+ * @param access the credentials
  */
 public record LoadPlan(
     List<URI> urls,
@@ -41,17 +42,19 @@ public record LoadPlan(
     long seed,
     Access access) {
   /**
-   * Credentials for a cluster.
+   * The credentials for a cluster.
    *
-   * @param token for access control; empty for none
-   * @param authorities PEM file of the authorities trusted for https; null for the JDK's
+   * @param token the access token, or empty to send none
+   * @param authorities the PEM file of trusted CA certificates, or null for the JDK's trust store
    */
   public record Access(String token, Path authorities) {
     /** No credentials, for clusters without access control. */
     public static final Access OPEN = new Access("", null);
   }
 
-  /** Least size of a value, which has to identify its key and write. */
+  /**
+   * The minimum value size. A value must have room for its key index, write number and checksum.
+   */
   public static final int MIN_VALUE_BYTES = TestValues.MIN_BYTES;
 
   private static final String DATABASE = "redis-";
@@ -60,13 +63,13 @@ public record LoadPlan(
   private static final int MAX_CONNECTIONS = 20_000;
 
   /**
-   * Checks the parameters.
+   * Validates the parameters.
    *
-   * @throws IllegalArgumentException if one is invalid; says what is allowed
+   * @throws IllegalArgumentException if a parameter is invalid; the message says what is allowed
    */
   public LoadPlan {
     urls = List.copyOf(urls);
-    check(!urls.isEmpty(), "no --url");
+    check(!urls.isEmpty(), "at least one --url is required");
     boolean isRedis = isRedis(urls.get(0));
     String scheme = isRedis ? "redis" : "http";
     for (URI url : urls) {
@@ -78,12 +81,17 @@ public record LoadPlan(
     }
     check(
         !isRedis || bucket.matches(DATABASE + "[0-9]{1,4}") && (r + w + conflicts).isEmpty(),
-        "the protocol of Redis has no --r, --w and --conflicts, and --bucket is redis-0, redis-1, …");
-    check(bucket.matches("[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}"), "--bucket " + bucket + ": no name");
+        "the Redis protocol does not support --r, --w or --conflicts, and its"
+            + " --bucket is redis-0, redis-1, and so on");
+    check(
+        bucket.matches("[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}"),
+        "--bucket "
+            + bucket
+            + ": must be 1 to 128 characters of A-Z a-z 0-9 . _ - and not start with a dot");
     within("--keys", keys, 1, MAX_KEYS);
     within("--value-size", valueBytes, MIN_VALUE_BYTES, MAX_VALUE_BYTES);
     within("--connections", connections, 1, MAX_CONNECTIONS);
-    check(theta >= 0 && theta < 1, "--theta " + theta + ": must be from 0 to below 1");
+    check(theta >= 0 && theta < 1, "--zipf " + theta + ": must be at least 0 and less than 1");
     check(rate >= 0 && rate <= 10_000_000, "--rate " + rate + ": must be from 0 to 10000000");
     check(operations >= 1, "--operations " + operations + ": must be at least 1");
     within("--warmup in seconds", warmup.toSeconds(), 0, 3600);
@@ -97,10 +105,10 @@ public record LoadPlan(
   }
 
   /**
-   * TLS context for connections to https nodes.
+   * Creates the TLS context for encrypted connections.
    *
-   * @return null where all nodes are http
-   * @throws IllegalArgumentException if the authorities cannot be read
+   * @return the context, or null if no URL uses TLS
+   * @throws IllegalArgumentException if the CA file cannot be read
    */
   SSLContext encryption() {
     if (urls.stream().noneMatch(LoadPlan::isEncrypted)) {
@@ -111,7 +119,7 @@ public record LoadPlan(
           ? SSLContext.getDefault()
           : TrustedServers.in(access.authorities());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has TLS", e);
+      throw new IllegalStateException("the default TLS context is unavailable", e);
     }
   }
 
@@ -123,12 +131,12 @@ public record LoadPlan(
     return List.of("redis", "rediss").contains(String.valueOf(url.getScheme()));
   }
 
-  /** Whether the nodes are spoken to as clients of Redis do. */
+  /** Returns whether the test uses the Redis protocol instead of HTTP. */
   boolean isRedis() {
     return isRedis(urls.get(0));
   }
 
-  /** Number of the database, for the protocol of Redis. */
+  /** Returns the Redis database number that the bucket name encodes. */
   String database() {
     return bucket.substring(DATABASE.length());
   }
@@ -149,7 +157,7 @@ public record LoadPlan(
     }
   }
 
-  /** The run's parameters in one line. */
+  /** Returns a one-line summary of the parameters. */
   String describe() {
     return "workload "
         + workload

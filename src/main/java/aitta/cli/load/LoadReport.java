@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * Result of a run, for JSON and for the table.
+ * The result of a load test, which is printed as a table or written as JSON.
  *
- * @param missing reads that found nothing where a write was acknowledged
- * @param stale reads that found an older write than the last acknowledged one
- * @param unsent operations of an open loop that were due and never sent
- * @param servers null where no server process was found on this machine
+ * @param missing the number of reads that found no value although a write had been acknowledged
+ * @param stale the number of reads that returned an older write than the last acknowledged one
+ * @param unsent the number of open-loop operations that were due but never sent
+ * @param servers the servers' resource usage, or null if no server runs on this machine
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record LoadReport(
@@ -35,7 +35,7 @@ public record LoadReport(
     double clientCpuMicrosPerOperation,
     List<LoadStatistics.Interval> intervals) {
 
-  /** Latencies in µs; null where there were no such operations. */
+  /** The latency distribution of one kind of operation, in microseconds. */
   public record Latency(
       long count,
       double mean,
@@ -67,10 +67,11 @@ public record LoadReport(
   }
 
   /**
-   * Resources used by all server processes together.
+   * The combined resource usage of all server processes.
    *
-   * @param processes their ids
-   * @param cpuMicrosEach by process id, for each operation of the whole run
+   * @param processes the process ids
+   * @param cpuMicrosEach the CPU time of each process, by process id, divided by the total number
+   *     of operations
    */
   public record Servers(
       List<Long> processes,
@@ -133,12 +134,12 @@ public record LoadReport(
     return Math.round(value * 10) / 10.0;
   }
 
-  /** Whether no answer was missing, stale or corrupt. */
+  /** Returns whether no read found a missing or corrupt value. Stale reads are tolerated. */
   public boolean isRight() {
     return corrupt == 0 && missing == 0;
   }
 
-  /** Lines of text for people. */
+  /** Formats the report as human-readable lines. */
   public List<String> table() {
     List<String> lines = new ArrayList<>();
     lines.add(what);

@@ -19,21 +19,23 @@ import java.util.Map;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 
-/** A whole run: sets the bucket's policy, fills, warms up, measures. */
+/**
+ * Runs one load test: sets the bucket's conflict policy, writes all keys, warms up, and measures.
+ */
 public final class LoadRun {
   private static final Duration FILL_LIMIT = Duration.ofHours(2);
-  private static final Duration POLICY_SPREADS = Duration.ofSeconds(15);
-  private static final Duration ADMIN_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration POLICY_PROPAGATION_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL = Duration.ofMillis(100);
 
   /**
-   * Result of a run.
+   * The result of a load test.
    *
-   * @param statistics with the histograms
+   * @param statistics the raw measurements, including the latency histograms
    */
   public record Result(LoadReport report, LoadStatistics statistics) {}
 
-  /** The run cannot begin; the message is for users. */
+  /** Thrown when the setup of a load test fails. The message is shown to the user. */
   public static final class CannotRunException extends Exception {
 
     CannotRunException(String message) {
@@ -46,8 +48,10 @@ public final class LoadRun {
   private final Consumer<String> say;
 
   /**
-   * @param say receives a line of progress each second
-   * @throws IllegalArgumentException if the plan's authorities cannot be read
+   * Prepares a load test.
+   *
+   * @param say receives one line of progress per second
+   * @throws IllegalArgumentException if the plan's CA file cannot be read
    */
   public LoadRun(LoadPlan plan, Consumer<String> say) {
     this.plan = plan;
@@ -62,7 +66,7 @@ public final class LoadRun {
     ServerCpu servers = ServerCpu.of(plan.urls());
     TestValues values = new TestValues(plan.valueBytes());
     int[] acknowledged = new int[plan.keys()];
-    try (LoadDriver driver = new LoadDriver(links())) {
+    try (LoadDriver driver = new LoadDriver(connections())) {
       if (plan.fill()) {
         fill(driver, values, acknowledged);
       }
@@ -129,10 +133,10 @@ public final class LoadRun {
                     : "  failed " + second.failed() + ": " + second.failure()));
   }
 
-  private List<LoadConnection> links() {
+  private List<LoadConnection> connections() {
     String read = plan.r().isEmpty() ? "" : "?r=" + plan.r();
     String write = plan.w().isEmpty() ? "" : "?w=" + plan.w();
-    List<LoadConnection> links = new ArrayList<>();
+    List<LoadConnection> connections = new ArrayList<>();
     for (int i = 0; i < plan.connections(); i++) {
       URI url = plan.urls().get(i % plan.urls().size());
       InetSocketAddress address = new InetSocketAddress(url.getHost(), url.getPort());
@@ -143,14 +147,14 @@ public final class LoadRun {
               : new HttpRequestWriter(url, plan.bucket(), read, write, token, plan.valueBytes());
       ResponseParser parser = plan.isRedis() ? new RedisReplyParser() : new HttpResponseParser();
       SSLContext own = LoadPlan.isEncrypted(url) ? encryption : null;
-      links.add(new LoadConnection(address, own, writer, parser, plan.valueBytes()));
+      connections.add(new LoadConnection(address, own, writer, parser, plan.valueBytes()));
     }
-    return links;
+    return connections;
   }
 
   /** Sets the bucket's conflict policy, and waits until every contacted node knows it. */
   private void setPolicy() throws IOException, InterruptedException, CannotRunException {
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ADMIN_PATIENCE);
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ADMIN_TIMEOUT);
     if (encryption != null) {
       builder.sslContext(encryption);
     }
@@ -161,19 +165,21 @@ public final class LoadRun {
             .header("Content-Type", "application/json")
             .PUT(HttpRequest.BodyPublishers.ofString(body))
             .build();
-    HttpResponse<String> answer = ask(client, put);
-    if (answer.statusCode() != 200) {
+    HttpResponse<String> response = ask(client, put);
+    if (response.statusCode() != 200) {
       throw new CannotRunException(
-          "the bucket's conflict policy was refused with "
-              + answer.statusCode()
+          "setting the bucket's conflict policy failed with HTTP status "
+              + response.statusCode()
               + ": "
-              + answer.body());
+              + response.body());
     }
-    long limit = System.nanoTime() + POLICY_SPREADS.toNanos();
+    long limit = System.nanoTime() + POLICY_PROPAGATION_TIMEOUT.toNanos();
     for (URI url : plan.urls()) {
       while (!policyAt(client, url).equals(plan.conflicts())) {
         if (System.nanoTime() - limit > 0) {
-          throw new CannotRunException(url + " has not learned the bucket's conflict policy");
+          throw new CannotRunException(
+              url
+                  + " did not receive the bucket's new conflict policy in time; check 'aitta status'");
         }
         Thread.sleep(POLL.toMillis());
       }
@@ -181,25 +187,28 @@ public final class LoadRun {
   }
 
   private String policyAt(HttpClient client, URI url) throws IOException, InterruptedException {
-    HttpResponse<String> answer = ask(client, request(url).GET().build());
-    JsonNode properties = Json.MAPPER.readTree(answer.body());
+    HttpResponse<String> response = ask(client, request(url).GET().build());
+    JsonNode properties = Json.MAPPER.readTree(response.body());
     return properties.path("conflicts").asText();
   }
 
-  /** Sends a request; adds a reason to Java's empty message where nobody listens. */
+  /**
+   * Sends a request. A failure is rethrown with the URL and a reason, because the JDK's exception
+   * for a refused connection has no message.
+   */
   private static HttpResponse<String> ask(HttpClient client, HttpRequest request)
       throws IOException, InterruptedException {
     try {
       return client.send(request, HttpResponse.BodyHandlers.ofString());
     } catch (IOException e) {
-      String why = e.getMessage() == null ? "nothing listens there" : e.getMessage();
+      String why = e.getMessage() == null ? "connection refused" : e.getMessage();
       throw new IOException("no answer from " + request.uri() + ": " + why, e);
     }
   }
 
   private HttpRequest.Builder request(URI url) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(url.resolve("/v1/buckets/" + plan.bucket())).timeout(ADMIN_PATIENCE);
+        HttpRequest.newBuilder(url.resolve("/v1/buckets/" + plan.bucket())).timeout(ADMIN_TIMEOUT);
     String token = plan.access().token();
     return token.isEmpty() ? request : request.header("Authorization", "Bearer " + token);
   }
@@ -214,7 +223,9 @@ public final class LoadRun {
     private int round;
 
     /**
-     * @param acknowledged number of the newest acknowledged write, by key; updated
+     * Creates the fill phase.
+     *
+     * @param acknowledged the number of the latest acknowledged write of each key; updated in place
      */
     FillPhase(TestValues values, int[] acknowledged) {
       this.values = values;
@@ -254,7 +265,7 @@ public final class LoadRun {
       return Verdict.FAILED;
     }
 
-    /** Number of keys that could not be written. */
+    /** Returns the number of keys that could not be written. */
     long missing() {
       return Arrays.stream(acknowledged).filter(number -> number == 0).count();
     }

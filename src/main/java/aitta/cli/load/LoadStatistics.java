@@ -7,18 +7,16 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 
-/** Counts operations and records their latencies. Used by one thread. */
+/** Counts operations and records their latencies. This class is not thread-safe. */
 public final class LoadStatistics {
-  /**
-   * Upper limit of recorded latencies, which are kept to three digits; longer ones count as this.
-   */
+  /** The highest latency that the histograms can record. Longer latencies are capped to it. */
   static final long MAX_NANOS = 600_000_000_000L;
 
   /**
-   * Statistics of one second of a run.
+   * The statistics of one second of a run.
    *
-   * @param atMillis end of the second, since the start
-   * @param failure kind of the last failure; null without one
+   * @param atMillis the end of the interval, relative to the start of the phase
+   * @param failure the kind of the last failure in the interval, or null if there was none
    */
   public record Interval(
       long atMillis,
@@ -51,7 +49,7 @@ public final class LoadStatistics {
     endNanos = nowNanos;
   }
 
-  /** Records an operation. Latencies are of successful ones; failures are counted by kind. */
+  /** Records a completed operation. A failure is counted by its kind and records no latency. */
   void done(boolean read, OperationSource.Verdict verdict, String failure, long latencyNanos) {
     operations++;
     verdicts[verdict.ordinal()]++;
@@ -63,9 +61,7 @@ public final class LoadStatistics {
     }
   }
 
-  /**
-   * Records an operation that was due but could not be sent before the end, with its waiting time.
-   */
+  /** Records an operation that was due but never sent. Its waiting time counts as its latency. */
   void unsent(boolean read, long waitedNanos) {
     unsent++;
     latency(read, waitedNanos);
@@ -77,7 +73,7 @@ public final class LoadStatistics {
     current.recordValue(bounded);
   }
 
-  /** Ends an interval and starts the next one. */
+  /** Returns the statistics of the current interval and starts the next one. */
   Interval interval(long nowNanos) {
     long failed = count(OperationSource.Verdict.FAILED);
     Interval ended =
@@ -100,7 +96,7 @@ public final class LoadStatistics {
     return operations;
   }
 
-  /** Number of operations with correct answers. */
+  /** Returns the number of operations that did not fail with an error or a timeout. */
   long good() {
     return operations - count(OperationSource.Verdict.FAILED);
   }
@@ -121,7 +117,7 @@ public final class LoadStatistics {
     return List.copyOf(intervals);
   }
 
-  /** Writes a log of two tagged histograms. */
+  /** Writes the two latency histograms, tagged "read" and "write", to an HdrHistogram log. */
   public void writeLog(HistogramLogWriter log) {
     log.outputComment("[latencies in nanoseconds]");
     log.outputLegend();

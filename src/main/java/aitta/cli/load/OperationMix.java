@@ -4,7 +4,7 @@ import aitta.cli.load.OperationSource.LoadOperation;
 import java.util.BitSet;
 import java.util.SplittableRandom;
 
-/** Mixes reads and writes in a given proportion, with keys from a chooser. */
+/** Generates reads and writes in a given ratio, and verifies the result of each read. */
 final class OperationMix implements OperationSource {
   private static final int NEVER_WRITTEN = 0;
   private static final int TRIES = 64;
@@ -12,14 +12,18 @@ final class OperationMix implements OperationSource {
   private final KeyChooser chooser;
   private final int readPercent;
   private final TestValues values;
-  private final int[] acknowledged; // newest acknowledged write of each key
-  private final int[] started; // newest sent write of each key
+  private final int[] acknowledged; // The latest acknowledged write of each key.
+  private final int[] started; // The latest write sent for each key.
   private final BitSet beingWritten;
   private final SplittableRandom random;
-  private boolean overlaps; // whether writes of the key overlapped, so that their order is unknown
+  // Whether two writes of one key have ever overlapped, which disables the check for stale reads.
+  private boolean overlaps;
 
   /**
-   * @param acknowledged number of the newest acknowledged write, by key, 0 for none; updated
+   * Creates the generator.
+   *
+   * @param acknowledged the number of the latest acknowledged write of each key, or 0 if the key
+   *     was never written; updated in place
    */
   OperationMix(
       KeyChooser chooser, int readPercent, TestValues values, int[] acknowledged, long seed) {
@@ -40,11 +44,12 @@ final class OperationMix implements OperationSource {
       into.number = acknowledged[into.key];
       return true;
     }
-    // Overlapping writes of one key have no order that could be checked, so the next key is taken.
+    // Concurrent writes of one key have no verifiable order, so skip keys that are being written.
     for (int i = 0; beingWritten.get(into.key) && i < TRIES; i++) {
       into.key = (into.key + 1) % acknowledged.length;
     }
-    overlaps |= beingWritten.get(into.key); // fewer keys than connections
+    // This happens if there are fewer keys than connections.
+    overlaps |= beingWritten.get(into.key);
     beingWritten.set(into.key);
     into.number = ++started[into.key];
     return true;

@@ -1,47 +1,53 @@
 package aitta.cli.load;
 
-/** Supplies the operations of a run and checks their answers. Used by one thread. */
+/**
+ * Supplies the operations of a load test and verifies their responses. Implementations are not
+ * thread-safe.
+ */
 interface OperationSource {
   /**
-   * Draws the next operation.
+   * Stores the next operation in {@code into}.
    *
-   * @return false where no operations are left
+   * @return false if no operations are left
    */
   boolean next(LoadOperation into);
 
-  /** Values for writes. */
+  /** Returns the generator of the values to write. */
   TestValues values();
 
   /**
-   * Checks an answer.
+   * Verifies the response to an operation.
    *
-   * @param status 0 where there was none
-   * @param body with the value between {@code offset} and {@code offset + length}
+   * @param status the HTTP status, or 0 if no response arrived
+   * @param body a buffer that holds the value from {@code offset} to {@code offset + length}
    */
   Verdict answered(LoadOperation operation, int status, byte[] body, int offset, int length);
 
-  /** Verdict on an answer. */
+  /** The outcome of verifying a response. */
   enum Verdict {
-    /** Correct answer. */
+    /** The response is correct. */
     FINE,
-    /** Several versions; their values are not checked. */
+    /** The read returned siblings, whose values are not checked. */
     SIBLINGS,
-    /** A value that was never written to this key. */
+    /** The read returned a value that was never written to this key. */
     CORRUPT,
-    /** Nothing found, though a write was acknowledged. */
+    /** The read found no value, although a write had been acknowledged. */
     MISSING,
-    /** An older write than the last one acknowledged before the read began. */
+    /** The read returned an older write than the last one acknowledged before the read began. */
     STALE,
-    /** An error status, or no answer. */
+    /** The response had an error status, or no response arrived. */
     FAILED
   }
 
-  /** One operation in flight; reused for the next one of its connection. */
+  /** An operation in flight. Each connection reuses one instance to avoid allocation. */
   static final class LoadOperation {
     boolean read;
     int key;
 
-    /** Number of a write; for a read, the least number that it must find. */
+    /**
+     * For a write, its per-key sequence number. For a read, the lowest sequence number that is not
+     * stale.
+     */
     int number;
   }
 }

@@ -2,14 +2,14 @@ package aitta.cli.load;
 
 import java.nio.charset.StandardCharsets;
 
-/** Parses those replies of Redis that answer {@code GET} and {@code SET}. */
+/** Parses Redis replies to {@code GET} and {@code SET}, and maps them to HTTP status codes. */
 final class RedisReplyParser extends ResponseParser {
   private static final int OK = 200;
   private static final int STORED = 204;
   private static final int NOTHING = 404;
   private static final int REFUSED = 503;
 
-  private int before; // replies that are skipped
+  private int before; // The number of replies to AUTH and SELECT that remain to be skipped.
 
   @Override
   void reset(int first) {
@@ -22,19 +22,19 @@ final class RedisReplyParser extends ResponseParser {
     int next = read();
     for (; next > 0 && before > 0; before--) {
       if (status == REFUSED) {
-        throw new IllegalStateException("the node says " + line());
+        throw new IllegalStateException("the node rejected AUTH or SELECT: " + line());
       }
       System.arraycopy(bytes, next, bytes, 0, end - next);
       end -= next;
       next = read();
     }
     if (next > 0 && next < end) {
-      throw new IllegalStateException("more bytes than the reply has");
+      throw new IllegalStateException("received unexpected bytes after the Redis reply");
     }
     return next > 0;
   }
 
-  /** Reads a reply; returns where the next one begins, or 0 if it is not complete. */
+  /** Parses one reply. Returns the offset of the next reply, or 0 if this one is incomplete. */
   private int read() {
     int lineEnd = 0;
     while (lineEnd < end && bytes[lineEnd] != '\n') {
@@ -55,7 +55,8 @@ final class RedisReplyParser extends ResponseParser {
         bodyLength = Math.max(0, length);
         next += length < 0 ? 0 : length + 2;
       }
-      default -> throw new IllegalStateException("no reply of Redis to GET or SET");
+      default ->
+          throw new IllegalStateException("the response is not a valid Redis reply to GET or SET");
     }
     return next <= end ? next : 0;
   }
@@ -72,8 +73,9 @@ final class RedisReplyParser extends ResponseParser {
         return length;
       }
     } catch (NumberFormatException e) {
-      // said below
+      // Falls through to the exception below.
     }
-    throw new IllegalStateException("a value of length " + line().substring(1));
+    throw new IllegalStateException(
+        "the Redis reply has an invalid or excessive value length: " + line().substring(1));
   }
 }

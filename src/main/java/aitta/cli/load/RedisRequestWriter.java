@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Writes {@code GET} and {@code SET} of Redis. */
+/** Writes Redis {@code GET} and {@code SET} commands for the load generator. */
 final class RedisRequestWriter implements RequestWriter {
   private static final byte[] END = ascii("\r\n");
 
@@ -16,8 +16,10 @@ final class RedisRequestWriter implements RequestWriter {
   private final byte[] size;
 
   /**
-   * @param database number of the database
-   * @param token empty for none
+   * Precomputes the constant parts of the commands.
+   *
+   * @param database the number of the Redis database to select
+   * @param token the access token for {@code AUTH}, or empty to send none
    */
   RedisRequestWriter(String database, String token, int valueBytes) {
     ByteArrayOutputStream first = new ByteArrayOutputStream();

@@ -1,6 +1,6 @@
 package aitta.cli.load;
 
-/** Tells when operations are due. Used by one thread. */
+/** Determines when each operation of a load test is due. This class is not thread-safe. */
 final class RequestSchedule {
   private final double perSecond;
   private long startNanos;
@@ -10,12 +10,15 @@ final class RequestSchedule {
     this.perSecond = perSecond;
   }
 
-  /** Closed loop: an operation is due as soon as a connection is free. */
+  /** Returns a closed-loop schedule: an operation is due as soon as a connection is free. */
   static RequestSchedule closed() {
     return new RequestSchedule(0);
   }
 
-  /** Open loop: operations are due at an even rate, whether connections are free or not. */
+  /**
+   * Returns an open-loop schedule: operations are due at a fixed rate, even if no connection is
+   * free.
+   */
   static RequestSchedule open(double perSecond) {
     return new RequestSchedule(perSecond);
   }
@@ -29,7 +32,7 @@ final class RequestSchedule {
     return perSecond > 0;
   }
 
-  /** Time at which the next operation is due. */
+  /** Returns the {@link System#nanoTime} at which the next operation is due. */
   long dueNanos(long nowNanos) {
     return isOpen() ? startNanos + (long) (taken * 1e9 / perSecond) : nowNanos;
   }

@@ -3,18 +3,18 @@ package aitta.cli.load;
 import aitta.cli.load.OperationSource.LoadOperation;
 import java.nio.ByteBuffer;
 
-/** Writes the requests of one connection; their constant parts are made once. */
+/** Serializes the requests of one connection. Implementations precompute the constant parts. */
 interface RequestWriter {
-  /** Number of digits of a key's name. */
+  /** The number of decimal digits in a key name, as in {@code key0000000042}. */
   int DIGITS = 10;
 
-  /** Size of the longest request, in bytes, with what goes before the first one. */
+  /** Returns the maximum size of a request in bytes, including any connection setup commands. */
   int longest(int valueBytes);
 
   /**
-   * Writes what a new connection has to send before its first request.
+   * Writes the setup commands that a new connection sends before its first request.
    *
-   * @return number of answers to it
+   * @return the number of responses that these commands produce
    */
   default int greet(ByteBuffer out) {
     return 0;
@@ -22,7 +22,7 @@ interface RequestWriter {
 
   void write(ByteBuffer out, LoadOperation operation, TestValues values);
 
-  /** Writes the number of a key in its name. */
+  /** Writes the key index as a zero-padded decimal number. */
   static void putDigits(ByteBuffer out, int key) {
     int rest = key;
     int end = out.position() + DIGITS;

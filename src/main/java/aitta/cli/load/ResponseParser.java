@@ -3,20 +3,20 @@ package aitta.cli.load;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Parses the answers of one connection, one at a time. */
+/** Incrementally parses the responses of one connection, one response at a time. */
 abstract class ResponseParser {
   static final int MAX_BODY = 32 * 1024 * 1024;
 
   byte[] bytes = new byte[4096];
-  int end; // of the bytes that have come
+  int end; // The number of valid bytes in the buffer.
   int status;
   int bodyAt;
   int bodyLength;
 
   /**
-   * Begins with the next answer.
+   * Prepares for the next response.
    *
-   * @param before answers to a greeting that come first
+   * @param before the number of responses to connection setup commands that precede it
    */
   void reset(int before) {
     end = 0;
@@ -26,10 +26,10 @@ abstract class ResponseParser {
   }
 
   /**
-   * Parses more bytes.
+   * Appends received bytes and continues parsing.
    *
-   * @return whether the answer is complete
-   * @throws IllegalStateException if the bytes are not an answer that this parser supports
+   * @return whether the response is complete
+   * @throws IllegalStateException if the response is malformed or unsupported
    */
   final boolean take(ByteBuffer more) {
     int count = more.remaining();
@@ -41,20 +41,20 @@ abstract class ResponseParser {
     return parse();
   }
 
-  /** Parses what has come so far; see {@link #take}. */
+  /** Parses the bytes received so far, with the same result and exceptions as {@link #take}. */
   abstract boolean parse();
 
-  /** Status as in HTTP. */
+  /** Returns the HTTP status of the response, or its equivalent for a Redis reply. */
   final int status() {
     return status;
   }
 
-  /** Whether the server closes the connection after this answer. */
+  /** Returns whether the server closes the connection after this response. */
   boolean closes() {
     return false;
   }
 
-  /** Buffer with the body at {@link #bodyOffset}. */
+  /** Returns the internal buffer, in which the body starts at {@link #bodyOffset}. */
   final byte[] bytes() {
     return bytes;
   }

@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reads the processor time of servers on this machine. Finds their processes by the ports that they
- * listen on, in {@code /proc}; so it finds nothing on systems other than Linux, or for processes of
- * other users.
+ * Measures the CPU time of the server processes on this machine. It finds the processes in {@code
+ * /proc} by their listening ports, so it works only on Linux and only for processes of the same
+ * user.
  */
 final class ServerCpu {
-  /** Processor time of a process since its start, and the bytes that it has written to disks. */
+  /** The CPU time that a process has used, and the bytes that it has written to disk. */
   record Used(double userSeconds, double systemSeconds, long writtenBytes) {
     static final Used NOTHING = new Used(0, 0, 0);
 
@@ -44,7 +44,7 @@ final class ServerCpu {
     }
   }
 
-  private static final double TICKS_A_SECOND = 100; // unit of /proc times on all Linux systems
+  private static final double TICKS_A_SECOND = 100; // The unit of /proc times on Linux.
   private static final String LISTENING = "0A";
 
   private final Path proc;
@@ -118,7 +118,7 @@ final class ServerCpu {
         }
       }
     } catch (IOException e) {
-      return false; // it has ended, or belongs to another user
+      return false; // The process has exited or belongs to another user.
     }
     return false;
   }
@@ -131,20 +131,20 @@ final class ServerCpu {
     }
   }
 
-  /** Usage of each server so far; ended processes are left out. */
+  /** Returns the cumulative usage of each running server, by process id. */
   Map<Long, Used> read() {
     Map<Long, Used> used = new TreeMap<>();
     for (long pid : pids) {
       try {
         used.put(pid, read(proc.resolve(Long.toString(pid))));
       } catch (IOException e) {
-        continue; // it has ended
+        continue; // The process has exited.
       }
     }
     return used;
   }
 
-  /** Usage of this process. */
+  /** Returns the cumulative usage of this process, or zeros if it is unavailable. */
   static Used self() {
     try {
       return read(Path.of("/proc/self"));
@@ -155,7 +155,7 @@ final class ServerCpu {
 
   private static Used read(Path process) throws IOException {
     String stat = Files.readString(process.resolve("stat"));
-    // The name is in brackets and may contain blanks, so fields are counted behind it.
+    // The process name is in parentheses and may contain spaces, so count fields after it.
     String[] cells = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     return new Used(
         Long.parseLong(cells[11]) / TICKS_A_SECOND,
@@ -170,7 +170,7 @@ final class ServerCpu {
           .mapToLong(line -> Long.parseLong(line.substring("write_bytes: ".length())))
           .sum();
     } catch (IOException | java.io.UncheckedIOException e) {
-      return 0; // access denied
+      return 0; // The I/O counters are not readable.
     }
   }
 }

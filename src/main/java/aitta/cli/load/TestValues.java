@@ -5,20 +5,21 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
 /**
- * Makes and checks values that identify themselves: a mark, the key's number, the number of the
- * write, a checksum, and incompressible filler. Used by one thread.
+ * Generates and verifies self-describing values. A value consists of a magic number, the key index,
+ * the write's sequence number, a checksum, and incompressible filler. This class is not
+ * thread-safe.
  */
 final class TestValues {
   /** Result of checking a value. */
   enum Finding {
     GOOD,
-    /** Not written by a load command, or changed since. */
+    /** The value was not written by the load generator, or was corrupted afterwards. */
     DAMAGED,
-    /** Intact, but written to another key. */
+    /** The value is intact, but belongs to another key. */
     MISPLACED
   }
 
-  /** Length of the shortest value that can be checked. */
+  /** The size of a value's header, and therefore the minimum size of a value. */
   static final int MIN_BYTES = 16;
 
   private static final int MARK = 0x41495431; // "AIT1"
@@ -39,7 +40,7 @@ final class TestValues {
     this.view = ByteBuffer.wrap(value);
   }
 
-  /** Appends the value of write {@code number} of {@code key}. */
+  /** Appends to {@code out} the value for the write of {@code key} with this sequence number. */
   void put(ByteBuffer out, int key, int number) {
     System.arraycopy(filler, Math.floorMod(key * 31 + number, SHIFTS), value, 0, bytes);
     view.putInt(0, MARK).putInt(4, key).putInt(8, number);
@@ -57,7 +58,7 @@ final class TestValues {
     return found.getInt(offset + 4) == key ? Finding.GOOD : Finding.MISPLACED;
   }
 
-  /** Number of the write that made a valid value. */
+  /** Returns the sequence number of the write that produced a valid value. */
   static int numberOf(byte[] in, int offset) {
     return ByteBuffer.wrap(in).getInt(offset + 8);
   }

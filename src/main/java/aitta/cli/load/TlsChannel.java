@@ -10,21 +10,23 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLParameters;
 
-/** TLS of one connection. Blocks only for the computations of its handshake. */
+/**
+ * The client side of TLS on a non-blocking socket. Its methods never wait for I/O, but they run the
+ * handshake's computations on the calling thread.
+ */
 final class TlsChannel {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private final SSLEngine engine;
-  private final ByteBuffer received; // encrypted bytes to send; ready to be filled between calls
-  private final ByteBuffer toSend; // encrypted bytes received; ready to be emptied between calls
-  private final ByteBuffer early; // data received along with the end of the handshake
+  private final ByteBuffer received; // Encrypted input; ready to be filled between calls.
+  private final ByteBuffer toSend; // Encrypted output; ready to be drained between calls.
+  private final ByteBuffer early; // Plaintext that arrived with the end of the handshake.
 
   TlsChannel(SSLContext context, String host, int port) throws IOException {
     engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(true);
     SSLParameters parameters = engine.getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm(
-        "HTTPS"); // checks that the certificate names the host
+    parameters.setEndpointIdentificationAlgorithm("HTTPS"); // Enables hostname verification.
     engine.setSSLParameters(parameters);
     received = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
     toSend = ByteBuffer.allocate(engine.getSession().getPacketBufferSize()).limit(0);
@@ -33,9 +35,9 @@ final class TlsChannel {
   }
 
   /**
-   * Continues the handshake as far as possible.
+   * Advances the handshake as far as possible without blocking.
    *
-   * @return whether it is complete
+   * @return whether the handshake is complete
    */
   boolean handshake(SocketChannel channel) throws IOException {
     while (flush(channel)) {
@@ -58,7 +60,7 @@ final class TlsChannel {
     return status == HandshakeStatus.NEED_UNWRAP || status == HandshakeStatus.NEED_UNWRAP_AGAIN;
   }
 
-  /** Whether bytes wait to be sent. */
+  /** Returns whether encrypted bytes are still waiting to be sent. */
   boolean hasToSend() {
     return toSend.hasRemaining();
   }
@@ -79,9 +81,9 @@ final class TlsChannel {
   }
 
   /**
-   * Reads as much as is available and fits into {@code plain}.
+   * Reads and decrypts as much as is available and fits into {@code plain}.
    *
-   * @return bytes read; 0 only when nothing is left; below 0 at the end
+   * @return the number of plaintext bytes; 0 if none are available; negative at end of stream
    */
   int read(SocketChannel channel, ByteBuffer plain) throws IOException {
     int before = plain.position();
@@ -105,9 +107,10 @@ final class TlsChannel {
   }
 
   /**
-   * Decrypts one record, and reads more bytes where it is incomplete.
+   * Decrypts one TLS record, reading from the socket if the record is incomplete.
    *
-   * @return encrypted size of the record; 0 where it is incomplete; below 0 at the end
+   * @return the encrypted size of the record; 0 if it is still incomplete; negative at end of
+   *     stream
    */
   private int unwrap(SocketChannel channel, ByteBuffer plain) throws IOException {
     while (true) {
@@ -118,7 +121,7 @@ final class TlsChannel {
         return -1;
       }
       if (result.getStatus() == Status.BUFFER_OVERFLOW) {
-        throw new IOException("a record is larger than records are");
+        throw new IOException("a TLS record exceeds the maximum record size");
       }
       if (result.getStatus() == Status.OK) {
         return result.bytesConsumed();
@@ -135,7 +138,7 @@ final class TlsChannel {
     SSLEngineResult result = engine.wrap(plain, toSend);
     toSend.flip();
     if (result.getStatus() != Status.OK) {
-      throw new IOException("the server has ended the encryption");
+      throw new IOException("the server closed the TLS session");
     }
   }
 

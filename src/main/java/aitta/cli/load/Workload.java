@@ -1,11 +1,11 @@
 package aitta.cli.load;
 
-/** Workloads by their share of reads, in percent, with the names of YCSB. */
+/** The workloads of the load generator, named as in YCSB. Each has a percentage of reads. */
 public enum Workload {
   A(50),
   B(95),
   C(100),
-  /** Only writes; not part of YCSB. */
+  /** A write-only workload, which is not part of YCSB. */
   W(0);
 
   private final int readPercent;

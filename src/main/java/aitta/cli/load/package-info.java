@@ -1,27 +1,27 @@
 /**
- * Load generator behind {@code aitta load}, with workloads like YCSB's (Cooper et al., SoCC 2010),
- * over HTTP/1.1 with or without TLS.
+ * The load generator of {@code aitta load}. It runs workloads like those of YCSB (Cooper et al.,
+ * SoCC 2010) over HTTP/1.1 or the Redis protocol, with or without TLS.
  *
- * <p>One thread drives all connections with one selector, each with one request in flight, so that
- * the generator costs little compared to the servers and can run beside them. A {@link
- * aitta.cli.load.OperationSource} supplies the operations, a {@link aitta.cli.load.RequestSchedule}
- * their times; {@link aitta.cli.load.LoadDriver} sends them, {@link aitta.cli.load.LoadStatistics}
- * records them.
+ * <p>One thread drives all connections with one selector, and each connection has one request in
+ * flight. The generator therefore needs little CPU and can share a machine with the servers. An
+ * {@link aitta.cli.load.OperationSource} supplies the operations, a {@link
+ * aitta.cli.load.RequestSchedule} decides when they are due, {@link aitta.cli.load.LoadDriver}
+ * sends them, and {@link aitta.cli.load.LoadStatistics} records the results.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A run ends after its duration or its number of operations, and a bounded wait for those in
- *       flight.
- *   <li>With a rate, latency counts from when an operation was due, not from when it was sent, so
- *       that a stalled server is charged for the requests it delayed (coordinated omission).
- *       Operations that were due and never sent count with their waiting time.
- *   <li>Every read is checked: a value names its key and its write, under a checksum. Writes of one
- *       key do not overlap, so the last acknowledged one is known.
+ *   <li>A run stops after its duration or its number of operations, plus a bounded wait for
+ *       requests in flight.
+ *   <li>With a fixed rate, latency is measured from when an operation was due, not from when it was
+ *       sent. This avoids coordinated omission. Operations that were due but never sent are
+ *       recorded with their waiting time.
+ *   <li>Every read is verified: a value contains its key, its write number and a checksum. Writes
+ *       of one key do not overlap, so the last acknowledged write is known.
  * </ul>
  *
- * <p>The reported bytes written are the kernel's count for the process, in whole folios of the page
- * cache, of up to 2 MiB. Small synced appends are overstated by far; {@code /proc/diskstats} has
- * what reached the disk.
+ * <p>The reported bytes written are the kernel's count for the process, in whole page cache folios
+ * of up to 2 MiB. That count greatly overstates small fsynced appends; {@code /proc/diskstats}
+ * shows what reached the disk.
  */
 package aitta.cli.load;

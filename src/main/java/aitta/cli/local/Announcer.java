@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Tells the user about the progress of a local cluster. Thread-safe. */
+/** Prints the status messages of a local cluster. This class is thread-safe. */
 final class Announcer {
   /** A node with the reason why it is not ready. */
   record Waiting(String node, String reason) {}
@@ -38,12 +38,13 @@ final class Announcer {
     say("starting " + node.id() + " ...");
   }
 
-  /** Notes a data folder of a node that an earlier run had and this one has not. */
+  /** Warns about the data directory of a node that an earlier, larger cluster had. */
   void leftOut(Path folder) {
     say(
         "note: "
             + folder
-            + " holds a node that is not started now and will be unreachable for the others");
+            + " holds the data of a node that is not being started; the other nodes will"
+            + " report it as unreachable");
   }
 
   void ready(NodePlan node) {
@@ -51,8 +52,8 @@ final class Announcer {
   }
 
   /**
-   * Tells why nodes are not ready. Nodes with the same reason share a line; an unchanged line is
-   * not repeated at once.
+   * Prints why nodes are not ready yet, grouping nodes with the same reason. An unchanged message
+   * is repeated only every 10 seconds.
    */
   synchronized void waiting(List<Waiting> nodes) {
     Map<String, List<String>> byReason =
@@ -75,7 +76,7 @@ final class Announcer {
     }
   }
 
-  /** Tells where the nodes are, and what to try. */
+  /** Prints the addresses of the nodes and example commands to try. */
   void allReady(List<ChildNode> children) {
     double seconds = (System.nanoTime() - started) / 1e9;
     say(String.format("All %d nodes are ready after %.1f s.%n", children.size(), seconds));
@@ -111,24 +112,24 @@ final class Announcer {
       calls.add("redis-cli -c -p " + plan.firstRedisClusterPort() + options + " (as a cluster)");
     }
     return calls.isEmpty()
-        ? "There is no port for clients of Redis."
-        : "Clients of Redis are served, too: " + String.join(", ", calls);
+        ? "No Redis port is open."
+        : "Redis clients can connect too: " + String.join(", ", calls);
   }
 
-  /** Options that curl needs besides the address. */
+  /** Returns the TLS and authentication options for the example curl commands. */
   private String credentials() {
     return (plan.authorities() == null ? "" : " --cacert " + plan.authorities())
         + (plan.asksForTokens() ? " -H \"Authorization: Bearer $AITTA_TOKEN\"" : "");
   }
 
-  /** Passes on a line that a node printed. */
+  /** Prints a line of a node's output, prefixed with the node's id. */
   void line(NodePlan node, String line) {
     say(node.id() + " | " + line);
   }
 
   void endedEarly(ChildNode child) {
     death(child);
-    say("stopping the others: not all nodes were ready");
+    say("stopping the other nodes, because a node exited during startup");
   }
 
   void ended(ChildNode child, int left) {
@@ -140,7 +141,9 @@ final class Announcer {
     say(
         left == 0
             ? "no node is left"
-            : "the other " + left + " continue; this starts it again, in another terminal:");
+            : "the other "
+                + left
+                + " continue to run; to restart the node, run this in another terminal:");
     if (left > 0) {
       say("  " + StartScript.quoted(child.plan().startScript().toString()));
     }
@@ -165,12 +168,12 @@ final class Announcer {
   private void death(ChildNode child) {
     int code = child.exitCode();
     String how = code > 128 ? " (signal " + (code - 128) + ")" : "";
-    say(child.plan().id() + " has ended with exit code " + code + how + "; its last lines:");
+    say(child.plan().id() + " has exited with code " + code + how + "; its last log lines:");
     lastLines(child).forEach(line -> say("    " + line));
     say("  more in " + child.plan().logFile());
   }
 
-  /** Last lines of the node's log, or of its output where it has no log yet. */
+  /** Returns the last lines of the node's log file, or of its output if it has not logged yet. */
   private static List<String> lastLines(ChildNode child) {
     try {
       Path log = child.plan().logFile();

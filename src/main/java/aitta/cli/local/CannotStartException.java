@@ -1,6 +1,9 @@
 package aitta.cli.local;
 
-/** Something outside of this program prevents the start; the message says what, and what to do. */
+/**
+ * Thrown when the environment prevents a start, for example because a port is in use. The message
+ * names the cause and the remedy.
+ */
 public final class CannotStartException extends RuntimeException {
   public CannotStartException(String message) {
     super(message);

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Command line for a node in a Java process of its own: the launcher in front of the jar, which
- * knows the options of a node.
+ * Builds the command that runs a node in a child JVM. The command runs the jar as a shell script,
+ * because the launcher script that is prepended to the jar supplies the JVM options of a node.
  *
- * @param java the installation to use
- * @param jar what this process runs, too
- * @param options further options for the JVM, as a shell reads them
+ * @param java the home directory of the Java installation
+ * @param jar the Aitta jar
+ * @param options additional JVM options, in shell syntax
  */
 public record ChildJvm(Path java, Path jar, String options, Heap heap) {
-  /** Uses the Java and the jar of this process. */
+  /** Creates a configuration with the Java installation, jar and JAVA_OPTS of this process. */
   public static ChildJvm likeThisOne(Heap heap) {
     return new ChildJvm(
         Path.of(System.getProperty("java.home")),
@@ -23,16 +23,16 @@ public record ChildJvm(Path java, Path jar, String options, Heap heap) {
         heap);
   }
 
-  /** What this process runs. */
+  /** Returns the path of the jar that this process runs. */
   public static Path thisJar() {
     return Path.of(System.getProperty("java.class.path"));
   }
 
-  /** Command line of one node. */
+  /** Returns the command that starts {@code node}. */
   public List<String> command(NodePlan node) {
     List<String> all = new ArrayList<>(heap.flags());
     if (options.matches(".*-XX:[+]Use\\w*GC.*")) {
-      all.removeIf(flag -> flag.endsWith("GC")); // a JVM refuses to start with two collectors
+      all.removeIf(flag -> flag.endsWith("GC")); // A JVM refuses to start with two collectors.
     }
     all.add(0, options);
     all.add("-XX:ErrorFile=" + StartScript.quoted(node.data().resolve("hs_err_%p.log").toString()));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A running node, seen from its parent. Its output is passed on line by line. */
+/** A handle to the child process of one node. It forwards the node's output line by line. */
 final class ChildNode {
   private static final int LINES_KEPT = 20;
 
@@ -28,15 +28,16 @@ final class ChildNode {
   }
 
   /**
-   * Starts a node.
+   * Starts the process of a node.
    *
-   * @param lines receives each line that the node prints, on a thread of its own
-   * @param exited called once the process has ended and all its output was read
+   * @param lines receives each line that the node prints, on a dedicated thread
+   * @param exited is called once the process has exited and its output has been read
    */
   static ChildNode start(
       NodePlan plan, ProcessBuilder builder, Consumer<String> lines, Consumer<ChildNode> exited)
       throws IOException {
-    // Standard input stays a pipe that nobody writes to; it closes when this process ends.
+    // Standard input remains a pipe that is never written. The child sees end of file when this
+    // process exits.
     Process process = builder.redirectErrorStream(true).start();
     ChildNode child = new ChildNode(plan, process, lines);
     child.reader.start();
@@ -60,12 +61,12 @@ final class ChildNode {
     return process.isAlive();
   }
 
-  /** Exit code of a node that has ended; 128 + n if signal n ended it. */
+  /** Returns the exit code of the terminated process, which is 128 + n if signal n killed it. */
   int exitCode() {
     return process.exitValue();
   }
 
-  /** Last lines that the node printed, usually warnings and errors. */
+  /** Returns the last lines that the node printed, which are usually warnings and errors. */
   List<String> lastLines() {
     synchronized (lastLines) {
       return List.copyOf(lastLines);
@@ -86,9 +87,9 @@ final class ChildNode {
   }
 
   /**
-   * Waits for the node's end.
+   * Waits up to {@code nanos} nanoseconds for the process to exit.
    *
-   * @return whether it has ended
+   * @return whether the process has exited
    */
   boolean awaitExit(long nanos) throws InterruptedException {
     return process.waitFor(Math.max(0, nanos), TimeUnit.NANOSECONDS);
@@ -101,7 +102,7 @@ final class ChildNode {
         lines.accept(line);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("output of " + plan.id(), e);
+      throw new UncheckedIOException("cannot read the output of node " + plan.id(), e);
     }
   }
 
@@ -116,7 +117,7 @@ final class ChildNode {
 
   private void awaitOutput(Consumer<ChildNode> exited) {
     try {
-      // A grandchild may keep the pipe open; the exit is reported all the same.
+      // The wait is bounded because a grandchild process may keep the pipe open.
       reader.join(TimeUnit.SECONDS.toMillis(1));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -12,17 +12,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Nodes of a local cluster and their settings.
+ * The nodes of a local cluster and their settings. Node n1 uses the first port of each kind, and
+ * the other nodes use the consecutive ports.
  *
- * @param nodes 1 to 9
- * @param firstPeerPort port for peers of n1; the others have the next ones
- * @param firstHttpPort HTTP port of n1; the others have the next ones
- * @param data parent of all nodes' folders
- * @param authorities PEM file of the authorities that sign the nodes' certificates; null without
- *     encryption
- * @param asksForTokens whether access control is on
- * @param firstRedisPort port of n1 for clients of Redis; the others have the next ones; 0 for none
- * @param firstRedisClusterPort the same for clients of a Redis cluster
+ * @param nodes the number of nodes, 1 to 9
+ * @param firstPeerPort the port of n1 for traffic between nodes
+ * @param firstHttpPort the HTTP port of n1
+ * @param data the parent of the nodes' data directories
+ * @param authorities the PEM file of the CAs that sign the nodes' certificates, or null without TLS
+ * @param asksForTokens whether access control is enabled
+ * @param firstRedisPort the Redis port of n1, or 0 if disabled
+ * @param firstRedisClusterPort the Redis Cluster port of n1, or 0 if disabled
  */
 public record ClusterPlan(
     int nodes,
@@ -35,18 +35,18 @@ public record ClusterPlan(
     int firstRedisClusterPort) {
   public static final int MAX_NODES = 9;
 
-  /** Port of Redis itself, and one that is like it. */
+  /** The standard Redis port, where the search for free Redis ports starts. */
   private static final int REDIS_PORT = 6379;
 
   private static final int REDIS_CLUSTER_PORT = 7379;
 
-  /** Number of seeds: enough that one of them is up when a node comes back. */
+  /** The number of seed nodes; enough that one is likely to be up when a node restarts. */
   private static final int SEEDS = 3;
 
   /**
-   * Checks the plan.
+   * Validates the node count and the ports.
    *
-   * @throws IllegalArgumentException naming the flag, if a number is out of bounds
+   * @throws IllegalArgumentException if a value is out of range; the message names the flag
    */
   public ClusterPlan {
     if (nodes < 1 || nodes > MAX_NODES) {
@@ -60,7 +60,7 @@ public record ClusterPlan(
     }
   }
 
-  /** Makes a plan without encryption and access control. */
+  /** Creates a plan without TLS, access control or Redis ports. */
   public ClusterPlan(int nodes, int firstPeerPort, int firstHttpPort, Path data) {
     this(nodes, firstPeerPort, firstHttpPort, data, null, false, 0, 0);
   }
@@ -72,7 +72,7 @@ public record ClusterPlan(
     }
   }
 
-  /** All nodes, in the order of their numbers. */
+  /** Returns the plans of all nodes, starting with n1. */
   public List<NodePlan> list() {
     return IntStream.range(0, nodes)
         .mapToObj(
@@ -84,7 +84,7 @@ public record ClusterPlan(
         .toList();
   }
 
-  /** Folders of nodes that an earlier plan had beyond this one. */
+  /** Returns the data directories that remain from an earlier run with more nodes. */
   List<Path> leftOut() {
     return IntStream.rangeClosed(nodes + 1, MAX_NODES)
         .mapToObj(i -> data.resolve("n" + i))
@@ -93,8 +93,8 @@ public record ClusterPlan(
   }
 
   /**
-   * Environment variables that the plan sets for a node. Others, such as {@code AITTA_REPLICAS},
-   * are inherited.
+   * Returns the environment variables that the plan sets for a node. The node inherits all others,
+   * such as {@code AITTA_REPLICAS}.
    */
   public Map<String, String> environment(NodePlan node) {
     Map<String, String> environment = new HashMap<>();
@@ -119,18 +119,17 @@ public record ClusterPlan(
     return environment;
   }
 
-  /** Port of a node among those in a row, of which n1 has the first. */
+  /** Returns the node's port in a block of consecutive ports that starts at {@code first}. */
   int portOf(NodePlan node, int first) {
     return first + node.httpPort() - firstHttpPort;
   }
 
   /**
-   * Reads the settings as the nodes will, so that a wrong variable causes one error instead of one
-   * per node.
+   * Loads the settings as the nodes will, so that an invalid variable causes one error instead of
+   * one per node.
    *
-   * @return this plan with the encryption, access control and Redis ports of the settings
-   * @throws aitta.server.support.config.InvalidSettingException if the nodes would not start with
-   *     them
+   * @return a copy of this plan with the TLS, access control and Redis ports of those settings
+   * @throws aitta.server.support.config.InvalidSettingException if the settings are invalid
    */
   public ClusterPlan under(Map<String, String> inherited) {
     Settings settings = null;
@@ -152,9 +151,10 @@ public record ClusterPlan(
   }
 
   /**
-   * Adds ports for clients of Redis that nobody uses.
+   * Returns a copy of this plan with free ports assigned for Redis clients.
    *
-   * @param inherited variables of the nodes; where one chooses such a port, or none, that holds
+   * @param inherited the nodes' environment; a Redis port that it sets or disables is left
+   *     unchanged
    */
   public ClusterPlan offeringRedis(Map<String, String> inherited) {
     boolean hasPort = inherited.containsKey("AITTA_REDIS_PORT");

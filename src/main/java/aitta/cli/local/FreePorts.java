@@ -10,16 +10,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Checks that the ports of a plan are free before nodes need them. */
+/** Finds free ports, and checks the ports of a local cluster before its nodes start. */
 final class FreePorts {
-  private static final int TRIED = 100;
+  private static final int SEARCH_WIDTH = 100;
 
   private FreePorts() {}
 
   /**
-   * Tries all ports.
+   * Verifies that every port of the plan can be bound.
    *
-   * @throws CannotStartException naming port, node and flag, if a port of {@code plan} is in use
+   * @throws CannotStartException if a port is in use; the message names the port, node and flag
    */
   static void check(ClusterPlan plan) {
     for (NodePlan node : plan.list()) {
@@ -31,17 +31,23 @@ final class FreePorts {
     }
   }
 
-  /** Names a node that was started by itself, or has not ended yet: it holds its data's lock. */
+  /**
+   * Fails if another process still holds the lock on the node's data directory, such as a node that
+   * was started separately or is still shutting down.
+   */
   private static void refuseRunning(NodePlan node) {
     Path file = node.data().resolve("lock");
     try (FileChannel lock = FileChannel.open(file, StandardOpenOption.WRITE)) {
       if (lock.tryLock() == null) {
         String holder = Files.readString(file).strip();
         throw new CannotStartException(
-            node.id() + " still runs, as " + holder + "; end it first, or wait until it has ended");
+            node.id()
+                + " is still running as "
+                + holder
+                + "; stop it, or wait until it has exited");
       }
     } catch (IOException e) {
-      return; // it has no data yet; the node itself judges the rest
+      return; // The lock file does not exist yet; the node itself reports any other problem.
     }
   }
 
@@ -51,7 +57,11 @@ final class FreePorts {
     }
   }
 
-  /** Finds free ports in a row for all nodes. Returns the first; 0 if there are none close by. */
+  /**
+   * Finds one free port per node, consecutive and within 100 ports of {@code from}.
+   *
+   * @return the first port of the block, or 0 if there is no such block
+   */
   static int findRow(int from, ClusterPlan plan) {
     Set<Integer> planned = new HashSet<>();
     for (NodePlan node : plan.list()) {
@@ -61,7 +71,7 @@ final class FreePorts {
       planned.add(plan.portOf(node, plan.firstRedisClusterPort()));
     }
     int free = 0;
-    for (int port = from; port < from + TRIED; port++) {
+    for (int port = from; port < from + SEARCH_WIDTH; port++) {
       free = !planned.contains(port) && isFree(port) ? free + 1 : 0;
       if (free == plan.nodes()) {
         return port - free + 1;
@@ -75,7 +85,7 @@ final class FreePorts {
       bind(port);
       return true;
     } catch (IOException e) {
-      return false; // in use: that is the question
+      return false; // The port is in use.
     }
   }
 
@@ -94,11 +104,11 @@ final class FreePorts {
               + purpose
               + ") cannot be used: "
               + e.getMessage()
-              + "; free it, or choose others with "
+              + "; free it, or choose other ports with "
               + flag
               + " (the first of "
               + nodes
-              + " in a row)",
+              + " consecutive ports)",
           e);
     }
   }

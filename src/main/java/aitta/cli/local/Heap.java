@@ -7,18 +7,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Heap size of one node.
+ * The heap size of one node.
  *
- * @param megabytes of 2^20 bytes, 64 to 65536
+ * @param megabytes the size in MiB, 64 to 65536
  */
 public record Heap(int megabytes) {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,5})([mg])");
 
   /**
-   * Least heap for G1, in megabytes. Below, G1 costs more than its shorter pauses gain: with three
-   * nodes of 512 MiB each, a sixth of the processor time of reads and a tenth of that of writes.
+   * The smallest heap, in MiB, that uses the G1 collector. On smaller heaps G1's overhead outweighs
+   * its shorter pauses: with three nodes of 512 MiB, it cost a sixth of the CPU time of reads and a
+   * tenth of that of writes.
    */
-  private static final int LEAST_FOR_G1 = 1024;
+  private static final int MIN_MEGABYTES_FOR_G1 = 1024;
 
   public Heap {
     if (megabytes < 64 || megabytes > 65536) {
@@ -26,7 +27,7 @@ public record Heap(int megabytes) {
     }
   }
 
-  /** Reads a size such as {@code 512m} or {@code 2g}, in either case. */
+  /** Parses a size such as {@code 512m} or {@code 2g}, ignoring case. */
   public static Heap parse(String text) {
     Matcher matcher = FORM.matcher(text.toLowerCase(Locale.ROOT));
     if (!matcher.matches()) {
@@ -38,9 +39,9 @@ public record Heap(int megabytes) {
   List<String> flags() {
     List<String> flags =
         new ArrayList<>(List.of("-Xms" + megabytes + "m", "-Xmx" + megabytes + "m"));
-    // Half for the young generation: nearly all objects live as long as a request.
+    // The young generation gets half the heap, because few objects outlive a request.
     flags.addAll(
-        megabytes < LEAST_FOR_G1
+        megabytes < MIN_MEGABYTES_FOR_G1
             ? List.of("-XX:+UseSerialGC", "-XX:NewRatio=1")
             : List.of("-XX:+UseG1GC"));
     return flags;

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Starts the nodes of a plan, waits until all are ready, watches them, and stops them when this
- * process is asked to end.
+ * Runs a cluster of child processes on this machine. It starts the nodes, waits until all are
+ * ready, monitors them, and stops them when this process shuts down.
  */
 public final class LocalCluster {
   private static final long POLL_MILLIS = 250;
@@ -30,15 +30,17 @@ public final class LocalCluster {
   private final Duration stopTimeout;
   private final ReadyProbe probe;
 
-  /** Nodes that have ended. Bounded by their number, since each ends once. */
+  /** The nodes whose exit is not yet handled. The queue holds at most one entry per node. */
   private final BlockingQueue<ChildNode> exits = new LinkedBlockingQueue<>();
 
   private final List<ChildNode> children = new ArrayList<>();
   private boolean stopping;
 
   /**
-   * @param command makes the command line of a node
-   * @param out receives the progress
+   * Creates a cluster that starts when {@link #run} is called.
+   *
+   * @param command builds the command that starts a node
+   * @param out receives status messages
    */
   public LocalCluster(ClusterPlan plan, Function<NodePlan, List<String>> command, PrintWriter out) {
     this(plan, command, out, STOP_TIMEOUT);
@@ -57,15 +59,16 @@ public final class LocalCluster {
   }
 
   /**
-   * Runs the cluster. Blocks until all nodes have ended, or one of them before all were ready.
+   * Runs the cluster. Blocks until all nodes have exited, or until one exits during startup.
    *
-   * @return 1; 0 if this process was asked to end
-   * @throws CannotStartException if a port is in use, or a folder or process cannot be made
+   * @return the exit code: 0 if this process was asked to shut down, otherwise 1
+   * @throws CannotStartException if a port is in use, or a directory or process cannot be created
    */
   public int run() throws InterruptedException {
     FreePorts.check(plan);
     plan.leftOut().forEach(announcer::leftOut);
-    plan.list().forEach(node -> new StartRequest(node).end()); // of a cluster that was killed
+    // Clear any restart requests that a killed cluster left behind.
+    plan.list().forEach(node -> new StartRequest(node).end());
     Runtime.getRuntime().addShutdownHook(new Thread(this::stopAll, "stop-nodes"));
     try {
       plan.list().forEach(this::start);
@@ -92,7 +95,7 @@ public final class LocalCluster {
       builder.environment().putAll(plan.environment(node));
       StartScript.write(node, words, builder.environment());
       words.add("--die-with-parent");
-      children.removeIf(child -> child.plan().equals(node)); // it has ended
+      children.removeIf(child -> child.plan().equals(node)); // Forget the node's previous process.
       children.add(ChildNode.start(node, builder, line -> announcer.line(node, line), exits::add));
     } catch (IOException e) {
       throw new CannotStartException(
@@ -100,7 +103,7 @@ public final class LocalCluster {
     }
   }
 
-  /** Waits until all nodes are ready; returns false if one ended before. */
+  /** Waits until all nodes are ready. Returns false if a node exits first. */
   private boolean awaitReady() throws InterruptedException {
     List<NodePlan> waiting = new ArrayList<>(plan.list());
     while (!waiting.isEmpty()) {
@@ -126,7 +129,7 @@ public final class LocalCluster {
     return true;
   }
 
-  /** Starts nodes again when asked to. Waits until none is left. */
+  /** Reports node exits and serves restart requests until all nodes have exited. */
   private void watch() throws InterruptedException {
     Set<NodePlan> ended = new HashSet<>();
     Set<NodePlan> returning = new HashSet<>();
@@ -170,9 +173,7 @@ public final class LocalCluster {
     return isStopping() ? 0 : 1;
   }
 
-  /**
-   * Stops all nodes at once, so that the slowest decides how long it takes. Harmless when repeated.
-   */
+  /** Stops all nodes in parallel, and kills any that miss the timeout. This is idempotent. */
   private void stopAll() {
     List<ChildNode> alive;
     synchronized (this) {

@@ -14,7 +14,7 @@ final class LogTail {
 
   private LogTail() {}
 
-  /** Last lines of a file, up to {@code count} and 16 KiB. */
+  /** Returns up to {@code count} last lines of a file, reading at most 16 KiB. */
   static List<String> of(Path file, int count) throws IOException {
     try (SeekableByteChannel channel = Files.newByteChannel(file)) {
       long skipped = Math.max(0, channel.size() - MAX_BYTES);

@@ -4,26 +4,26 @@ import java.net.URI;
 import java.nio.file.Path;
 
 /**
- * Settings of one node of a local cluster.
+ * The settings of one node of a local cluster.
  *
- * @param peerPort of the Artery transport
- * @param data absolute
- * @param encrypted whether it speaks https
+ * @param peerPort the port of Pekko's Artery transport, for traffic between nodes
+ * @param data the absolute path of the data directory
+ * @param encrypted whether the node serves HTTPS
  */
 public record NodePlan(String id, int peerPort, int httpPort, Path data, boolean encrypted) {
   static final String HOST = "127.0.0.1";
 
-  /** Log file of the node; warnings and errors go to the console, too. */
+  /** Returns the node's log file. Warnings and errors also go to the console. */
   public Path logFile() {
     return data.resolve("node.log");
   }
 
-  /** Script that starts the node again. */
+  /** Returns the path of the script that restarts the node. */
   Path startScript() {
     return data.resolveSibling("start-" + id);
   }
 
-  /** Base address for clients, without a slash at the end. */
+  /** Returns the base URL for clients, without a trailing slash. */
   public URI http() {
     return URI.create((encrypted ? "https://" : "http://") + HOST + ":" + httpPort);
   }

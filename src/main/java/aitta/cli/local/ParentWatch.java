@@ -7,12 +7,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends a child process in order once its parent is gone. The parent holds the other end of the
- * child's standard input and never writes to it, so the input closes when the parent ends, however
- * that happens.
+ * Shuts down a child process gracefully once its parent has exited.
+ *
+ * <p>The parent holds the write end of the child's standard input and never writes to it. The child
+ * therefore sees end of file exactly when the parent exits, even if the parent was killed.
  */
 public final class ParentWatch {
-  /** Time that a node may take to stop in order; then the process halts, as by SIGKILL. */
+  /** The time allowed for a graceful shutdown, after which the JVM is halted. */
   private static final long GRACE_SECONDS = 10;
 
   private ParentWatch() {}
@@ -26,22 +27,23 @@ public final class ParentWatch {
   private static void watch(InputStream fromParent) {
     awaitEnd(fromParent);
     try {
-      askToEnd();
+      raiseSigterm();
       new CountDownLatch(1).await(GRACE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ReflectiveOperationException e) {
-      // Without signals there is no orderly end; acknowledged writes are on disk all the same.
-      System.err.println("aitta: cannot end in order: " + e);
+      // A graceful shutdown needs the signal. Halting is safe: acknowledged writes are on disk.
+      System.err.println("aitta: cannot shut down gracefully, halting instead: " + e);
     }
     Runtime.getRuntime().halt(1);
   }
 
   /**
-   * Raises SIGTERM in this process, so that the node's own handler runs. Uses reflection, since the
-   * compiler warns of every mention of {@code sun.misc.Signal}, and there is no alternative.
+   * Raises SIGTERM in this process, so that the node's signal handler runs. This uses reflection,
+   * because the compiler warns about every direct use of {@code sun.misc.Signal}, which has no
+   * replacement.
    */
-  private static void askToEnd() throws ReflectiveOperationException {
+  private static void raiseSigterm() throws ReflectiveOperationException {
     Class<?> signal = Class.forName("sun.misc.Signal");
     Object term = signal.getConstructor(String.class).newInstance("TERM");
     signal.getMethod("raise", signal).invoke(null, term);
@@ -49,7 +51,7 @@ public final class ParentWatch {
 
   private static void awaitEnd(InputStream fromParent) {
     try {
-      fromParent.transferTo(OutputStream.nullOutputStream()); // nothing is ever sent
+      fromParent.transferTo(OutputStream.nullOutputStream()); // Blocks until end of file.
     } catch (IOException e) {
       // An unreadable pipe also means that the parent is gone.
       return;

@@ -13,11 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
 
-/** Asks a node whether it is ready. */
+/** Queries the readiness endpoint of a node. */
 final class ReadyProbe {
   /**
-   * Answer of a node; {@code detail} is the reason why it is not ready, in the node's own words if
-   * it gave any.
+   * The result of a probe. {@code detail} is the reason why the node is not ready, taken from the
+   * node's response if it has one.
    */
   record Answer(boolean ready, String detail) {}
 
@@ -27,9 +27,10 @@ final class ReadyProbe {
   private final Duration timeout;
 
   /**
-   * @param authorities PEM file of the authorities trusted for https; null where the nodes speak
-   *     http
-   * @throws CannotStartException if it cannot be read
+   * Creates a probe with the default timeout.
+   *
+   * @param authorities the PEM file of trusted CA certificates, or null if the nodes use plain HTTP
+   * @throws CannotStartException if the file cannot be read
    */
   ReadyProbe(Path authorities) {
     this(authorities, TIMEOUT);
@@ -59,9 +60,9 @@ final class ReadyProbe {
           : new Answer(false, detail(response));
     } catch (SSLException e) {
       return new Answer(
-          false, "shows no certificate that AITTA_TLS_CA answers for: " + messageOf(e));
+          false, "its TLS certificate cannot be verified with AITTA_TLS_CA: " + messageOf(e));
     } catch (IOException e) {
-      // It does not listen yet; if it never will, its process ends.
+      // The node is not listening yet. If its startup fails, the caller sees the process exit.
       return new Answer(false, "starting");
     }
   }
@@ -75,12 +76,12 @@ final class ReadyProbe {
   }
 
   private static String detail(HttpResponse<String> response) {
-    String otherwise = "answers " + response.statusCode();
+    String otherwise = "responds with HTTP status " + response.statusCode();
     try {
       JsonNode detail = Json.MAPPER.readTree(response.body()).path("detail");
       return detail.isTextual() ? detail.textValue() : otherwise;
     } catch (JsonProcessingException e) {
-      return otherwise; // not a problem document, so the status has to do
+      return otherwise; // The body is not a problem document, so report only the status.
     }
   }
 }

@@ -9,14 +9,17 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 
 /**
- * Request to start a node again, from its script to the cluster that it belongs to. So the node is
- * one of that cluster as before, and ends with it.
+ * A request from a node's restart script to the running {@code aitta cluster} process. The
+ * restarted node is again a child of that process and stops with it.
  *
- * <p>A file in the node's folder stands for the request. The cluster renames it when it begins, and
- * deletes it when the node is ready or has ended.
+ * <p>The request is a marker file in the node's data directory. The cluster process renames the
+ * file when it accepts the request, and deletes it when the node is ready or has exited.
  */
 public final class StartRequest {
-  /** Time after which no cluster is taken to run; much longer than the cluster's interval. */
+  /**
+   * How long the script waits for the request to be accepted before it assumes that no cluster
+   * process is running. This is much longer than the cluster's polling interval.
+   */
   private static final Duration TAKEN_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration READY_WITHIN = Duration.ofMinutes(10);
@@ -32,13 +35,13 @@ public final class StartRequest {
     this.taken = node.data().resolve("start-taken");
   }
 
-  // The script's side
+  // The following methods run in the process of the restart script.
 
   /**
-   * Has the running cluster start the node, and waits until it is ready.
+   * Asks the running cluster process to start the node, and waits until the node is ready.
    *
-   * @param authorities of the node's certificate; null without encryption
-   * @return exit code; null if no cluster runs
+   * @param authorities the PEM file of trusted CA certificates, or null without TLS
+   * @return the exit code, or null if no cluster process is running
    */
   public Integer toCluster(Path authorities, PrintStream out)
       throws IOException, InterruptedException {
@@ -52,11 +55,11 @@ public final class StartRequest {
       out.println(node.id() + " is ready: " + node.http());
       return 0;
     }
-    out.println(node.id() + " did not get ready; why stands in " + node.logFile());
+    out.println(node.id() + " did not become ready; see its log at " + node.logFile());
     return 1;
   }
 
-  /** Tells when the node is ready that this process runs itself. */
+  /** Starts a background thread that prints a message once the node in this process is ready. */
   public void tellWhenReady(Path authorities, PrintStream out) {
     ReadyProbe probe = new ReadyProbe(authorities);
     Thread watch =
@@ -87,9 +90,9 @@ public final class StartRequest {
     return true;
   }
 
-  // The cluster's side
+  // The following methods run in the `aitta cluster` process.
 
-  /** Takes the request; returns false if there is none. */
+  /** Accepts the pending request. Returns false if there is none. */
   boolean take() {
     if (!Files.exists(made)) {
       return false;
@@ -98,11 +101,11 @@ public final class StartRequest {
       Files.move(made, taken, StandardCopyOption.REPLACE_EXISTING);
       return true;
     } catch (IOException e) {
-      return false; // withdrawn
+      return false; // The script has withdrawn the request.
     }
   }
 
-  /** Ends the request, if there is one: the node is ready, or has ended. */
+  /** Completes the accepted request, if any, because the node is ready or has exited. */
   void end() {
     try {
       Files.deleteIfExists(taken);

@@ -11,16 +11,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Script beside a node's folder that starts the node again: by a {@link StartRequest} while the
- * cluster runs, else by itself, as the cluster started it.
+ * Writes the shell script that restarts a node of a local cluster. While the cluster process runs,
+ * the script sends it a {@link StartRequest}. Otherwise the script runs the node itself, with the
+ * same settings.
  */
 final class StartScript {
   private StartScript() {}
 
   /**
-   * Writes it, to run {@code command} with {@code --again} where this process runs.
+   * Writes a script that runs {@code command} with {@code --again} in the current working
+   * directory.
    *
-   * @param environment of the node; its settings are taken over, but not a client's token
+   * @param environment the node's environment; the script exports all {@code AITTA_} variables
+   *     except the client's token
    */
   static void write(NodePlan node, List<String> command, Map<String, String> environment)
       throws IOException {
@@ -40,7 +43,7 @@ final class StartScript {
     Files.setPosixFilePermissions(node.startScript(), PosixFilePermissions.fromString("rwx------"));
   }
 
-  /** A word as a shell reads it. */
+  /** Quotes a word for a POSIX shell. */
   static String quoted(String word) {
     return "'" + word.replace("'", "'\\''") + "'";
   }

@@ -1,15 +1,15 @@
 /**
- * Runs a cluster on one machine, to try Aitta: each node in a process of its own, so that one can
- * be killed as a machine would fail.
+ * Runs a trial cluster on one machine. Each node has its own process, so that a user can kill a
+ * node to simulate a machine failure.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>No node outlives the command, not even one that was killed: each holds the reading end of a
- *       pipe that closes when the parent ends ({@link aitta.cli.local.ParentWatch}).
- *   <li>Once all nodes were ready, one that dies leaves the others running. Started again by its
- *       script, it belongs to the command as before ({@link aitta.cli.local.StartRequest}).
- *   <li>The same command on the same folder continues with its data.
+ *   <li>No node outlives the {@code aitta cluster} process, even if that process is killed: each
+ *       node reads a pipe that closes when its parent exits ({@link aitta.cli.local.ParentWatch}).
+ *   <li>After startup, the other nodes keep running when one dies. A node that is restarted by its
+ *       script is again a child of the cluster process ({@link aitta.cli.local.StartRequest}).
+ *   <li>Running the same command on the same directory reuses the existing data.
  * </ul>
  */
 package aitta.cli.local;

@@ -15,7 +15,7 @@ public final class ConnectionOptions {
       split = ",",
       defaultValue = "${env:AITTA_URL:-http://127.0.0.1:8080}",
       description =
-          "A node, or several separated by commas; any will do (default: AITTA_URL, else"
+          "URL of any node, or several URLs separated by commas (default: AITTA_URL, or"
               + " http://127.0.0.1:8080).")
   private List<String> urls;
 
@@ -25,14 +25,16 @@ public final class ConnectionOptions {
       names = "--deadline",
       paramLabel = "TIME",
       defaultValue = "10s",
-      description = "Time after which to give up, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
+      description =
+          "Total time allowed for a request and its retries, such as 500ms or 1m (default:"
+              + " ${DEFAULT-VALUE}).")
   private Duration deadline;
 
   /**
-   * Connects to the cluster.
+   * Creates a client for the configured nodes.
    *
-   * @param followsRing sends requests directly to owners; costs two requests more, so it pays only
-   *     for many
+   * @param followsRing whether the client sends each request directly to an owner of the key. This
+   *     costs two extra requests, so it pays off only for many requests.
    * @throws IllegalArgumentException if an option is invalid
    */
   public AittaClient open(boolean followsRing) {

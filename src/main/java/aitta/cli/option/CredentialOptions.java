@@ -3,7 +3,7 @@ package aitta.cli.option;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Options for the token and the trusted authorities. */
+/** Options for the access token and the trusted certificate authorities. */
 public final class CredentialOptions {
   @Option(
       names = "--token",
@@ -18,17 +18,18 @@ public final class CredentialOptions {
       paramLabel = "FILE",
       defaultValue = "${env:AITTA_TLS_CA}",
       description =
-          "PEM file of authorities trusted for https (default: AITTA_TLS_CA, else Java's).")
+          "PEM file of the CA certificates to trust for HTTPS (default: AITTA_TLS_CA, or"
+              + " Java's trust store).")
   private Path authorities;
 
-  /** Token to send; null for none. */
+  /** Returns the access token to send, or null if none was given. */
   public String token() {
     return token;
   }
 
   /**
-   * Authorities trusted for https; null for Java's own. An empty environment variable counts as
-   * unset.
+   * Returns the PEM file of trusted CA certificates, or null to use the JDK's trust store. An empty
+   * environment variable counts as unset.
    */
   public Path authorities() {
     return authorities == null || authorities.toString().isEmpty() ? null : authorities;

@@ -15,7 +15,7 @@ public final class ExitCodes {
   public static final int SIBLINGS = 4;
   static final int PRECONDITION = 5;
 
-  /** The request may work later: no quorum, no answer, or overload. */
+  /** The request may succeed if retried: it failed for lack of a quorum, a timeout or overload. */
   public static final int UNAVAILABLE = 6;
 
   /** Credentials are missing or insufficient. */

@@ -20,8 +20,8 @@ public final class ProgressOptions {
       paramLabel = "HOW",
       defaultValue = "auto",
       description =
-          "bar, plain (a line now and then), none, or auto: a bar on a terminal, else plain"
-              + " (default: ${DEFAULT-VALUE}).")
+          "Progress display: bar, plain (a line every 10 seconds), none, or auto, which is"
+              + " bar on a terminal and plain elsewhere (default: ${DEFAULT-VALUE}).")
   private Choice choice;
 
   public ProgressBar bar(Console console, String what, String unit) {

@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Option;
 
-/** Options for waiting for a change that the cluster makes in the background. */
+/** Options that control how long a subcommand waits for a background operation of the cluster. */
 public final class ProgressWait {
   private static final long FIRST_PAUSE_MILLIS = 200;
   private static final long LONGEST_PAUSE_MILLIS = 2_000;
 
-  @Option(names = "--no-wait", description = "Return without waiting for the end.")
+  @Option(
+      names = "--no-wait",
+      description = "Return without waiting for the operation to complete.")
   private boolean noWait;
 
   @Option(
@@ -17,7 +19,8 @@ public final class ProgressWait {
       paramLabel = "TIME",
       defaultValue = "1h",
       description =
-          "Longest wait for the end (default: ${DEFAULT-VALUE}); the cluster continues afterwards.")
+          "Maximum time to wait for completion (default: ${DEFAULT-VALUE}). The operation"
+              + " continues on the cluster afterwards.")
   private Duration limit;
 
   public boolean isWanted() {
@@ -25,9 +28,9 @@ public final class ProgressWait {
   }
 
   /**
-   * Waits until {@code done} holds.
+   * Polls {@code done} with exponential backoff until it returns true.
    *
-   * @return false if the time ran out before
+   * @return false if the {@code --wait} timeout expired first
    */
   public boolean until(BooleanSupplier done) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();

@@ -4,22 +4,25 @@ import aitta.client.ReadOptions;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** Options of reads. */
+/** The quorum and timeout options of read requests. */
 public final class ReadFlags {
   @Option(
       names = "--r",
       paramLabel = "N",
       description =
-          "Replicas that must answer: a number, one, quorum or all (default: the bucket's).")
+          "Replicas that must respond to a read: a number, one, quorum or all (default:"
+              + " the bucket's).")
   private String r;
 
-  @Option(names = "--strict", description = "Count only owners, no fallback nodes.")
+  @Option(
+      names = "--strict",
+      description = "Count only owners towards the quorum, not fallback nodes.")
   private Boolean strict;
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "Time limit of the cluster for a request, 1ms to 60s (default: 2s).")
+      description = "Server-side timeout of a request, 1ms to 60s (default: 2s).")
   private Duration timeout;
 
   public ReadOptions options() {

@@ -13,7 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes reports of versions that were read or written. */
+/** Converts the results of reads and writes into printable reports. */
 public final class VersionReports {
   private static final List<String> HEADING =
       List.of("ETAG", "SIZE", "TYPE", "MODIFIED", "EXPIRES");

@@ -6,7 +6,7 @@ import java.util.List;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** Options of writes, including the versions that they supersede. */
+/** The options of write requests: quorum, timeout, causal context and preconditions. */
 public final class WriteFlags {
   @Option(
       names = "--w",
@@ -16,13 +16,15 @@ public final class WriteFlags {
               + " bucket's).")
   private String w;
 
-  @Option(names = "--strict", description = "Count only owners, no fallback nodes.")
+  @Option(
+      names = "--strict",
+      description = "Count only owners towards the quorum, not fallback nodes.")
   private Boolean strict;
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "Time limit of the cluster for a request, 1ms to 60s (default: 2s).")
+      description = "Server-side timeout of a request, 1ms to 60s (default: 2s).")
   private Duration timeout;
 
   @ArgGroup private Basis basis;
@@ -31,12 +33,13 @@ public final class WriteFlags {
     @Option(
         names = {"-c", "--context"},
         paramLabel = "CONTEXT",
-        description = "Overwrite only the versions that this context of a read covers.")
+        description =
+            "Overwrite only the versions covered by this causal context from an earlier read.")
     private String context;
 
     @Option(
         names = "--beside",
-        description = "Overwrite nothing: add a version beside the existing ones.")
+        description = "Add the write as a sibling instead of overwriting existing versions.")
     private boolean beside;
 
     @Option(

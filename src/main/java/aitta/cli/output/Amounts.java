@@ -3,7 +3,7 @@ package aitta.cli.output;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Formats sizes and times for people. */
+/** Formats sizes and durations in human-readable form. */
 public final class Amounts {
   private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
 

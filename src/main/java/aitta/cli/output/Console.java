@@ -12,13 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Standard streams of the process. Text is UTF-8 whatever the locale, as values and keys are.
+ * The standard streams of the process. Text is always UTF-8, like keys and values, regardless of
+ * the locale.
  *
- * @param out flushed only on request
+ * @param out standard output, which is buffered and must be flushed explicitly
  * @param isTerminal whether {@code err} is a terminal
  */
 public record Console(InputStream in, PrintStream out, PrintStream err, boolean isTerminal) {
-  /** Streams that the process was started with. */
+  /** Returns the standard streams of this process. */
   public static Console ofProcess() {
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
     FileOutputStream err = new FileOutputStream(FileDescriptor.err);
@@ -30,8 +31,8 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
   }
 
   /**
-   * Whether a descriptor is a terminal. The JDK checks only standard input and output together;
-   * Linux tells each apart.
+   * Returns whether a file descriptor is a terminal. This reads {@code /proc} where available,
+   * because the JDK can only check standard input and standard output together.
    */
   private static boolean isTerminal(Path descriptor) {
     try {
@@ -42,12 +43,12 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
     }
   }
 
-  /** Whether the reader of the output has gone, as behind {@code | head}. Flushes. */
+  /** Flushes standard output and returns whether writing has failed, as after {@code | head}. */
   public boolean isClosed() {
     return out.checkError();
   }
 
-  /** Reason why output was lost; null if all was written. Flushes. */
+  /** Flushes standard output and returns the first write error, or null if there was none. */
   public IOException failure() {
     if (!out.checkError()) {
       return null;
@@ -56,12 +57,15 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
     return noted != null ? noted : new IOException("standard output cannot be written");
   }
 
-  /** Whether the output failed because its reader has gone. */
+  /** Returns whether a write failed because the reading end of the pipe was closed. */
   public static boolean isLeft(IOException failure) {
     return String.valueOf(failure.getMessage()).contains("Broken pipe");
   }
 
-  /** Output for data that is useless if incomplete: its flush fails where bytes were lost. */
+  /**
+   * Returns a view of standard output whose {@code flush} throws if any write has failed. Use it
+   * for data that is useless if incomplete, such as an export.
+   */
   public OutputStream whole() {
     return new OutputStream() {
       @Override
@@ -84,32 +88,32 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
     };
   }
 
-  /** Print stream that remembers its first exception; {@link PrintStream} keeps only a flag. */
+  /** A print stream that remembers its first exception; {@link PrintStream} keeps only a flag. */
   public static final class CheckedOutput extends PrintStream {
     private static final int BUFFER = 64 * 1024;
 
-    private final Noting metadata;
+    private final FailureRecorder metadata;
 
-    private CheckedOutput(Noting metadata) {
+    private CheckedOutput(FailureRecorder metadata) {
       super(new BufferedOutputStream(metadata, BUFFER), false, StandardCharsets.UTF_8);
       this.metadata = metadata;
     }
 
-    /** Makes a stream that is flushed only on request. */
+    /** Wraps {@code out} in a buffered stream that must be flushed explicitly. */
     public static CheckedOutput to(OutputStream out) {
-      return new CheckedOutput(new Noting(out));
+      return new CheckedOutput(new FailureRecorder(out));
     }
 
-    /** First exception; null if there was none. */
+    /** Returns the first write error, or null if there was none. */
     IOException failure() {
       return metadata.failure;
     }
 
-    private static final class Noting extends OutputStream {
+    private static final class FailureRecorder extends OutputStream {
       private final OutputStream out;
       private volatile IOException failure;
 
-      Noting(OutputStream out) {
+      FailureRecorder(OutputStream out) {
         this.out = out;
       }
 

@@ -1,11 +1,11 @@
 package aitta.cli.output;
 
-/** Forms of output; users type the names in lower case. */
+/** The output formats that {@code --output} accepts. Users type the names in lower case. */
 public enum OutputFormat {
-  /** Aligned columns with a heading, for people. */
+  /** Human-readable aligned columns with a heading. */
   TABLE,
   /** One JSON document; in listings, one per line. */
   JSON,
-  /** Fields separated by tabs, without a heading, for shells. */
+  /** Tab-separated fields without a heading, for shell scripts. */
   RAW
 }

@@ -41,9 +41,10 @@ public final class Printer {
   }
 
   /**
-   * Prints an entry of a listing.
+   * Prints one entry of a listing.
    *
-   * @param document for JSON, on one line
+   * @param row the cells for the table and raw formats
+   * @param document the object to print on one line in the JSON format
    */
   public void entry(List<String> row, Object document) {
     switch (format) {
@@ -53,7 +54,7 @@ public final class Printer {
     }
   }
 
-  /** Prints what is held back to align it; later entries are printed at once. */
+  /** Prints the rows that were buffered to compute column widths. Later rows are not buffered. */
   public void flush() {
     if (table != null) {
       table.end();
@@ -72,7 +73,7 @@ public final class Printer {
       return PRETTY.writeValueAsString(document);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(
-          "a " + document.getClass().getSimpleName() + " can't be written", e);
+          "a " + document.getClass().getSimpleName() + " cannot be serialized as JSON", e);
     }
   }
 }

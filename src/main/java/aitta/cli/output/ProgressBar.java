@@ -8,11 +8,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Shows the progress of a long operation: as a bar on a terminal, elsewhere as a plain line now and
- * then. Used by one thread.
+ * Shows the progress of a long operation, as a bar on a terminal or as periodic plain lines
+ * elsewhere. This class is not thread-safe.
  */
 public final class ProgressBar {
-  /** Styles of progress. */
+  /** How progress is displayed. */
   public enum Style {
     BAR,
     PLAIN,
@@ -35,9 +35,11 @@ public final class ProgressBar {
   private String heldUpBy = "";
 
   /**
-   * @param what name of the operation, such as {@code import}
-   * @param unit of the count, such as {@code keys}
-   * @param nanos clock, as {@link System#nanoTime} counts
+   * Creates a progress display and starts its clock.
+   *
+   * @param what the name of the operation, such as {@code import}
+   * @param unit the unit of the count, such as {@code keys}
+   * @param nanos a monotonic clock like {@link System#nanoTime}
    */
   public ProgressBar(PrintStream out, Style style, String what, String unit, LongSupplier nanos) {
     this.out = out;
@@ -49,7 +51,10 @@ public final class ProgressBar {
     this.lastShown = started;
   }
 
-  /** Tells that an earlier run is continued; the rate leaves out what it did. */
+  /**
+   * Reports that the operation resumes an earlier run that completed {@code count} items. Those
+   * items do not count towards the displayed rate.
+   */
   public void startAt(long count) {
     base = count;
     if (style != Style.NONE) {
@@ -58,11 +63,11 @@ public final class ProgressBar {
   }
 
   /**
-   * Updates the display.
+   * Updates the display, at most every 200 ms for a bar and every 10 s for plain lines.
    *
-   * @param count number of finished items
-   * @param done part of {@code total}, in any unit
-   * @param total 0 or below while unknown
+   * @param count the number of completed items
+   * @param done the completed amount of work, in the unit of {@code total}
+   * @param total the total amount of work, or 0 or less if unknown
    */
   public void at(long count, long done, long total) {
     long now = nanos.getAsLong();
@@ -73,9 +78,10 @@ public final class ProgressBar {
   }
 
   /**
-   * Tells for whom or what the operation waits. The next update shows a change at once.
+   * Sets what the operation is waiting for. If that has changed, the next update is shown
+   * immediately.
    *
-   * @param who empty where nothing holds it up
+   * @param who the blocking nodes or reasons; empty if nothing blocks the operation
    */
   public void heldUpBy(List<?> who) {
     String names = who.stream().map(Object::toString).collect(Collectors.joining(", "));
@@ -86,15 +92,15 @@ public final class ProgressBar {
     }
   }
 
-  /** Prints the final state, in every style but none. */
+  /** Prints the final count of a completed operation, unless progress is disabled. */
   public void end(long count) {
     end(count, true);
   }
 
   /**
-   * Prints the last state that was seen, in every style but none.
+   * Prints the last known count, unless progress is disabled.
    *
-   * @param done whether the operation has ended; if not, it continues unseen
+   * @param done true if the operation has completed, false if it continues in the background
    */
   public void end(long count, boolean done) {
     if (style != Style.NONE) {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Result of a verb, as rows for tables and as a document for JSON.
+ * The result of a subcommand, both as table rows and as a JSON document.
  *
- * @param document serialized for JSON
+ * @param document the object that is serialized for {@code --output json}
  */
 public record Report(List<String> heading, List<List<String>> rows, Object document) {
   public Report {
@@ -15,7 +15,7 @@ public record Report(List<String> heading, List<List<String>> rows, Object docum
     rows = rows.stream().map(List::copyOf).toList();
   }
 
-  /** Makes a row of text; null is shown as a dash. */
+  /** Converts cells to a row of strings. A null cell becomes a dash. */
   public static List<String> row(Object... cells) {
     return Arrays.stream(cells).map(cell -> Objects.toString(cell, "-")).toList();
   }

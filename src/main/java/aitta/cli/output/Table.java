@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Prints rows in aligned columns. Column widths follow from the first rows, so that a long listing
- * need not be held in memory; wider cells in later rows shift the rest of their line.
+ * Prints rows in aligned columns. Column widths are computed from the first 500 rows, so that a
+ * long listing need not be held in memory. A wider cell in a later row shifts the rest of its line.
  */
 public final class Table {
   private static final int LOOK_AHEAD = 500;
@@ -34,7 +34,7 @@ public final class Table {
     }
   }
 
-  /** Prints the rows still held. An empty table has its heading all the same. */
+  /** Prints the buffered rows. The heading is printed even if the table is empty. */
   public void end() {
     if (widths == null) {
       begin();

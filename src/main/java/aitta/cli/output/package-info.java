@@ -1,11 +1,12 @@
 /**
- * Output of the command line: tables for people, JSON for programs, tab-separated text for shells.
- * A verb makes a {@link aitta.cli.output.Report}; the format is chosen separately.
+ * The output of the command line: tables for people, JSON for programs and tab-separated text for
+ * shell scripts. A subcommand builds a {@link aitta.cli.output.Report} that is independent of the
+ * format.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>Results, and nothing else, go to standard output; errors and progress go to standard error.
+ *   <li>Only results go to standard output; errors and progress go to standard error.
  *   <li>Listings are printed as they arrive, in constant memory.
  * </ul>
  */

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of load on nodes that speak https. */
+/** Tests the load generator against nodes that serve HTTPS. */
 class EncryptedLoadTest {
   private final List<String> progress = new ArrayList<>();
 
@@ -39,7 +39,7 @@ class EncryptedLoadTest {
   }
 
   @Test
-  void valuesOfManyRecordsGoBothWaysAndAreChecked(@TempDir Path folder) throws Exception {
+  void writesAndVerifiesValuesThatSpanManyTlsRecords(@TempDir Path folder) throws Exception {
     TestAuthority farm = new TestAuthority(folder, "farm");
     try (FakeStore store = new FakeStore(farm.client(farm.issue("node")))) {
       for (int bytes : new int[] {64, 300_000}) {
@@ -53,7 +53,7 @@ class EncryptedLoadTest {
   }
 
   @Test
-  void nodesThatTheAuthorityDoesNotAnswerForAreNotTalkedTo(@TempDir Path folder) throws Exception {
+  void sendsNoRequestToANodeWithAnUntrustedCertificate(@TempDir Path folder) throws Exception {
     TestAuthority farm = new TestAuthority(folder, "farm");
     TestAuthority stranger = new TestAuthority(folder, "stranger");
     try (FakeStore store = new FakeStore(stranger.client(stranger.issue("node")))) {

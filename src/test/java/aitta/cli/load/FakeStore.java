@@ -16,16 +16,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 
-/** A server that keeps objects in memory, and can be made to lie. */
+/** An in-memory HTTP key-value server that tests can make lose or corrupt data. */
 final class FakeStore implements AutoCloseable {
   static {
-    // Without this, delayed acknowledgements add 40 ms to answers on reused connections.
+    // Without this, TCP delayed ACKs add 40 ms to responses on reused connections.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 
   final Map<String, byte[]> objects = new ConcurrentHashMap<>();
   final AtomicInteger requests = new AtomicInteger();
-  volatile int status; // delay of every answer; 0 for none
+  volatile int status; // If not 0, every request for a key fails with this HTTP status.
   volatile boolean forgets;
   volatile UnaryOperator<byte[]> onWrite = value -> value;
   volatile String policy = "siblings";
@@ -40,7 +40,7 @@ final class FakeStore implements AutoCloseable {
   /**
    * Starts the server.
    *
-   * @param encryption null for http
+   * @param encryption the TLS context, or null for plain HTTP
    */
   FakeStore(SSLContext encryption) throws IOException {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

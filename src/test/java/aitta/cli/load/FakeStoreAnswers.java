@@ -7,17 +7,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
-/** Ways in which a {@link FakeStore} treats a written value. */
+/** Faults that a test can inject into the write path of a {@link FakeStore}. */
 final class FakeStoreAnswers {
   private FakeStoreAnswers() {}
 
-  /** Acknowledges every write of a key and keeps the first. */
+  /** Returns a hook that acknowledges every write but keeps only the first value of each key. */
   static UnaryOperator<byte[]> keepingTheFirst() {
     Map<Integer, byte[]> first = new ConcurrentHashMap<>();
     return value -> first.computeIfAbsent(ByteBuffer.wrap(value).getInt(4), key -> value);
   }
 
-  /** Keeps the value after a delay. */
+  /** Returns a hook that delays each write by {@code time}. */
   static UnaryOperator<byte[]> taking(Duration time) {
     return value -> {
       long end = System.nanoTime() + time.toNanos();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LoadPartsTest {
   @Test
-  void zipfDrawsEachKeyAsOftenAsItsLawSays() {
+  void zipfChooserFollowsTheZipfDistribution() {
     int keys = 1_000;
     int draws = 400_000;
     KeyChooser chooser = KeyChooser.zipf(keys, 0.99);
@@ -42,7 +42,7 @@ class LoadPartsTest {
   }
 
   @Test
-  void uniformDrawsAllKeysAlike() {
+  void uniformChooserPicksAllKeysEquallyOften() {
     SplittableRandom random = new SplittableRandom(7);
     int[] drawn = new int[10];
     KeyChooser chooser = KeyChooser.uniform(10);
@@ -53,7 +53,7 @@ class LoadPartsTest {
   }
 
   @Test
-  void everyChangedByteOfAValueIsNoticed() {
+  void corruptionOfAnyByteOfAValueIsDetected() {
     TestValues values = new TestValues(100);
     ByteBuffer out = ByteBuffer.allocate(100);
     values.put(out, 42, 7);
@@ -70,7 +70,7 @@ class LoadPartsTest {
   }
 
   @Test
-  void answersAreReadHoweverTheyAreCut() {
+  void httpResponseIsParsedWhenSplitAtAnyByte() {
     byte[] whole =
         ascii("HTTP/1.1 200 OK\r\nX: y\r\nCONTENT-Length: 5\r\nConnection: close\r\n\r\nhello");
     for (int cut = 1; cut < whole.length; cut++) {
@@ -85,7 +85,7 @@ class LoadPartsTest {
   }
 
   @Test
-  void repliesOfRedisAreReadHoweverTheyAreCut() {
+  void redisReplyIsParsedWhenSplitAtAnyByte() {
     Map<String, Integer> replies =
         Map.of("+OK\r\n", 204, "$-1\r\n", 404, "$4\r\nr\r\ny\r\n", 200, "-TRYAGAIN x\r\n", 503);
     replies.forEach(
@@ -104,15 +104,15 @@ class LoadPartsTest {
   }
 
   @Test
-  void aRefusedTokenIsSaidInTheWordsOfTheNode() {
+  void authenticationFailureIncludesTheRedisErrorText() {
     ResponseParser parser = new RedisReplyParser();
     parser.reset(1);
     assertThatThrownBy(() -> parser.take(ByteBuffer.wrap(ascii("-WRONGPASS no such token\r\n"))))
-        .hasMessage("the node says -WRONGPASS no such token");
+        .hasMessage("the node rejected AUTH or SELECT: -WRONGPASS no such token");
   }
 
   @Test
-  void answersThatAreNotUnderstoodAreRefused() {
+  void malformedOrUnsupportedHttpResponsesAreRejected() {
     for (String answer :
         List.of(
             "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n",
@@ -126,7 +126,7 @@ class LoadPartsTest {
   }
 
   @Test
-  void serversAreFoundByTheirPorts(@TempDir Path proc) throws Exception {
+  void serverProcessesAreFoundByTheirListeningPorts(@TempDir Path proc) throws Exception {
     Files.createDirectories(proc.resolve("net"));
     Files.writeString(
         proc.resolve("net/tcp"),

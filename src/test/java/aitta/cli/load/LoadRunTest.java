@@ -29,7 +29,7 @@ class LoadRunTest {
   }
 
   @Test
-  void fillsThenMixesAndEndsByItsOperations() throws Exception {
+  void writesAllKeysThenRunsTheWorkloadUntilTheOperationLimit() throws Exception {
     LoadReport report = run(plan(Workload.A, 2_000, 0)).report();
     assertThat(store.policy).isEqualTo("latest");
     assertThat(store.objects).hasSize(50);
@@ -43,7 +43,7 @@ class LoadRunTest {
   }
 
   @Test
-  void damagedValuesAreFound() throws Exception {
+  void detectsCorruptValues() throws Exception {
     store.onWrite =
         value -> {
           value[value.length - 1] ^= 1;
@@ -55,7 +55,7 @@ class LoadRunTest {
   }
 
   @Test
-  void valuesOfAnotherKeyAreFound() throws Exception {
+  void detectsValuesThatBelongToAnotherKey() throws Exception {
     TestValues values = new TestValues(64);
     ByteBuffer other = ByteBuffer.allocate(64);
     values.put(other, 1_000_000, 1);
@@ -64,7 +64,7 @@ class LoadRunTest {
   }
 
   @Test
-  void lostKeysAreFound() throws Exception {
+  void detectsLostKeys() throws Exception {
     store.forgets = true;
     LoadReport report = run(plan(Workload.C, 200, 0)).report();
     assertThat(report.missing()).isEqualTo(200);
@@ -72,13 +72,13 @@ class LoadRunTest {
   }
 
   @Test
-  void writesThatAreNotKeptMakeStaleReads() throws Exception {
+  void droppedWritesAreReportedAsStaleReads() throws Exception {
     store.onWrite = FakeStoreAnswers.keepingTheFirst();
     assertThat(run(plan(Workload.A, 2_000, 0)).report().stale()).isPositive();
   }
 
   @Test
-  void refusalsAreCountedByStatus() throws Exception {
+  void errorResponsesAreCountedByStatus() throws Exception {
     store.status = 503;
     LoadPlan plan = plan(Workload.A, 300, 0);
     assertThatThrownBy(() -> run(plan))
@@ -91,8 +91,7 @@ class LoadRunTest {
 
   @Test
   void latencyCountsFromWhenAnOperationWasDue() throws Exception {
-    // One connection, 100 operations a second, and each write takes 50 ms: four in five find no
-    // connection.
+    // One connection at 50 ms per write can send only 20 of the 100 operations due per second.
     store.onWrite = FakeStoreAnswers.taking(Duration.ofMillis(50));
     LoadPlan plan =
         new LoadPlan(
@@ -117,28 +116,28 @@ class LoadRunTest {
     LoadReport report = run(plan).report();
     assertThat(report.unsent()).isGreaterThan(50);
     assertThat(report.writes().count()).isEqualTo(report.operations() + report.unsent());
-    // With five times the load that the server can take, waiting times grow all the time.
+    // At five times the server's capacity, the queueing delay grows throughout the run.
     assertThat(report.writes().p50()).isGreaterThan(150_000);
   }
 
   @Test
-  void noServerEndsTheRun() throws Exception {
+  void failsIfNoServerIsListening() throws Exception {
     LoadPlan plan = plan(Workload.A, 10, 0);
     store.close();
     assertThatThrownBy(() -> run(plan))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("no answer from " + plan.urls().get(0))
-        .hasMessageEndingWith("nothing listens there");
+        .hasMessageEndingWith("connection refused");
   }
 
   @Test
-  void resultsCanBeWritten() throws Exception {
+  void reportIsAvailableAsJsonAndAsATable() throws Exception {
     LoadRun.Result result = run(plan(Workload.B, 500, 0.99));
     JsonNode json = Json.MAPPER.readTree(Json.bytes(result.report()));
     assertThat(json.path("operations").asInt()).isEqualTo(500);
     assertThat(json.path("reads").path("p999").asDouble()).isPositive();
     assertThat(result.report().table()).anyMatch(line -> line.startsWith("reads"));
-    // The store runs in this process, so its processor time is found.
+    // The fake store runs in this process, so the report lists this process as the server.
     assertThat(json.path("servers").path("processes").get(0).asLong())
         .isEqualTo(ProcessHandle.current().pid());
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ChildJvmTest {
   @Test
-  void heapIsFixedAndSmallOnesAreCollectedSerially() {
+  void heapSizeIsFixedAndSmallHeapsUseSerialGc() {
     assertThat(Heap.parse("256m").flags())
         .containsExactly("-Xms256m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:NewRatio=1");
     assertThat(Heap.parse("512M").flags()).contains("-XX:+UseSerialGC");
@@ -19,14 +19,14 @@ class ChildJvmTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "512", "63m", "65g", "1.5g", "-1g", "512mb", "99999g"})
-  void invalidHeapNamesItsFlag(String text) {
+  void errorForInvalidHeapSizeNamesTheFlag(String text) {
     assertThatThrownBy(() -> Heap.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("--heap");
   }
 
   @Test
-  void heapAndOptionsReachTheLauncherAsOneText() {
+  void heapFlagsAndUserOptionsArePassedInJavaOpts() {
     NodePlan farm = new NodePlan("n1", 7600, 8080, Path.of("/data of Anna's farm/n1"), false);
     ChildJvm jvm = new ChildJvm(Path.of("/jdk"), Path.of("a.jar"), "-Da=b", new Heap(512));
     assertThat(jvm.command(farm))
@@ -41,7 +41,7 @@ class ChildJvmTest {
   }
 
   @Test
-  void garbageCollectorOfTheUserReplacesThatOfTheHeap() {
+  void userGarbageCollectorReplacesTheDefault() {
     NodePlan node = new NodePlan("n1", 7600, 8080, Path.of("/data"), false);
     ChildJvm jvm = new ChildJvm(Path.of("/jdk"), Path.of("a"), "-XX:+UseZGC", new Heap(512));
     assertThat(jvm.command(node).get(2)).contains("UseZGC", "-Xmx512m").doesNotContain("SerialGC");

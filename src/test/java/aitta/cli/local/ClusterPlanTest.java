@@ -22,7 +22,7 @@ class ClusterPlanTest {
   @TempDir Path folder;
 
   @Test
-  void nodesHaveNumbersAndPortsInARow() {
+  void nodesGetConsecutiveIdsAndPorts() {
     assertThat(plan(3).list())
         .containsExactly(
             new NodePlan("n1", 7600, 8080, folder.resolve("n1"), false),
@@ -31,7 +31,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void nodesReadTheirEnvironmentAsIntended() {
+  void generatedEnvironmentYieldsThePlannedNodeSettings() {
     ClusterPlan plan = plan(5);
     NodePlan n4 = plan.list().get(3);
     Settings settings = Settings.load(Optional.empty(), plan.environment(n4));
@@ -48,7 +48,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void inheritedVariablesDoNotGetInTheWayAndWrongOnesAreOneComplaint() {
+  void planOverridesInheritedVariablesAndRejectsInvalidOnes() {
     ClusterPlan open = plan(2).under(Map.of("AITTA_HOST", "192.0.2.1", "AITTA_HTTP_PORT", "1"));
     assertThat(open).isEqualTo(plan(2));
     assertThatThrownBy(() -> plan(2).under(Map.of("AITTA_REPLICAS", "99")))
@@ -57,7 +57,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void eachNodeHasAPortOfItsOwnForClientsOfRedis() {
+  void eachNodeGetsItsOwnRedisPort() {
     ClusterPlan plan = plan(2).under(Map.of("AITTA_REDIS_PORT", "6379"));
     assertThat(plan.list())
         .extracting(node -> plan.environment(node).get("AITTA_REDIS_PORT"))
@@ -66,7 +66,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void portsForClientsOfRedisAreOfferedWhereNobodyUsesThem() throws IOException {
+  void freeRedisPortsAreChosenUnlessConfigured() throws IOException {
     ClusterPlan offered = plan(2).offeringRedis(Map.of());
     assertThat(offered.firstRedisPort()).isBetween(6379, 6478);
     assertThat(offered.firstRedisClusterPort()).isBetween(7379, 7478);
@@ -85,7 +85,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void protectedNodesAreCalledWithTlsAndToken() {
+  void planAdoptsTlsAndTokenSettingsFromTheEnvironment() {
     Path tokens = folder.resolve("tokens");
     ClusterPlan guarded =
         plan(2)
@@ -107,7 +107,7 @@ class ClusterPlanTest {
     "3, 7600, 0, --http-port", "3, 7600, 65534, --http-port",
     "3, 7600, 7602, apart", "3, 7602, 7600, apart",
   })
-  void invalidPlanNamesItsFlag(int nodes, int port, int httpPort, String flag) {
+  void errorForInvalidPlanNamesTheFlag(int nodes, int port, int httpPort, String flag) {
     assertThatThrownBy(() -> new ClusterPlan(nodes, port, httpPort, folder))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(flag);
@@ -119,7 +119,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void nodesOfAnEarlierLargerPlanAreSeen() throws IOException {
+  void findsDataDirectoriesOfAnEarlierLargerCluster() throws IOException {
     Files.createDirectories(folder.resolve("n1"));
     Files.createDirectories(folder.resolve("n4"));
     assertThat(plan(3).leftOut()).containsExactly(folder.resolve("n4"));

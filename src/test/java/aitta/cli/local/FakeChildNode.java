@@ -13,16 +13,19 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Stands in for a node of a local cluster: environment, health endpoint, exit code and log. */
+/**
+ * A fake node for local cluster tests. It reads the node's environment, serves the readiness
+ * endpoint and writes a log.
+ */
 final class FakeChildNode {
   private static final int PROBES_UNTIL_READY = 3;
 
   private FakeChildNode() {}
 
   /**
-   * Runs the node, or has the cluster start it again.
+   * Runs the fake node or, with {@code --again}, asks the cluster process to restart it.
    *
-   * @param args {@code n2=die}: n2 ends at once with exit code 3; {@code n2=hang}: n2 never stops
+   * @param args {@code n2=die} makes n2 exit immediately with code 3; {@code n2=hang} makes n2 hang
    *     on SIGTERM
    */
   public static void main(String[] args) throws IOException, InterruptedException {
@@ -40,8 +43,8 @@ final class FakeChildNode {
     ParentWatch.start(System.in);
     log("started");
     if (orders.contains(id + "=die")) {
-      log("cannot go on");
-      System.out.println("WARN cannot go on");
+      log("cannot continue");
+      System.out.println("WARN cannot continue");
       System.exit(3);
     }
     CountDownLatch never = new CountDownLatch(1);

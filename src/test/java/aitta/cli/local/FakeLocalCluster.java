@@ -7,17 +7,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Runs the verb {@code cluster} with {@link FakeChildNode}s, in a process of its own that can be
- * killed.
- */
+/** Runs a local cluster of {@link FakeChildNode}s in a separate process that a test can kill. */
 final class FakeLocalCluster {
   private FakeLocalCluster() {}
 
   /**
    * Runs the cluster.
    *
-   * @param args nodes, first peer port, first HTTP port, folder, then the arguments of the nodes
+   * @param args the node count, first peer port, first HTTP port and data directory, followed by
+   *     the arguments for the nodes
    */
   public static void main(String[] args) throws InterruptedException {
     ClusterPlan plan =

@@ -17,9 +17,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests with real processes that start, die and are killed; the nodes are fake. */
+/**
+ * Tests {@link LocalCluster} with fake nodes in real processes that start, crash and are killed.
+ */
 class LocalClusterIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path folder;
   private Process cluster;
@@ -34,7 +36,7 @@ class LocalClusterIT {
   }
 
   @Test
-  void reportsWhatItWaitsForAndTheNodesAddresses() throws IOException {
+  void printsStartupProgressAndNodeAddresses() throws IOException {
     start(3);
     assertThat(output())
         .contains("starting n1 ...", "starting n2 ...", "starting n3 ...")
@@ -45,20 +47,20 @@ class LocalClusterIT {
   }
 
   @Test
-  void termStopsAllNodesInOrder() throws IOException, InterruptedException {
+  void sigtermStopsAllNodesGracefully() throws IOException, InterruptedException {
     start(3);
     cluster.toHandle().destroy();
     awaitNothingLeft();
     assertThat(cluster.waitFor()).isEqualTo(143);
     assertThat(output()).contains("stopping n1, n2, n3 ...", "stopped n1, n2, n3");
-    assertThat(output()).doesNotContain("has ended");
+    assertThat(output()).doesNotContain("has exited");
     for (int i = 1; i <= 3; i++) {
       assertThat(folder.resolve("n" + i + "/node.log")).content().endsWith("stopped in order\n");
     }
   }
 
   @Test
-  void nodesStopInOrderEvenIfTheirParentIsKilled() throws IOException {
+  void nodesStopGracefullyEvenIfTheirParentIsKilled() throws IOException {
     start(2);
     cluster.destroyForcibly();
     awaitNothingLeft();
@@ -75,18 +77,18 @@ class LocalClusterIT {
   }
 
   @Test
-  void nodeThatDiesIsReportedAndStartedAgainOnRequest() throws IOException, InterruptedException {
+  void crashedNodeIsReportedAndRestartedByItsScript() throws IOException, InterruptedException {
     start(3);
     Matcher row = Pattern.compile("(?m)^ +n2 +(\\d+) ").matcher(output());
     assertThat(row.find()).isTrue();
     ProcessHandle.of(Long.parseLong(row.group(1))).orElseThrow().destroyForcibly();
-    awaitOutput("has ended with exit code 137 (signal 9); its last lines:");
+    awaitOutput("has exited with code 137 (signal 9); its last log lines:");
     awaitOutput("the other 2 continue");
     assertThat(nodes).filteredOn(ProcessHandle::isAlive).hasSize(2);
     assertThat(cluster.isAlive()).isTrue();
     Path script = folder.resolve("start-n2");
     awaitOutput(script.toString());
-    for (int i = 0; i < 2; i++) { // the second time it runs
+    for (int i = 0; i < 2; i++) { // The second run finds the node already running.
       Process again = new ProcessBuilder(script.toString()).start();
       assertThat(again.inputReader().lines()).last().asString().startsWith("n2 is ready: http://");
       assertThat(again.waitFor()).isZero();
@@ -95,26 +97,26 @@ class LocalClusterIT {
     nodes = cluster.descendants().toList();
     assertThat(nodes).hasSize(3);
     nodes.forEach(ProcessHandle::destroyForcibly);
-    assertThat(cluster.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(cluster.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(cluster.exitValue()).isEqualTo(1);
     assertThat(output()).contains("no node is left");
 
     Process alone = new ProcessBuilder(script.toString()).start();
     assertThat(alone.inputReader().readLine()).endsWith("Ctrl-C stops it");
-    alone.getOutputStream().close(); // the fake node ends with whoever started it
-    assertThat(alone.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    alone.getOutputStream().close(); // The fake node exits when its standard input closes.
+    assertThat(alone.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
-  void nodeThatDiesAtTheStartEndsTheCommand() throws IOException, InterruptedException {
+  void nodeCrashDuringStartupStopsTheCluster() throws IOException, InterruptedException {
     launch(3, "n2=die");
-    assertThat(cluster.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(cluster.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(cluster.exitValue()).isEqualTo(1);
     assertThat(cluster.descendants()).isEmpty();
     assertThat(output())
-        .contains("n2 | WARN cannot go on")
-        .contains("n2 has ended with exit code 3; its last lines:")
-        .contains("    cannot go on")
+        .contains("n2 | WARN cannot continue")
+        .contains("n2 has exited with code 3; its last log lines:")
+        .contains("    cannot continue")
         .contains("stopped n1, n3")
         .doesNotContain("are ready");
   }
@@ -146,13 +148,13 @@ class LocalClusterIT {
   }
 
   private void awaitOutput(String text) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).contains(text));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(output()).contains(text));
   }
 
   private void awaitNothingLeft() {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(nodes).noneMatch(ProcessHandle::isAlive));
-    await().atMost(PATIENCE).until(() -> !cluster.isAlive());
+    await().atMost(TIMEOUT).until(() -> !cluster.isAlive());
   }
 }

@@ -14,7 +14,7 @@ class LogTailTest {
   @TempDir Path folder;
 
   @Test
-  void givesTheLastLines() throws IOException {
+  void returnsTheLastLines() throws IOException {
     assertThat(LogTail.of(write("a\nb\nc\n"), 2)).containsExactly("b", "c");
     assertThat(LogTail.of(write("a\nb"), 9)).containsExactly("a", "b");
     assertThat(LogTail.of(write(""), 9)).isEmpty();

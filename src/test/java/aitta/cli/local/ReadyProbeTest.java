@@ -46,7 +46,7 @@ class ReadyProbeTest {
   }
 
   @Test
-  void passesOnTheNodesReason() throws InterruptedException {
+  void returnsTheReasonFromTheNodesResponse() throws InterruptedException {
     body = "{\"type\":\"/problems/not-ready\",\"detail\":\"joining\"}";
     assertThat(ask()).isEqualTo(new Answer(false, "joining"));
     status = 200;
@@ -54,22 +54,23 @@ class ReadyProbeTest {
   }
 
   @Test
-  void describesAnswersWithoutADetail() throws InterruptedException {
+  void reportsTheHttpStatusIfTheResponseHasNoDetail() throws InterruptedException {
     for (String nothing : new String[] {"", "[]", "not JSON", "{\"detail\":7}"}) {
       body = nothing;
-      assertThat(ask()).isEqualTo(new Answer(false, "answers 503"));
+      assertThat(ask()).isEqualTo(new Answer(false, "responds with HTTP status 503"));
     }
   }
 
   @Test
-  void nodeThatDoesNotListenIsStarting() throws InterruptedException {
+  void reportsStartingIfTheConnectionIsRefused() throws InterruptedException {
     int port = server.getAddress().getPort();
     server.stop(0);
     assertThat(ask(port)).isEqualTo(new Answer(false, "starting"));
   }
 
   @Test
-  void nodeThatSpeaksHttpsIsTrustedByItsAuthorityAlone(@TempDir Path folder) throws Exception {
+  void httpsProbeSucceedsOnlyWithTheCaThatSignedTheCertificate(@TempDir Path folder)
+      throws Exception {
     TestAuthority farm = new TestAuthority(folder, "farm");
     TestAuthority stranger = new TestAuthority(folder, "stranger");
     HttpsServer secure =

@@ -30,7 +30,7 @@ class OutputTest {
   }
 
   @Test
-  void longTableIsPrintedAsItComes() {
+  void longTableIsStreamedInsteadOfBuffered() {
     Table table = new Table(out, List.of("KEY"));
     for (int i = 0; i < 600; i++) {
       table.add(List.of("k" + i));
@@ -41,7 +41,7 @@ class OutputTest {
   }
 
   @Test
-  void eachFormShowsTheSame() {
+  void reportIsPrintedAsTableRawAndJson() {
     Report report = new Report(List.of("A", "B"), List.of(Report.row("x", null)), Map.of("a", "x"));
     new Printer(OutputFormat.TABLE, out).print(report);
     new Printer(OutputFormat.RAW, out).print(report);
@@ -50,7 +50,7 @@ class OutputTest {
   }
 
   @Test
-  void amountsAreReadable() {
+  void sizesAndDurationsAreHumanReadable() {
     assertThat(Amounts.bytes(0)).isEqualTo("0 B");
     assertThat(Amounts.bytes(1023)).isEqualTo("1023 B");
     assertThat(Amounts.bytes(1536)).isEqualTo("1.5 KiB");
@@ -69,7 +69,7 @@ class OutputTest {
   }
 
   @Test
-  void barIsDrawnOverItselfWithShareRateAndTimeLeft() {
+  void progressBarRedrawsInPlaceWithPercentRateAndTimeLeft() {
     ProgressBar bar = bar(ProgressBar.Style.BAR);
     bar.at(1, 1, 100);
     assertThat(printed()).isEmpty();
@@ -83,7 +83,7 @@ class OutputTest {
   }
 
   @Test
-  void plainLinesComeNowAndThen() {
+  void plainProgressPrintsALineEveryTenSeconds() {
     ProgressBar bar = bar(ProgressBar.Style.PLAIN);
     bar.startAt(1000);
     afterSeconds(5);
@@ -100,7 +100,7 @@ class OutputTest {
   }
 
   @Test
-  void complaintStartsOnALineOfItsOwn() {
+  void abortedProgressBarTerminatesItsLineOnce() {
     ProgressBar bar = bar(ProgressBar.Style.BAR);
     afterSeconds(1);
     bar.at(1, 0, 0);
