@@ -2,7 +2,7 @@ package aitta.api;
 
 import java.util.regex.Pattern;
 
-/** Checks names of backups, which become names of folders. */
+/** Validates backup names, which are used as directory names. */
 public final class BackupName {
   public static final String RULE =
       "1 to 128 characters of A-Z a-z 0-9 . _ - and not start with a dot";

@@ -5,10 +5,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * Progress of a backup: {@code GET /v1/cluster/backup/{name}}.
+ * The progress of a backup, returned by {@code GET /v1/cluster/backup/{name}}.
  *
- * @param started RFC 3339, by the clock of the node that started first; null if no node reports it
- * @param bytes total of all nodes
+ * @param started the start time (RFC 3339) by the clock of the node that started first, or null if
+ *     no node reports one
+ * @param bytes the total size on all nodes
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BackupReport(String name, State state, String started, long bytes, List<Node> nodes) {
@@ -23,28 +24,29 @@ public record BackupReport(String name, State state, String started, long bytes,
     RUNNING,
     @JsonProperty("done")
     DONE,
-    /** Whole backup: only some nodes have their part. */
+    /** Applies to a whole backup: only some nodes have completed their part. */
     @JsonProperty("partial")
     PARTIAL,
     @JsonProperty("failed")
     FAILED,
-    /** Single node: it has no part of this backup. */
+    /** Applies to one node: the node has no part of this backup. */
     @JsonProperty("missing")
     MISSING,
-    /** Single node: it did not answer. */
+    /** Applies to one node: the node did not respond. */
     @JsonProperty("unreachable")
     UNREACHABLE
   }
 
   /**
-   * Part of one node.
+   * One node's part of a backup.
    *
-   * @param bytes size; of a continuous backup that of the last save
-   * @param path directory on that node
-   * @param detail reason of a failure, or why a continuous backup has started a new base; null
-   *     otherwise
-   * @param saved of a continuous backup: time up to which the node has saved everything, RFC 3339;
-   *     null if it has not yet, and for other backups
+   * @param bytes the size of the part; for a continuous backup, the size of the latest incremental
+   *     backup
+   * @param path the backup directory on that node
+   * @param detail the reason for a failure, or the reason why a continuous backup has started a new
+   *     base backup; otherwise null
+   * @param saved the time (RFC 3339) up to which a continuous backup of this node is complete; null
+   *     before its first completion and for one-time backups
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Node(
@@ -55,7 +57,7 @@ public record BackupReport(String name, State state, String started, long bytes,
       String path,
       String detail,
       String saved) {
-    /** Part of a backup that is made once. */
+    /** Creates one node's part of a one-time backup. */
     public Node(String node, State state, String started, long bytes, String path, String detail) {
       this(node, state, started, bytes, path, detail, null);
     }

@@ -5,28 +5,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Continuous backup that all nodes take part in, as the cluster's settings have it: {@code shop
- * every 1m keep 7d}.
+ * The schedule of a continuous backup of all nodes. The cluster settings store it as text, such as
+ * {@code shop every 1m keep 7d}.
  *
- * @param every time between two saves
- * @param keep how far back a restore can go
+ * @param every the interval between incremental backups
+ * @param keep the retention period, which determines how far back a restore can go
  */
 public record BackupSchedule(String name, Duration every, Duration keep) {
   public static final Duration DEFAULT_KEEP = Duration.ofDays(7);
   private static final Pattern FORM = Pattern.compile("(\\S+) every (\\S+) keep (\\S+)");
   private static final Duration MOST = Duration.ofDays(3650);
 
-  /** Parses a duration between two saves; null for a wrong one. */
+  /** Parses a backup interval of 1 s to 1 d, or returns null if the text is invalid. */
   public static Duration every(String text) {
     return DurationText.parse(text, Duration.ofSeconds(1), Duration.ofDays(1));
   }
 
-  /** Parses how long to keep saves; null for a wrong one. */
+  /** Parses a retention period of 1 s to 3650 d, or returns null if the text is invalid. */
   public static Duration keep(String text) {
     return DurationText.parse(text, Duration.ofSeconds(1), MOST);
   }
 
-  /** Parses the result of {@link #toString}; null for anything else. */
+  /** Parses the format of {@link #toString}, or returns null if the text is invalid. */
   public static BackupSchedule parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches() || !BackupName.isLegal(parts.group(1))) {

@@ -3,22 +3,23 @@ package aitta.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
-/** Results of a batch, in the order of its operations: {@code POST /v1/batch}. */
+/** The response to {@code POST /v1/batch}: one result per operation, in request order. */
 public record BatchAnswer(List<Result> results) {
   public BatchAnswer {
     results = List.copyOf(results);
   }
 
   /**
-   * Result of one operation. Fields that do not apply to its status are null.
+   * The result of one operation. Components that do not apply to its status are null.
    *
-   * @param status 200, 204, 300, 404, or that of {@code problem}
-   * @param value base64 in JSON; shared, must not be written to
-   * @param etag of the version, or of all siblings together; without quotes
-   * @param lastModified RFC 3339
-   * @param expires RFC 3339
-   * @param siblings as in a 300
-   * @param kind of an object with fields, as are the next two: see {@link FieldPage}
+   * @param status 200, 204, 300, 404, or the status of {@code problem}
+   * @param value base64 in JSON; the array is not copied and must not be modified
+   * @param etag the ETag of the version or of the whole set of siblings, without quotes
+   * @param lastModified the time of the write (RFC 3339)
+   * @param expires the expiry time (RFC 3339)
+   * @param siblings the concurrent versions, if the status is 300
+   * @param kind the kind of an object with fields; for this component, {@code fields} and {@code
+   *     next}, see {@link FieldPage}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Result(

@@ -10,20 +10,21 @@ public record BatchRequest(List<Operation> operations) {
   }
 
   /**
-   * Operation of a batch; absent fields are null.
+   * One operation in a batch. Components that are absent from the JSON are null.
    *
    * @param op {@code get}, {@code put}, {@code delete} or {@code add}
-   * @param key percent-encoded
-   * @param map name of a field of a map, percent-encoded; null for the object itself. {@code set}
-   *     and {@code ranking} are the same for the other kinds, {@code list} and {@code stream} for
-   *     what has a place or an id.
-   * @param value base64 in JSON; shared, must not be written to
-   * @param context {@code none} or empty creates a sibling of whatever is there
+   * @param key the percent-encoded key
+   * @param map the percent-encoded name of a map field, or null to address the whole object.
+   *     Likewise, {@code set} and {@code ranking} name a member of a set or sorted set, {@code
+   *     list} a list position, and {@code stream} a stream entry id.
+   * @param value base64 in JSON; the array is not copied and must not be modified
+   * @param context the causal context; with {@code none} or an empty string, the write becomes a
+   *     sibling of all existing versions
    * @param ttl a duration such as {@code 7d}
-   * @param ifMatch as the header
-   * @param ifNoneMatch as the header
-   * @param number what is added, in decimal
-   * @param idempotencyKey as the header
+   * @param ifMatch equivalent to the {@code If-Match} header
+   * @param ifNoneMatch equivalent to the {@code If-None-Match} header
+   * @param number the decimal amount of an increment
+   * @param idempotencyKey equivalent to the {@code Idempotency-Key} header
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Operation(

@@ -7,9 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Properties of a bucket: {@code GET /v1/buckets/{bucket}}.
+ * The properties of a bucket, returned by {@code GET /v1/buckets/{bucket}}.
  *
- * @param properties values by {@link BucketProperty#label}, those of later versions, too
+ * @param properties the values by {@link BucketProperty#label}, including properties that only
+ *     newer server versions know
  */
 public record BucketDocument(@JsonValue Map<String, Object> properties) {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
@@ -17,7 +18,7 @@ public record BucketDocument(@JsonValue Map<String, Object> properties) {
     properties = Collections.unmodifiableMap(new LinkedHashMap<>(properties));
   }
 
-  /** Returns a property as it is in JSON; null for none. */
+  /** Returns the JSON value of a property, or null if the property is not set. */
   public Object get(BucketProperty property) {
     return properties.get(property.label());
   }

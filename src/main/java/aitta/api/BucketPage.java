@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * Page of bucket names: {@code GET /v1/buckets}.
+ * One page of bucket names, returned by {@code GET /v1/buckets}.
  *
- * @param next {@code cursor} of the next page; null on the last
+ * @param next the {@code cursor} of the next page, or null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BucketPage(List<String> buckets, String next) {

@@ -11,37 +11,46 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
- * Properties of buckets, in the order in which they are shown. What a property is called, may be
- * and is at first stands here alone: storage, messages, HTTP, clients and command line follow.
+ * The properties of a bucket, in display order. This enum is the single definition of each
+ * property's name, valid values and default; storage, peer messages, the HTTP API, the client and
+ * the command line all derive from it.
  */
 public enum BucketProperty {
-  /** Replicas that a read waits for: a {@link ConsistencyLevel}. */
+  /** How many replicas a read waits for, as a {@link ConsistencyLevel}. */
   R(ConsistencyLevel.QUORUM, Form.LEVEL),
-  /** Replicas that a write waits for: a {@link ConsistencyLevel}. */
+  /** How many replicas a write waits for, as a {@link ConsistencyLevel}. */
   W(ConsistencyLevel.QUORUM, Form.LEVEL),
-  /** Whether only owners count, never fallback nodes. */
+  /** Whether quorums are strict: only owners of a key count, and fallback nodes do not. */
   STRICT(false, Form.FLAG),
   /** Whether concurrent versions are kept, or the newest one wins. */
   CONFLICTS("siblings", Form.oneOf("siblings", "latest")),
-  /** Time to live of later writes: a {@link Duration}; null for none. */
+  /**
+   * The default time to live for future writes, as a {@link Duration}; null if values do not expire
+   * by default.
+   */
   TTL(null, Form.TIME),
   /**
-   * Whether concurrent writes are joined, or everything happens one after the other. Changes while
-   * the bucket is empty alone.
+   * Whether the bucket is eventually consistent or strong (linearizable). It can be changed only
+   * while the bucket is empty.
    */
   CONSISTENCY("eventual", Form.oneOf("eventual", "strong")),
-  /** Whether all keys of a strong bucket lie in one range. Changes while it is empty alone. */
+  /**
+   * Whether all keys of a strong bucket are stored in one range. It can be changed only while the
+   * bucket is empty.
+   */
   TOGETHER(false, Form.FLAG);
 
   public static final Duration MIN_TTL = Duration.ofSeconds(1);
   public static final Duration MAX_TTL = Duration.ofDays(3650);
 
   /**
-   * Form of a property's values.
+   * The type of a property's values.
    *
-   * @param json types that it may have in JSON
-   * @param parse reads a value from text, given N; empty if it is none
-   * @param right tells what a value is
+   * @param json the Java classes that a JSON value may have
+   * @param parse parses a value from text, given the replication factor; returns an empty result if
+   *     the text is invalid
+   * @param right describes the valid values for error messages; {@code %s} stands for the
+   *     replication factor
    */
   private record Form(
       List<Class<?>> json, BiFunction<String, Integer, Optional<?>> parse, String right) {
@@ -79,8 +88,10 @@ public enum BucketProperty {
   }
 
   /**
-   * @param level number of the first feature level that has the property. Older nodes would pass
-   *     over it, so it is only set once all nodes know it.
+   * Defines a property that was introduced at a given feature level.
+   *
+   * @param level the number of the first feature level that has the property. Older nodes would
+   *     ignore the property, so it can be set only once all nodes support that level.
    */
   BucketProperty(Object initial, Form form, int level) {
     this.initial = initial;
@@ -88,7 +99,7 @@ public enum BucketProperty {
     this.level = level;
   }
 
-  /** Name in JSON, on disk and on the command line. */
+  /** Returns the property's name in JSON, on disk and on the command line. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -101,7 +112,7 @@ public enum BucketProperty {
     return Arrays.stream(values()).map(BucketProperty::label).collect(Collectors.joining(", "));
   }
 
-  /** Value of buckets that were never changed. */
+  /** Returns the default value, which applies until the property is set. */
   public Object initial() {
     return initial;
   }
@@ -110,31 +121,30 @@ public enum BucketProperty {
     return level;
   }
 
-  /** Tells what a value is, given N. */
+  /** Describes the valid values for an error message, given the replication factor. */
   public String right(int replicas) {
     return form.right.formatted(replicas);
   }
 
-  /** Tells what somebody can type for a value. */
+  /** Describes the values that a user can enter on the command line. */
   public String typed() {
     return form.right.formatted("N").replace("null", "none");
   }
 
-  /** Reads a value from the text that {@link #text} made, given N; empty if it is none. */
+  /**
+   * Parses text produced by {@link #text}, given the replication factor. Returns an empty result if
+   * the text is invalid.
+   */
   public Optional<?> parse(String text, int replicas) {
     return form.parse.apply(text, replicas);
   }
 
-  /**
-   * Formats a value for storage.
-   *
-   * @return empty for the initial value
-   */
+  /** Formats a value for storage. The default value is stored as an empty string. */
   public String text(Object value) {
     return value == null || value.equals(initial) ? "" : textOf(value);
   }
 
-  /** Returns a value as it is in JSON. */
+  /** Converts a value to its JSON representation. */
   public Object json(Object value) {
     if (value instanceof ConsistencyLevel one && one.number() > 1) {
       return one.number();
@@ -147,13 +157,14 @@ public enum BucketProperty {
   }
 
   /**
-   * Whether JSON may have such a value for the property; whether it is right, {@link #parse} says.
+   * Returns whether a JSON value has a type that this property accepts. {@link #parse} validates
+   * the value itself.
    */
   public boolean takes(Object json) {
     return json == null ? initial == null : form.json.contains(json.getClass());
   }
 
-  /** Returns the JSON for what somebody has typed; {@code none} stands for null. */
+  /** Converts command-line input to a JSON value; {@code none} stands for null. */
   public Object jsonOf(String typed) {
     if (initial == null && typed.equals("none")) {
       return null;

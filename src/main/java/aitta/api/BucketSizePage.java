@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * Page of buckets with their sizes: {@code GET /v1/buckets?include=size}.
+ * One page of buckets with their sizes, returned by {@code GET /v1/buckets?include=size}.
  *
- * @param next {@code cursor} of the next page; null on the last
+ * @param next the {@code cursor} of the next page, or null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BucketSizePage(List<BucketSize> buckets, String next) {
@@ -15,9 +15,10 @@ public record BucketSizePage(List<BucketSize> buckets, String next) {
   }
 
   /**
-   * Size of a bucket, some seconds old. Expired keys count until their space is reclaimed.
+   * The size of a bucket, which may be a few seconds old. Expired keys are counted until their
+   * space is reclaimed.
    *
-   * @param bytes of the values, one replica of each
+   * @param bytes the total size of the values, counting one replica of each
    */
   public record BucketSize(String bucket, long keys, long bytes) {}
 }

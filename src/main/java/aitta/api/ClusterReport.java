@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Status of the cluster as one node sees it: {@code GET /v1/cluster}.
+ * The status of the cluster as one node sees it, returned by {@code GET /v1/cluster}.
  *
- * @param node the reporting node
- * @param replicas N
- * @param ranges Q
- * @param ringVersion grows with every change of the ring
- * @param heldUpBy nodes for which ranges wait that should move to other owners
+ * @param node the id of the reporting node
+ * @param replicas the replication factor (N in the Dynamo paper)
+ * @param ranges the number of key ranges (Q in the Dynamo paper)
+ * @param ringVersion increases with every change of the ring
+ * @param heldUpBy the nodes that are blocking ranges from moving to their new owners
  */
 public record ClusterReport(
     String node,
@@ -41,24 +41,25 @@ public record ClusterReport(
     UNREACHABLE,
     @JsonProperty("leaving")
     LEAVING,
-    /** Declared gone for good; ranges still have it among their owners. */
+    /** The node was permanently removed, but some ranges still list it as an owner. */
     @JsonProperty("removed")
     REMOVED
   }
 
   /**
-   * Member of the cluster. {@code keys}, {@code bytes}, {@code hintsHeld} and {@code catchingUp}
-   * may be some seconds old, and older if the node cannot be reached.
+   * One member of the cluster. {@code keys}, {@code bytes}, {@code hintsHeld} and {@code
+   * catchingUp} may be a few seconds old, or older if the node is unreachable.
    *
-   * @param address host and port for its peers
-   * @param http host and port of its HTTP API
-   * @param hintsHeld hints that it holds for other nodes
-   * @param hintsFor number of these hints by the node they are for
-   * @param catchingUp ranges whose replica has not caught up, and does not count for strict reads
-   * @param setAside directories with orphaned data of an earlier incarnation that may hold versions
-   *     no other node has
-   * @param start script that starts it again; null unless it cannot be reached and {@code aitta
-   *     cluster} started it on this machine
+   * @param address the host and port for node-to-node traffic
+   * @param http the host and port of the node's HTTP API
+   * @param hintsHeld the number of hints that the node holds for other nodes
+   * @param hintsFor the number of those hints by target node
+   * @param catchingUp the number of the node's replicas that have not caught up and therefore do
+   *     not count towards strict reads
+   * @param setAside the number of directories with orphaned data from an earlier incarnation, which
+   *     may hold versions that no other node has
+   * @param start the script that restarts the node; null unless the node is unreachable and {@code
+   *     aitta cluster} started it on this machine
    */
   public record Node(
       String id,
@@ -77,15 +78,15 @@ public record ClusterReport(
       int setAside,
       String start) {
     public Node {
-      hintsFor = Collections.unmodifiableMap(new TreeMap<>(hintsFor)); // sorted by id
+      hintsFor = Collections.unmodifiableMap(new TreeMap<>(hintsFor)); // Sort by node id.
     }
   }
 
   /**
-   * Range that is moving to another node.
+   * A range that is moving to another node.
    *
-   * @param from null if the range is copied from all remaining owners
-   * @param etaSeconds null if unknown
+   * @param from the source node, or null if the range is copied from all remaining owners
+   * @param etaSeconds the estimated remaining time, or null if it is unknown
    */
   @JsonInclude(JsonInclude.Include.ALWAYS)
   public record Transfer(

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * Page of keys that have several versions: {@code GET /v1/conflicts}.
+ * One page of the keys that have siblings, returned by {@code GET /v1/conflicts}.
  *
- * @param next {@code cursor} of the next page; null on the last
+ * @param next the {@code cursor} of the next page, or null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConflictPage(List<Conflict> conflicts, String next) {
@@ -16,10 +16,10 @@ public record ConflictPage(List<Conflict> conflicts, String next) {
   }
 
   /**
-   * Key with siblings; also a line of a streamed listing.
+   * A key with siblings. A streamed listing has one such record per line.
    *
-   * @param key percent-encoded
-   * @param siblings number of versions, deleted ones included
+   * @param key the percent-encoded key
+   * @param siblings the number of versions, including tombstones
    */
   public record Conflict(String bucket, String key, int siblings) {
     public Key toKey() {

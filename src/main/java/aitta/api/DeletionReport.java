@@ -4,12 +4,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * Progress of a deletion of many keys: {@code GET /v1/buckets/{bucket}/deletions/{id}}.
+ * The progress of a bulk deletion, returned by {@code GET /v1/buckets/{bucket}/deletions/{id}}.
  *
- * @param prefix of the keys, percent-encoded; empty for the whole bucket
- * @param deleted keys deleted so far
- * @param started RFC 3339
- * @param detail reason of a failure, or the last error while it is being retried; null otherwise
+ * @param prefix the percent-encoded prefix of the keys to delete; empty for the whole bucket
+ * @param deleted the number of keys deleted so far
+ * @param started the start time (RFC 3339)
+ * @param detail the reason for a failure, or the latest error while the deletion is being retried;
+ *     otherwise null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DeletionReport(
@@ -21,7 +22,6 @@ public record DeletionReport(
     String started,
     String detail) {
 
-  /** State of a deletion. */
   public enum State {
     @JsonProperty("running")
     RUNNING,

@@ -7,12 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Durations in the API and in settings: an integer and a unit, such as {@code 250ms} or {@code 7d}.
+ * Parses and formats durations as the API and the settings write them: an integer and a unit, such
+ * as {@code 250ms} or {@code 7d}.
  */
 public final class DurationText {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,15})(ms|s|m|h|d)");
 
-  /** Milliseconds of each unit, the largest first. */
+  /** The length of each unit in milliseconds, largest unit first. */
   private static final Map<String, Long> UNITS = new LinkedHashMap<>();
 
   static {
@@ -53,7 +54,7 @@ public final class DurationText {
   }
 
   /**
-   * Formats a duration in the largest unit that leaves an integer; fractions of a millisecond are
+   * Formats a duration in the largest unit that divides it evenly. Fractions of a millisecond are
    * dropped.
    */
   public static String format(Duration duration) {

@@ -3,10 +3,10 @@ package aitta.api;
 import java.util.List;
 
 /**
- * State of a key on each owner and fallback node, not merged: {@code GET
- * …/keys/{key}?explain=true}.
+ * The versions of a key that each owner and fallback node holds, without merging. Returned by
+ * {@code GET …/keys/{key}?explain=true}.
  *
- * @param key percent-encoded
+ * @param key the percent-encoded key
  */
 public record ExplainReport(String key, int range, List<Replica> replicas) {
   public ExplainReport {
@@ -14,11 +14,12 @@ public record ExplainReport(String key, int range, List<Replica> replicas) {
   }
 
   /**
-   * State on one node.
+   * The state of the key on one node.
    *
    * @param role {@code owner} or {@code stand-in} (a fallback node)
-   * @param answered false if the node did not answer; its versions are unknown then
-   * @param catchingUp whether its replica has not caught up, and does not count for strict reads
+   * @param answered false if the node did not respond, in which case its versions are unknown
+   * @param catchingUp whether the replica is still catching up and therefore does not count towards
+   *     strict reads
    */
   public record Replica(
       String node, String role, boolean answered, boolean catchingUp, List<HeldVersion> versions) {
@@ -28,12 +29,12 @@ public record ExplainReport(String key, int range, List<Replica> replicas) {
   }
 
   /**
-   * Version on that node.
+   * One version of the key that a node holds.
    *
-   * @param etag without quotes
-   * @param lastModified RFC 3339
-   * @param size of the value, in bytes
-   * @param dot writer and counter: unique id of the version
+   * @param etag the ETag, without quotes
+   * @param lastModified the time of the write (RFC 3339)
+   * @param size the size of the value in bytes
+   * @param dot the writer id and counter, which together identify the version uniquely
    */
   public record HeldVersion(
       String etag, boolean deleted, String lastModified, long size, String dot) {}

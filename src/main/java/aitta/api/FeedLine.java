@@ -4,21 +4,21 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * Line of a feed, {@code GET /v1/buckets/{bucket}/changes}: the current state of a key that has
- * changed, or a cursor.
+ * One line of a change feed ({@code GET /v1/buckets/{bucket}/changes}): either the current state of
+ * a changed key, or a cursor.
  *
- * @param key percent-encoded; null in a cursor line
- * @param kind of an object with fields, such as {@code map}; null for a value
- * @param deleted true if it is gone, null otherwise
- * @param etag of the version, or of all siblings together; without quotes
- * @param lastModified RFC 3339
- * @param size of the value, or of all siblings together, in bytes
- * @param expires RFC 3339; null without a time to live
- * @param contentType like the components behind it as in a listing with values; null unless these
- *     were asked for
+ * @param key the percent-encoded key; null in a cursor line
+ * @param kind the kind of an object with fields, such as {@code map}; null for a plain value
+ * @param deleted true if the key no longer exists, otherwise null
+ * @param etag the ETag of the version or of the whole set of siblings, without quotes
+ * @param lastModified the time of the write (RFC 3339)
+ * @param size the size of the value, or the total size of all siblings, in bytes
+ * @param expires the expiry time (RFC 3339), or null if the key does not expire
+ * @param contentType null unless values were requested, as are {@code contentEncoding} and {@code
+ *     value}
  * @param value base64 in JSON
- * @param siblings all versions if there are several, as in a 300
- * @param cursor where to go on behind the lines before; null beside a change
+ * @param siblings all versions if there are several, as in a 300 response
+ * @param cursor the position from which to resume after the preceding lines; null in a change line
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FeedLine(

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * Page of an object's fields, in byte order of their names, or members of a ranking in the order
- * that was asked for: {@code GET /v1/buckets/{bucket}/keys/{key}/map}, and of an object with fields
- * itself.
+ * One page of an object's fields, in the byte order of their names or, for a sorted set, in the
+ * requested order. Returned by {@code GET /v1/buckets/{bucket}/keys/{key}/map} and by a plain read
+ * of an object with fields.
  *
- * @param kind {@code map}, {@code set} or {@code ranking}
- * @param expires RFC 3339; null without a time to live
- * @param next {@code cursor} of the next page; null on the last
+ * @param kind {@code map}, {@code set} or {@code ranking} (a sorted set)
+ * @param expires the expiry time (RFC 3339), or null if the object does not expire
+ * @param next the {@code cursor} of the next page, or null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FieldPage(String kind, List<Field> fields, String expires, String next) {
@@ -19,11 +19,11 @@ public record FieldPage(String kind, List<Field> fields, String expires, String 
   }
 
   /**
-   * One field.
+   * One field of a map, or one member of a set or sorted set.
    *
-   * @param field its name, percent-encoded
-   * @param number of a member of a ranking, or of a field that was added to; null for others
-   * @param value base64 in JSON; null for a number and for a member of a set
+   * @param field the percent-encoded name
+   * @param number the score of a sorted set member or the value of a counter field; otherwise null
+   * @param value base64 in JSON; null if {@code number} is set, and for a member of a set
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Field(

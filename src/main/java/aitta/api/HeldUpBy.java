@@ -5,21 +5,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Node for which a change of the cluster waits.
+ * A node that is blocking a cluster operation, such as a range transfer or a repair.
  *
- * @param ranges number of ranges that wait for it
+ * @param ranges the number of ranges that are waiting for the node
  */
 public record HeldUpBy(String node, Reason reason, int ranges) {
-  /** What is the matter with the node. */
+  /** The reason why the node blocks the operation. */
   public enum Reason {
     @JsonProperty("unreachable")
     UNREACHABLE("unreachable"),
     @JsonProperty("disk-full")
     DISK_FULL("its disk is full"),
-    /** Some of its replicas lack data that others have, or had. */
+    /** Some of the node's replicas lack data that other replicas have or once had. */
     @JsonProperty("catching-up")
     CATCHING_UP("catching up"),
-    /** It was asked to leave, and fewer nodes than replicas would be left. */
+    /** The node was asked to leave, but fewer nodes than the replication factor would remain. */
     @JsonProperty("too-few-others")
     TOO_FEW_OTHERS("stays until another node joins");
 
@@ -30,16 +30,19 @@ public record HeldUpBy(String node, Reason reason, int ranges) {
     }
   }
 
-  /** What an operator can do where time alone may not help. */
+  /**
+   * Returns advice for the operator if one of the nodes may never stop blocking without
+   * intervention.
+   */
   public static Optional<String> advice(List<HeldUpBy> all) {
     return all.stream().anyMatch(one -> one.reason == Reason.CATCHING_UP)
         ? Optional.of(
-            "If a node does not end catching up, too few others may be left for that: aitta repair"
+            "If a node never finishes catching up, too few up-to-date replicas may be left: aitta repair"
                 + " --accept-loss --dry-run lists such ranges")
         : Optional.empty();
   }
 
-  /** For people, such as {@code n3 (unreachable)}. */
+  /** Returns a human-readable description, such as {@code n3 (unreachable)}. */
   @Override
   public String toString() {
     return node + " (" + reason.text + ")";

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.charset.StandardCharsets;
 
-/** JSON mapper for the records of this package. Safe for use by many threads. */
+/** Serializes and parses the JSON documents of this package. This class is thread-safe. */
 public final class Json {
-  /** Passes over unknown fields, so that older readers understand newer nodes. */
+  /** Ignores unknown fields, so that older readers can parse documents from newer nodes. */
   public static final JsonMapper MAPPER =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
@@ -16,12 +16,16 @@ public final class Json {
 
   private Json() {}
 
-  /** Serializes to text, without line breaks. */
+  /** Serializes a document to a single line of JSON. */
   public static String text(Object document) {
     return new String(bytes(document), StandardCharsets.UTF_8);
   }
 
-  /** Reads what {@link #text} of another node of this cluster has written. */
+  /**
+   * Parses a document that a node of this cluster serialized with {@link #text}.
+   *
+   * @throws IllegalStateException if the document is malformed
+   */
   public static <T> T parse(String document, Class<T> type) {
     try {
       return MAPPER.readValue(document, type);
@@ -30,13 +34,13 @@ public final class Json {
     }
   }
 
-  /** Serializes to UTF-8, without line breaks. */
+  /** Serializes a document to a single line of JSON in UTF-8. */
   public static byte[] bytes(Object document) {
     try {
       return WRITER.writeValueAsBytes(document);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(
-          "a " + document.getClass().getSimpleName() + " can't be written", e);
+          "cannot serialize " + document.getClass().getSimpleName() + " to JSON", e);
     }
   }
 }

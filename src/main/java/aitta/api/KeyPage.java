@@ -4,10 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * Page of the keys of a bucket, in byte order: {@code GET /v1/buckets/{bucket}/keys}.
+ * One page of the keys of a bucket in byte order, returned by {@code GET
+ * /v1/buckets/{bucket}/keys}.
  *
- * @param keys percent-encoded text, or {@link Entry} objects if metadata was requested
- * @param next {@code cursor} of the next page; null on the last
+ * @param keys percent-encoded keys, or {@link Entry} objects if metadata was requested
+ * @param next the {@code cursor} of the next page, or null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record KeyPage(List<?> keys, String next) {
@@ -16,17 +17,18 @@ public record KeyPage(List<?> keys, String next) {
   }
 
   /**
-   * Key with its metadata; also a line of a streamed listing.
+   * A key with its metadata. A streamed listing has one such record per line.
    *
-   * @param key percent-encoded
+   * @param key the percent-encoded key
    * @param kind {@code map}, {@code set} or {@code ranking} for an object with fields; null for a
-   *     value
-   * @param etag of the version, or of all siblings together; without quotes
-   * @param lastModified RFC 3339
-   * @param size of the value, or of all siblings together, in bytes
-   * @param expires RFC 3339; null without a time to live
-   * @param value base64 in JSON; null unless requested
-   * @param siblings all versions if there are several, as in a 300; without values unless requested
+   *     plain value
+   * @param etag the ETag of the version or of the whole set of siblings, without quotes
+   * @param lastModified the time of the write (RFC 3339)
+   * @param size the size of the value, or the total size of all siblings, in bytes
+   * @param expires the expiry time (RFC 3339), or null if the key does not expire
+   * @param value base64 in JSON; null unless values were requested
+   * @param siblings all versions if there are several, as in a 300 response, but without values
+   *     unless values were requested
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Entry(

@@ -8,16 +8,16 @@ import java.nio.charset.StandardCharsets;
 public final class KeyText {
   private KeyText() {}
 
-  /** Encodes every byte but {@code A-Za-z0-9-._~} as upper-case {@code %XX}. */
+  /** Encodes every byte except {@code A-Za-z0-9-._~} as upper-case {@code %XX}. */
   public static String encode(byte[] key) {
     return Key.encoded(key);
   }
 
   /**
-   * Decodes a key. Unencoded characters stand for their UTF-8 bytes.
+   * Decodes a percent-encoded key. Unencoded characters stand for their UTF-8 bytes.
    *
    * @throws IllegalArgumentException if a percent sign is not followed by two hexadecimal digits,
-   *     or for half of a surrogate pair
+   *     or the text contains an unpaired surrogate
    */
   public static byte[] decode(String text) {
     byte[] utf8 = Key.utf8(text);

@@ -3,10 +3,10 @@ package aitta.api;
 import java.util.List;
 
 /**
- * What came of accepting a loss: the answer to {@code POST /v1/cluster/repair?accept-loss=true}.
+ * The result of accepting data loss, returned by {@code POST /v1/cluster/repair?accept-loss=true}.
  *
- * @param accepted number of ranges that go on with the data that is left
- * @param silent reachable nodes that did not answer in time; nothing was accepted for their
+ * @param accepted the number of ranges that resume service with their remaining data
+ * @param silent the reachable nodes that did not respond in time; no loss was accepted for their
  *     replicas
  */
 public record LossReport(int accepted, List<String> silent) {

@@ -3,15 +3,15 @@ package aitta.api;
 import java.util.List;
 
 /**
- * Metrics of a node over its last minutes: {@code GET /v1/cluster/metrics}.
+ * The recent metrics history of one node, returned by {@code GET /v1/cluster/metrics}.
  *
- * @param now clock of the node, ms since 1970
- * @param series names with labels, as in {@code /metrics}
- * @param readings oldest first; each has its time and the values of the series, in their order.
- *     Early ones lack the last series.
+ * @param now the node's current time, in milliseconds since the epoch
+ * @param series the metric names with their labels, as in {@code /metrics}
+ * @param readings the samples, oldest first. Each sample is a timestamp followed by one value per
+ *     series. A sample is shorter if it was taken before the last series first appeared.
  */
 public record MetricsReport(long now, List<String> series, List<List<Double>> readings) {
-  /** Readings that a node keeps: 15 minutes. */
+  /** The number of samples that a node keeps, which covers 15 minutes. */
   public static final int MOST = 180;
 
   public MetricsReport {

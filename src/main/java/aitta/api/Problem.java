@@ -3,16 +3,17 @@ package aitta.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
- * Error response: the body of every answer from status 400 on, as {@code application/problem+json}.
- * RFC 9457.
+ * The body of every error response (status 400 and above), sent as {@code
+ * application/problem+json}. RFC 9457.
  *
- * @param type {@code /problems/<name>}, see {@link ProblemType}
- * @param detail what is wrong with which part of the request, and what would be right
- * @param limit for {@code value-too-large}: maximum size in bytes
- * @param required for {@code quorum-not-met}: replicas that had to answer
- * @param received for {@code quorum-not-met}: replicas that did
- * @param id for {@code internal-error}: identifies the line in the node's log
- * @param operation of an atomic batch: index of the operation because of which nothing was done
+ * @param type {@code /problems/<name>}; see {@link ProblemType}
+ * @param detail explains which part of the request is wrong and what is expected
+ * @param limit for {@code value-too-large}: the maximum size in bytes
+ * @param required for {@code quorum-not-met}: the number of replicas that had to respond
+ * @param received for {@code quorum-not-met}: the number of replicas that responded
+ * @param id for {@code internal-error}: identifies the matching line in the node's log
+ * @param operation for an atomic batch: the index of the operation that caused the batch to be
+ *     rejected
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Problem(
@@ -26,7 +27,7 @@ public record Problem(
     String id,
     Integer operation) {
 
-  /** Creates one that is not about an operation of an atomic batch. */
+  /** Creates a problem that does not refer to an operation of an atomic batch. */
   public Problem(
       String type,
       String title,
@@ -39,7 +40,10 @@ public record Problem(
     this(type, title, status, detail, limit, required, received, id, null);
   }
 
-  /** Says of which operation of an atomic batch this is the problem. */
+  /**
+   * Returns a copy that attributes this problem to the operation at {@code index} of an atomic
+   * batch.
+   */
   public Problem ofOperation(int index) {
     String where = "operations[" + index + "]: " + detail;
     return new Problem(type, title, status, where, limit, required, received, id, index);

@@ -4,31 +4,32 @@ import java.util.Optional;
 
 /** Types of errors, each with its status code and its name in {@link Problem#type}. RFC 9457. */
 public enum ProblemType {
-  INVALID_REQUEST(400, "invalid-request", "The request can't be right"),
+  INVALID_REQUEST(400, "invalid-request", "The request is invalid"),
   UNAUTHENTICATED(401, "unauthenticated", "Credentials are missing or unknown"),
-  FORBIDDEN(403, "forbidden", "The credentials don't reach so far"),
-  NOT_FOUND(404, "not-found", "There is nothing here"),
-  METHOD_NOT_ALLOWED(405, "method-not-allowed", "This resource doesn't take that method"),
-  NOT_ACCEPTABLE(406, "not-acceptable", "No form of the answer fits the Accept header"),
-  REQUEST_TIMEOUT(408, "request-timeout", "The request stopped arriving"),
-  MEMBERSHIP_CONFLICT(409, "membership-conflict", "The cluster's members don't allow this"),
-  BACKUP_CONFLICT(409, "backup-conflict", "Another backup stands in the way"),
-  WRONG_KIND(409, "wrong-kind", "The object is of another kind"),
+  FORBIDDEN(403, "forbidden", "The credentials do not permit this request"),
+  NOT_FOUND(404, "not-found", "The resource was not found"),
+  METHOD_NOT_ALLOWED(405, "method-not-allowed", "The resource does not support this method"),
+  NOT_ACCEPTABLE(406, "not-acceptable", "No response format matches the Accept header"),
+  REQUEST_TIMEOUT(408, "request-timeout", "The request was not received in time"),
+  MEMBERSHIP_CONFLICT(
+      409, "membership-conflict", "The request conflicts with the current cluster membership"),
+  BACKUP_CONFLICT(409, "backup-conflict", "The request conflicts with another backup"),
+  WRONG_KIND(409, "wrong-kind", "The operation does not match the object's type"),
   STRONG_BUCKET_REQUIRED(409, "strong-bucket-required", "The operation needs a strong bucket"),
-  BUCKET_NOT_EMPTY(409, "bucket-not-empty", "Only an empty bucket can change so"),
+  BUCKET_NOT_EMPTY(409, "bucket-not-empty", "This change requires an empty bucket"),
   TOO_MANY_SIBLINGS(409, "too-many-siblings", "The key has too many concurrent versions"),
   CURSOR_EXPIRED(410, "cursor-expired", "The cursor has expired"),
   PRECONDITION_FAILED(412, "precondition-failed", "The precondition did not hold"),
   VALUE_TOO_LARGE(413, "value-too-large", "The body is larger than allowed"),
   URI_TOO_LONG(414, "uri-too-long", "The URI is longer than allowed"),
-  UNSUPPORTED_MEDIA_TYPE(415, "unsupported-media-type", "The body isn't of the type wanted here"),
-  UPGRADE_REQUIRED(426, "upgrade-required", "This needs HTTP/1.1"),
-  OVERLOADED(429, "overloaded", "This node has too much to do"),
+  UNSUPPORTED_MEDIA_TYPE(415, "unsupported-media-type", "The body's media type is not supported"),
+  UPGRADE_REQUIRED(426, "upgrade-required", "This request requires HTTP/1.1"),
+  OVERLOADED(429, "overloaded", "This node is overloaded"),
   HEADERS_TOO_LARGE(431, "headers-too-large", "The headers are larger than allowed"),
-  INTERNAL_ERROR(500, "internal-error", "A defect or damage in this node"),
-  NOT_IMPLEMENTED(501, "not-implemented", "This node doesn't know how to do that"),
+  INTERNAL_ERROR(500, "internal-error", "An internal error occurred on this node"),
+  NOT_IMPLEMENTED(501, "not-implemented", "This node does not implement the requested feature"),
   QUORUM_NOT_MET(503, "quorum-not-met", "Too few replicas answered in time"),
-  BUSY(503, "busy", "A long script holds up the part of the data that was asked for"),
+  BUSY(503, "busy", "A long-running script is blocking this key range"),
   NOT_READY(503, "not-ready", "This node is starting or leaving"),
   VERSION_NOT_SUPPORTED(505, "version-not-supported", "This version of HTTP is not supported");
 
@@ -58,12 +59,12 @@ public enum ProblemType {
     return status;
   }
 
-  /** URI in {@link Problem#type}: {@code /problems/<name>}. */
+  /** Returns the URI that appears in {@link Problem#type}: {@code /problems/<name>}. */
   public String uri() {
     return uri;
   }
 
-  /** Short description, the same for every problem of this type. */
+  /** Returns a short summary, which is the same for every problem of this type. */
   public String title() {
     return title;
   }

@@ -4,9 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * Anti-entropy status of each range: {@code GET /v1/cluster/repair}.
+ * The anti-entropy status of each range, returned by {@code GET /v1/cluster/repair}.
  *
- * @param heldUpBy nodes without which ranges can't be compared, as one owner is left alone
+ * @param heldUpBy the nodes whose absence leaves a range with only one owner, which has no replica
+ *     to compare with
  */
 public record RepairReport(List<Range> ranges, List<HeldUpBy> heldUpBy) {
 
@@ -16,13 +17,18 @@ public record RepairReport(List<Range> ranges, List<HeldUpBy> heldUpBy) {
   }
 
   /**
-   * Status of one range. Counters are sums over all nodes that answered, each since its start.
+   * The anti-entropy status of one range. Each counter is summed over the nodes that responded and
+   * counts from each node's start.
    *
-   * @param lastRun last completed exchange between two owners; null if there was none
-   * @param keysCompared keys that were compared one by one; none if the owners were in sync
-   * @param keysRepaired keys for which an owner received missing versions
-   * @param inSync whether the last exchange ended without differences, and nobody is waited for
-   * @param waitingFor owners that may lack versions: they cannot be reached, or hints wait for them
+   * @param lastRun the time of the last completed exchange between two owners, or null if there was
+   *     none
+   * @param keysCompared the number of keys that were compared individually; zero if the owners were
+   *     always in sync
+   * @param keysRepaired the number of keys for which an owner received missing versions
+   * @param inSync whether the last exchange ended without differences and {@code waitingFor} is
+   *     empty
+   * @param waitingFor the owners that may lack versions because they are unreachable or have
+   *     undelivered hints
    */
   @JsonInclude(JsonInclude.Include.ALWAYS)
   public record Range(

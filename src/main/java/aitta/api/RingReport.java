@@ -3,10 +3,10 @@ package aitta.api;
 import java.util.List;
 
 /**
- * Owners of all ranges: {@code GET /v1/cluster/ring}.
+ * The owners of all ranges, returned by {@code GET /v1/cluster/ring}.
  *
- * @param id random; no other cluster has it
- * @param replicas N
+ * @param id a random id that identifies the cluster
+ * @param replicas the replication factor
  */
 public record RingReport(String id, long version, int replicas, List<Range> ranges) {
 
@@ -15,13 +15,13 @@ public record RingReport(String id, long version, int replicas, List<Range> rang
   }
 
   /**
-   * Owners of one range.
+   * The token bounds and owners of one range.
    *
-   * @param from first token, 32 hexadecimal digits
-   * @param to last token, inclusive
-   * @param owners in preference order
-   * @param pending nodes that are receiving data to become owners
-   * @param version epoch of the replica set
+   * @param from the first token, as 32 hexadecimal digits
+   * @param to the last token, inclusive
+   * @param owners the owners in preference order
+   * @param pending the nodes that are receiving data in order to become owners
+   * @param version the epoch of the replica set
    */
   public record Range(
       int range, String from, String to, List<String> owners, List<String> pending, long version) {

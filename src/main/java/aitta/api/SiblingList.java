@@ -3,21 +3,22 @@ package aitta.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
-/** Concurrent versions of a key: the body of a 300. */
+/** The concurrent versions of a key, sent as the body of a 300 (Multiple Choices) response. */
 public record SiblingList(List<Sibling> siblings) {
   public SiblingList {
     siblings = List.copyOf(siblings);
   }
 
   /**
-   * Version among siblings.
+   * One of the concurrent versions of a key.
    *
-   * @param etag without quotes
-   * @param contentEncoding null if none was given
-   * @param lastModified RFC 3339
-   * @param expires RFC 3339; null without a time to live
-   * @param deleted true for a tombstone, null otherwise
-   * @param value base64 in JSON; null for a tombstone. Shared, must not be written to.
+   * @param etag the ETag, without quotes
+   * @param contentEncoding null if the writer specified none
+   * @param lastModified the time of the write (RFC 3339)
+   * @param expires the expiry time (RFC 3339), or null if the version does not expire
+   * @param deleted true for a tombstone, otherwise null
+   * @param value base64 in JSON; null for a tombstone. The array is not copied and must not be
+   *     modified.
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Sibling(

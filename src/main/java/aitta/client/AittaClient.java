@@ -21,8 +21,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Client of an Aitta cluster. Each call blocks until its result or the client's deadline, and fails
- * with an {@link AittaException}. Safe for use by many threads; one per program is enough.
+ * A blocking client for an Aitta cluster. Each call returns its result by the client's deadline or
+ * throws an {@link AittaException}. This class is thread-safe, and one instance per program is
+ * enough.
  *
  * <pre>{@code
  * try (AittaClient client = AittaClient.of("http://127.0.0.1:8080", "http://127.0.0.1:8081")) {
@@ -33,9 +34,10 @@ import java.util.stream.StreamSupport;
  * }
  * }</pre>
  *
- * <p><b>Eventual buckets</b>, the default, accept writes even during a network partition. A key
- * therefore has several versions after concurrent writes ({@link ReadResult.Siblings}), and {@link
- * #update} merges them. This shopping cart loses no article, whoever writes at the same time:
+ * <p><b>Eventual buckets</b>, the default, accept writes even during a network partition. A key can
+ * therefore have several versions after concurrent writes ({@link ReadResult.Siblings}), and {@link
+ * #update} merges them. This shopping cart loses no article, even if several clients write
+ * concurrently:
  *
  * <pre>{@code
  * Set<String> union(List<Value> versions) {
@@ -95,7 +97,7 @@ public final class AittaClient implements AutoCloseable {
   /**
    * Creates a client with default settings.
    *
-   * @param nodes addresses of one node or more
+   * @param nodes the URLs of one or more nodes, such as {@code http://127.0.0.1:8080}
    */
   public static AittaClient of(String... nodes) {
     ClientBuilder builder = builder();
@@ -109,63 +111,78 @@ public final class AittaClient implements AutoCloseable {
     return new ClientBuilder();
   }
 
-  /** Non-blocking version of this client. */
+  /** Returns a non-blocking view of this client, which shares its connections and settings. */
   public AsyncAittaClient async() {
     return async;
   }
 
-  /** Operations on buckets: their names, properties and keys. */
+  /**
+   * Returns the operations on buckets: listing buckets, configuring them, and listing or deleting
+   * their keys.
+   */
   public Buckets buckets() {
     return buckets;
   }
 
-  /** Reports and administration of the cluster. */
+  /** Returns the operations that inspect and administer the cluster. */
   public Cluster cluster() {
     return cluster;
   }
 
+  /**
+   * Reads a key with the bucket's default options. A missing key is not an error: the result is
+   * then {@link ReadResult.Missing}.
+   */
   public ReadResult get(Key key) {
     return CompletionStages.await(async.get(key));
   }
 
+  /**
+   * Reads a key with the given quorum and timeout.
+   *
+   * @throws QuorumNotMetException if too few replicas responded in time
+   */
   public ReadResult get(Key key, ReadOptions options) {
     return CompletionStages.await(async.get(key, options));
   }
 
   /**
-   * Reads one of several siblings. The context covers only that version.
+   * Reads one of the siblings (concurrent versions) of a key. The context of the result covers only
+   * that version.
    *
-   * @param etag without quotes
+   * @param etag the ETag of the sibling, without quotes
    */
   public ReadResult getSibling(Key key, String etag, ReadOptions options) {
     return CompletionStages.await(async.getSibling(key, etag, options));
   }
 
-  /** Overwrites the key: replaces all versions acknowledged before. */
+  /** Overwrites the key, replacing all versions that were acknowledged before this call. */
   public WriteResult put(Key key, Value value) {
     return CompletionStages.await(async.put(key, value));
   }
 
   /**
-   * Writes with options.
+   * Writes a value with the given options, such as a quorum, a time to live or a condition.
    *
    * @throws PreconditionFailedException if the condition of a conditional write does not hold
    * @throws StrongBucketRequiredException if the write is conditional or names a field, and the
    *     bucket is eventual
-   * @throws QuorumNotMetException if too few replicas answered; the write may have taken effect
+   * @throws QuorumNotMetException if too few replicas responded; the write may still have taken
+   *     effect
    */
   public WriteResult put(Key key, Value value, WriteOptions options) {
     return CompletionStages.await(async.put(key, value, options));
   }
 
   /**
-   * Writes, and returns the state after the write: the value written, or siblings if there were
-   * concurrent writes.
+   * Writes a value and returns the resulting state of the key: the value written, or siblings if
+   * there were concurrent writes.
    */
   public ReadResult putAndGet(Key key, Value value, WriteOptions options) {
     return CompletionStages.await(async.putAndGet(key, value, options));
   }
 
+  /** Deletes a key with the bucket's default options. Succeeds even if the key does not exist. */
   public WriteResult delete(Key key) {
     return CompletionStages.await(async.delete(key));
   }
@@ -176,10 +193,10 @@ public final class AittaClient implements AutoCloseable {
   }
 
   /**
-   * Sets a new time to live, counted from now, for an object in a strong bucket. The key of a field
-   * stands for its whole object.
+   * Sets a new time to live, counted from now, for an object in a strong bucket. If the key names a
+   * field, the time to live applies to the whole object.
    *
-   * @param ttl null for the bucket's default
+   * @param ttl the new time to live, or null for the bucket's default
    * @throws RefusedException of type {@code not-found} if the object does not exist
    * @throws StrongBucketRequiredException if the bucket is eventual
    */
@@ -193,8 +210,8 @@ public final class AittaClient implements AutoCloseable {
    * <p>If the response is lost, the increment may or may not have been applied, so the client does
    * not retry it. {@link WriteOptions#once} makes retries safe.
    *
-   * @param key of a counter, of a field of a map, or of a member of a sorted set
-   * @param number negative to decrement
+   * @param key the key of a counter, of a field of a map, or of a member of a sorted set
+   * @param number the amount to add; a negative amount decrements the counter
    * @return the value after this increment
    * @throws RefusedException of type {@code wrong-kind} if the stored value is not a number
    * @throws StrongBucketRequiredException if the bucket is eventual
@@ -204,10 +221,11 @@ public final class AittaClient implements AutoCloseable {
   }
 
   /**
-   * Like {@link #add(Key, long)}, with options.
+   * Increments a counter like {@link #add(Key, long)}, by a decimal amount and with options.
    *
-   * @param options without a basis. The time to live applies if this increment creates the counter.
-   *     For a field, it extends the time to live of the whole object.
+   * @param options must not include a context or a condition. The time to live applies if this
+   *     increment creates the counter. For a field, it extends the time to live of the whole
+   *     object.
    */
   public BigDecimal add(Key key, BigDecimal number, WriteOptions options) {
     return CompletionStages.await(async.add(key, number, options));
@@ -215,9 +233,9 @@ public final class AittaClient implements AutoCloseable {
 
   /**
    * Reads all fields of an object in a strong bucket, in the byte order of their names. Pages are
-   * fetched as the stream is read. The stream is empty if there is no such object.
+   * fetched as the stream is consumed. The stream is empty if there is no such object.
    *
-   * @throws IllegalStateException if the object has a value instead
+   * @throws IllegalStateException if the key holds a plain value instead of fields
    */
   public Stream<Field> fields(Key object) {
     ReadResult found = get(object);
@@ -225,7 +243,8 @@ public final class AittaClient implements AutoCloseable {
       return Stream.empty();
     }
     if (!(found instanceof ReadResult.Fields first)) {
-      throw new IllegalStateException("the object has a value, and no fields");
+      throw new IllegalStateException(
+          "the object has a value instead of fields; read it with get()");
     }
     FieldOptions options = FieldOptions.of(first.kind());
     Listing<ReadResult.Fields, Field> others =
@@ -249,22 +268,25 @@ public final class AittaClient implements AutoCloseable {
   }
 
   /**
-   * Reads all versions, merges them, and writes the result. Repeats this if concurrent writes have
-   * left siblings. No write of others is lost.
+   * Reads all versions of a key, merges them with {@code merge}, and writes the result. If
+   * concurrent writes leave siblings, the client merges and writes again, so no other client's
+   * write is lost.
    *
-   * @param merge computes the new value from all present values (none, one, or several); null
-   *     leaves all as it is. May be called more than once, and may then find its own result among
-   *     the values, so merging the same value again must change nothing.
-   * @return the state afterwards; siblings only after too many concurrent writes
+   * @param merge computes the new value from the current values (none, one or several), or returns
+   *     null to write nothing. The function may be called more than once and may then see its own
+   *     earlier result among the values, so it must be idempotent.
+   * @return the resulting state of the key, which has siblings only if concurrent writes continued
+   *     through all attempts
    */
   public ReadResult update(Key key, Function<List<Value>, Value> merge) {
     return CompletionStages.await(async.update(key, merge));
   }
 
   /**
-   * Like {@link #update(Key, Function)}, with options.
+   * Updates a key like {@link #update(Key, Function)}, with options for the reads and writes.
    *
-   * @param write its basis is ignored: each write supersedes what was read
+   * @param write options for each write. A context or condition in them is ignored, because each
+   *     write supersedes the versions that were just read.
    */
   public ReadResult update(
       Key key, Function<List<Value>, Value> merge, ReadOptions read, WriteOptions write) {
@@ -279,18 +301,20 @@ public final class AittaClient implements AutoCloseable {
    * @param change computes the new value from a list that holds the current value, or is empty if
    *     there is none. It returns null to write nothing, and is called once per attempt.
    * @throws StrongBucketRequiredException if the bucket is eventual
-   * @throws PreconditionFailedException if other writers were faster too many times
-   * @throws QuorumNotMetException if too few replicas answered; the last write may have taken
-   *     effect, or may still
+   * @throws PreconditionFailedException if every attempt lost the race against another writer
+   * @throws QuorumNotMetException if too few replicas responded; the last write may have taken
+   *     effect or may take effect later
    */
   public WriteResult compareAndUpdate(Key key, Function<List<Value>, Value> change) {
     return CompletionStages.await(async.compareAndUpdate(key, change));
   }
 
   /**
-   * Sends many operations in one request. They are independent: some may succeed while others fail.
+   * Sends many operations in one request. The operations are independent: some may succeed while
+   * others fail.
    *
-   * @param operations up to 1000; request and answer up to 16 MiB each
+   * @param operations up to 1000 operations; the request and the response are each limited to 16
+   *     MiB
    * @return one result per operation, in the same order
    */
   public List<BatchResult> batch(List<BatchOperation> operations) {
@@ -302,15 +326,18 @@ public final class AittaClient implements AutoCloseable {
   }
 
   /**
-   * Carries out all operations as one step, or none of them. Nobody sees a part, and each sees
-   * those before it. A repetition after a lost answer does nothing twice.
+   * Executes a batch atomically: either all operations take effect or none does. Other clients
+   * never see a partial result, and each operation sees the effects of the earlier ones. If a
+   * response is lost, the client retries without applying any write twice.
    *
-   * @param operations on one bucket that is strong, and on keys with a common part in braces, such
-   *     as {@code cart{anna}}; a bucket that keeps its keys together takes any. Up to 1000
+   * @param operations up to 1000 operations on one strong bucket. Their keys must share a hash tag
+   *     (the part in braces, as in {@code cart{anna}}), unless the bucket has the property {@code
+   *     together}.
    * @return one result per operation, in the same order
-   * @throws PreconditionFailedException if the condition of one does not hold; its problem names
-   *     the operation
-   * @throws RefusedException if one can't be done, or the keys may lie apart
+   * @throws PreconditionFailedException if the condition of an operation does not hold; {@code
+   *     problem().operation()} is the index of that operation
+   * @throws RefusedException if an operation cannot be executed, or the keys may hash to different
+   *     ranges
    */
   public List<BatchResult> atomically(List<BatchOperation> operations) {
     return CompletionStages.await(async.atomically(operations));
@@ -326,49 +353,61 @@ public final class AittaClient implements AutoCloseable {
   }
 
   /**
-   * Publishes what changes in a bucket, to each subscriber in a feed of its own. Where a node
-   * fails, the feed goes on through another one, and may repeat some changes. Nothing is missed
-   * after the first {@link FeedEvent.Mark}, which comes at once.
+   * Returns a publisher of the changes in a bucket. Each subscriber gets its own change feed. If a
+   * node fails, the feed resumes on another node and may deliver some changes again. The first
+   * {@link FeedEvent.Mark} arrives immediately, and no change after it is missed.
    *
-   * <p>It ends with an {@link AittaException} if no node can be reached at first, and with a {@link
-   * RefusedException} whenever the cluster refuses it: a {@link CursorExpiredException} after too
-   * long an absence. Subscribers are called on a thread of the HTTP client and must not block.
+   * <p>The subscription fails with an {@link AittaException} if no node is reachable at the start,
+   * and with a {@link RefusedException} whenever the cluster rejects the feed, for example with a
+   * {@link CursorExpiredException} if the cursor is too old. Subscribers are called on a thread of
+   * the HTTP client and must not block.
    */
   public Flow.Publisher<FeedEvent> watch(String bucket, WatchOptions options) {
     return watch(bucket, options, Watch.PATIENCE);
   }
 
   /**
-   * @param patience silence after which a node counts as gone
+   * Watches a bucket with a custom idle timeout, for tests.
+   *
+   * @param idleTimeout how long a connection may deliver nothing before the client reconnects
    */
-  Flow.Publisher<FeedEvent> watch(String bucket, WatchOptions options, Duration patience) {
-    options.call(bucket); // a wrong name fails here
+  Flow.Publisher<FeedEvent> watch(String bucket, WatchOptions options, Duration idleTimeout) {
+    options.call(bucket); // Fails fast if the bucket name is invalid.
     return subscriber -> {
-      Watch watch = new Watch(dispatcher, bucket, options, subscriber, patience);
+      Watch watch = new Watch(dispatcher, bucket, options, subscriber, idleTimeout);
       watches.add(watch);
       watch.end().thenRun(() -> watches.remove(watch));
       watch.start();
     };
   }
 
-  /** Like {@link #watch(String)}, for a thread that waits for each change. */
+  /**
+   * Returns a blocking iterator over the changes in a bucket from now on; see {@link
+   * #watch(String)}.
+   */
   public Changes changes(String bucket) {
     return changes(bucket, WatchOptions.DEFAULT);
   }
 
-  /** Like {@link #watch(String, WatchOptions)}, for a thread that waits for each change. */
+  /**
+   * Returns a blocking iterator over the changes in a bucket; see {@link #watch(String,
+   * WatchOptions)}.
+   */
   public Changes changes(String bucket, WatchOptions options) {
     return new Changes(watch(bucket, options));
   }
 
-  /** Returns the state of a key on each owner and fallback node, not merged. */
+  /**
+   * Returns the versions of a key that each owner and fallback node holds, without merging them.
+   * Intended for debugging.
+   */
   public ExplainReport explain(Key key) {
     return CompletionStages.await(async.explain(key));
   }
 
   /**
-   * Rejects new calls, and ends what watches a bucket. Running calls complete; idle connections
-   * close on their own.
+   * Closes the client: new calls are rejected and all open change feeds fail. Calls in progress
+   * complete normally, and idle connections close by themselves.
    */
   @Override
   public void close() {

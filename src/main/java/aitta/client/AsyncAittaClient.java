@@ -16,9 +16,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Non-blocking version of {@link AittaClient}, for all calls about keys. Each call returns a stage
- * at once, which completes by the client's deadline, with an {@link AittaException} if the call
- * failed. Safe for use by many threads.
+ * The non-blocking counterpart of {@link AittaClient} for operations on keys. Each method
+ * immediately returns a stage that completes by the client's deadline, exceptionally with an {@link
+ * AittaException} if the call failed. This class is thread-safe.
  *
  * <p>Dependent stages run on a thread of the HTTP client and must not block.
  */
@@ -37,7 +37,7 @@ public final class AsyncAittaClient {
     return send(ObjectRequests.read(key, options), ResultParser::toRead);
   }
 
-  /** Reads one of several siblings. The context covers only that version. */
+  /** Reads one sibling of a key; see {@link AittaClient#getSibling}. */
   public CompletionStage<ReadResult> getSibling(Key key, String etag, ReadOptions options) {
     return send(ObjectRequests.sibling(key, etag, options), ResultParser::toRead);
   }
@@ -51,8 +51,8 @@ public final class AsyncAittaClient {
   }
 
   /**
-   * Writes, and returns the state after the write: the value written, or siblings if there were
-   * concurrent writes.
+   * Writes a value and returns the resulting state of the key: the value written, or siblings if
+   * there were concurrent writes.
    */
   public CompletionStage<ReadResult> putAndGet(Key key, Value value, WriteOptions options) {
     HttpCall call = ObjectRequests.put(key, value, options, true);
@@ -64,7 +64,8 @@ public final class AsyncAittaClient {
                 return ResultParser.toRead(call, reply);
               }
               WriteResult written =
-                  ResultParser.toWritten(call, reply); // expired already, for example
+                  // The key has no live version, for example because the value has already expired.
+                  ResultParser.toWritten(call, reply);
               return new ReadResult.Missing(written.context());
             });
   }
@@ -103,9 +104,10 @@ public final class AsyncAittaClient {
   }
 
   /**
-   * Like {@link #update(Key, Function)}, with options.
+   * Updates a key like {@link #update(Key, Function)}, with options for the reads and writes.
    *
-   * @param write its basis is ignored: each write supersedes what was read
+   * @param write options for each write. A context or condition in them is ignored, because each
+   *     write supersedes the versions that were just read.
    */
   public CompletionStage<ReadResult> update(
       Key key, Function<List<Value>, Value> merge, ReadOptions read, WriteOptions write) {
@@ -130,7 +132,7 @@ public final class AsyncAittaClient {
     return new BatchSender(dispatcher, operations, options).run();
   }
 
-  /** Carries out all operations or none; see {@link AittaClient#atomically}. */
+  /** Executes a batch atomically; see {@link AittaClient#atomically}. */
   public CompletionStage<List<BatchResult>> atomically(List<BatchOperation> operations) {
     return atomically(operations, BatchOptions.DEFAULT);
   }
@@ -148,7 +150,9 @@ public final class AsyncAittaClient {
     return dispatcher.send(call).thenApply(reply -> BatchCodec.results(call, reply, all));
   }
 
-  /** Returns the state of a key on each owner and fallback node, not merged. */
+  /**
+   * Returns the versions of a key that each owner and fallback node holds, without merging them.
+   */
   public CompletionStage<ExplainReport> explain(Key key) {
     HttpCall call = ObjectRequests.explain(key);
     return dispatcher

@@ -23,22 +23,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Encoding of batch requests, and decoding of their answers. */
+/** Encodes batch requests and decodes their responses. */
 final class BatchCodec {
   static final int MAX_OPERATIONS = 1000;
 
   private BatchCodec() {}
 
   /**
-   * Request for a batch.
+   * Builds the request for a batch of independent operations.
    *
-   * @param ids of the operations, by which the cluster knows those that are repeated; null for none
+   * @param ids the idempotency key of each operation, or a null element if the operation has none
    */
   static HttpCall call(List<BatchOperation> operations, List<String> ids, BatchOptions options) {
     return call(operations, ids, options, null, repeat(operations));
   }
 
-  /** Request for a batch of which all is done, or nothing. With their ids, writes are done once. */
+  /**
+   * Builds the request for an atomic batch. The request is safe to retry because {@code ids} holds
+   * an idempotency key for every write.
+   */
   static HttpCall atomic(List<BatchOperation> operations, List<String> ids, BatchOptions options) {
     boolean reads = operations.stream().allMatch(one -> one instanceof BatchOperation.Get);
     return call(operations, ids, options, true, reads ? Repeat.READ : Repeat.HARMLESS);
@@ -52,11 +55,12 @@ final class BatchCodec {
       Repeat repeat) {
     if (operations.size() > MAX_OPERATIONS) {
       throw new IllegalArgumentException(
-          "a batch has at most 1000 operations, not " + operations.size());
+          "a batch may have at most 1000 operations, but this one has " + operations.size());
     }
-    // Without one, the server would take longer than the client waits for one node.
+    // Always send a timeout, because the server's default for a large batch is longer than the
+    // client waits for one node.
     Duration timeout =
-        options.timeout() == null ? usualTimeout(operations.size()) : options.timeout();
+        options.timeout() == null ? defaultTimeout(operations.size()) : options.timeout();
     TargetBuilder target =
         TargetBuilder.at("/v1/batch")
             .with("atomic", isAtomic)
@@ -74,12 +78,15 @@ final class BatchCodec {
         .withJson(new BatchRequest(sent));
   }
 
-  /** Grows with each hundred operations, as the server's does, but leaves time for another node. */
-  private static Duration usualTimeout(int operations) {
+  /**
+   * Returns the default timeout of a batch. Like the server's default it grows with every hundred
+   * operations, but it is capped to leave time for a retry on another node.
+   */
+  private static Duration defaultTimeout(int operations) {
     return HttpCall.USUAL_PATIENCE.multipliedBy(Math.min(3, 1 + operations / 100));
   }
 
-  /** Whether the batch may be repeated: as far as all of its operations may. */
+  /** Returns the retry safety of the batch, which is that of its least safe operation. */
   private static Repeat repeat(List<BatchOperation> operations) {
     Repeat repeat = Repeat.READ;
     for (BatchOperation operation : operations) {
@@ -156,7 +163,11 @@ final class BatchCodec {
       HttpCall call, HttpReply reply, List<BatchOperation> operations) {
     List<BatchAnswer.Result> results = ResultParser.json(call, reply, BatchAnswer.class).results();
     if (results.size() != operations.size()) {
-      throw Failures.bad(call, reply, "has results for " + results.size() + " operations", null);
+      throw Failures.bad(
+          call,
+          reply,
+          "has " + results.size() + " results for " + operations.size() + " operations",
+          null);
     }
     try {
       List<BatchResult> read = new ArrayList<>(results.size());
@@ -218,15 +229,18 @@ final class BatchCodec {
     if (type == ProblemType.STRONG_BUCKET_REQUIRED) {
       return new BatchResult.Failed(new StrongBucketRequiredException(problem));
     }
-    boolean unsure = !(operation instanceof BatchOperation.Get) && isOpen(type);
+    boolean mayHaveTakenEffect =
+        !(operation instanceof BatchOperation.Get) && isIndeterminate(type);
     return new BatchResult.Failed(
         problem.status() == 412
             ? new PreconditionFailedException(problem, result.etag(), result.context())
-            : new RefusedException(problem, unsure));
+            : new RefusedException(problem, mayHaveTakenEffect));
   }
 
-  /** Whether an operation may have taken effect despite this problem. */
-  private static boolean isOpen(ProblemType type) {
+  /**
+   * Returns whether an operation that failed with this problem type may still have taken effect.
+   */
+  private static boolean isIndeterminate(ProblemType type) {
     return type == null || type == ProblemType.QUORUM_NOT_MET || type == ProblemType.INTERNAL_ERROR;
   }
 }

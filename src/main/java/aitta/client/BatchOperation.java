@@ -3,11 +3,11 @@ package aitta.client;
 import aitta.core.model.Key;
 import java.math.BigDecimal;
 
-/** Operation of a batch. */
+/** One operation in a batch; see {@link AittaClient#batch} and {@link AittaClient#atomically}. */
 public sealed interface BatchOperation {
   Key key();
 
-  /** Options of a write; those of a read say nothing. */
+  /** Returns the options of a write. A read returns the defaults, which have no effect on it. */
   default WriteOptions options() {
     return WriteOptions.DEFAULT;
   }
@@ -18,21 +18,24 @@ public sealed interface BatchOperation {
   /**
    * Writes a value.
    *
-   * @param options only basis, time to live and id apply; the rest comes from {@link BatchOptions}
+   * @param options only the context or condition, the time to live and the idempotency key apply;
+   *     the other settings come from {@link BatchOptions}
    */
   record Put(Key key, Value value, WriteOptions options) implements BatchOperation {}
 
   /**
    * Deletes a key.
    *
-   * @param options only basis and id apply; the rest comes from {@link BatchOptions}
+   * @param options only the context or condition and the idempotency key apply; the other settings
+   *     come from {@link BatchOptions}
    */
   record Delete(Key key, WriteOptions options) implements BatchOperation {}
 
   /**
    * Increments a counter in a strong bucket. The result is the new value.
    *
-   * @param options only time to live and id apply; the rest comes from {@link BatchOptions}
+   * @param options only the time to live and the idempotency key apply; the other settings come
+   *     from {@link BatchOptions}
    */
   record Add(Key key, BigDecimal number, WriteOptions options) implements BatchOperation {}
 

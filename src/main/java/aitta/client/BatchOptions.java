@@ -3,10 +3,12 @@ package aitta.client;
 import java.time.Duration;
 
 /**
- * Options for all operations of a batch. Null means the default of each bucket.
+ * Options that apply to all operations of a batch. A null component selects the default.
  *
- * @param r as in {@link ReadOptions}
- * @param w as in {@link WriteOptions}
+ * @param r the read quorum, as in {@link ReadOptions}
+ * @param w the write quorum, as in {@link WriteOptions}
+ * @param strict whether only owners of a key, and no fallback nodes, count towards a quorum
+ * @param timeout how long the cluster may take for the whole batch
  */
 public record BatchOptions(String r, String w, Boolean strict, Duration timeout) {
   public static final BatchOptions DEFAULT = new BatchOptions(null, null, null, null);

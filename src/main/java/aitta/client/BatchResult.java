@@ -3,19 +3,19 @@ package aitta.client;
 import aitta.client.error.AittaException;
 import aitta.client.error.RefusedException;
 
-/** Result of one operation of a batch. */
+/** The result of one operation in a batch. */
 public sealed interface BatchResult {
-  /** Result of a get, or the new number of an addition. */
+  /** The result of a get, or the new value of a counter after an increment. */
   record Read(ReadResult result) implements BatchResult {}
 
   /** Result of an acknowledged put or delete. */
   record Done(WriteResult written) implements BatchResult {}
 
   /**
-   * Failure of one operation; the others are not affected.
+   * The failure of one operation. The other operations of the batch are not affected.
    *
-   * @param problem the reason, and {@link AittaException#mayHaveTakenEffect whether it may have
-   *     taken effect}
+   * @param problem the reason for the failure, which also reports {@link
+   *     AittaException#mayHaveTakenEffect whether the operation may have taken effect}
    */
   record Failed(RefusedException problem) implements BatchResult {}
 }

@@ -23,7 +23,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Sends a batch, and repeats the operations that failed if they may be repeated. */
+/**
+ * Sends a batch, then resends the failed operations that are safe to retry, until the client's
+ * deadline or the retry limit is reached.
+ */
 final class BatchSender {
   private static final int MAX_ROUNDS = 8;
 
@@ -32,7 +35,8 @@ final class BatchSender {
   private final BatchOptions options;
   private final BatchResult[] results;
   private final long startNanos = System.nanoTime();
-  private final List<String> ids = new ArrayList<>(); // null for an operation without one
+  // Idempotency keys by operation index; null if the operation has none.
+  private final List<String> ids = new ArrayList<>();
 
   BatchSender(Dispatcher dispatcher, List<BatchOperation> operations, BatchOptions options) {
     this.dispatcher = dispatcher;
@@ -42,11 +46,7 @@ final class BatchSender {
     operations.forEach(one -> ids.add(one.options().idOfCall()));
   }
 
-  /**
-   * Sends the batch.
-   *
-   * @return results in the order of the operations
-   */
+  /** Sends the batch and returns the results in the order of the operations. */
   CompletionStage<List<BatchResult>> run() {
     if (operations.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
@@ -54,28 +54,34 @@ final class BatchSender {
     return round(IntStream.range(0, operations.size()).boxed().toList(), 0);
   }
 
-  private CompletionStage<List<BatchResult>> round(List<Integer> open, int round) {
-    List<BatchOperation> sent = open.stream().map(operations::get).toList();
-    HttpCall call = BatchCodec.call(sent, open.stream().map(ids::get).toList(), options);
+  private CompletionStage<List<BatchResult>> round(List<Integer> pending, int round) {
+    List<BatchOperation> sent = pending.stream().map(operations::get).toList();
+    HttpCall call = BatchCodec.call(sent, pending.stream().map(ids::get).toList(), options);
     return CompletionStages.composed(
         dispatcher
-            .send(call, left())
+            .send(call, remainingTime())
             .thenAccept(
-                reply -> take(open, BatchCodec.results(call, reply, sent), reply.isRepeated())),
+                reply ->
+                    recordResults(
+                        pending, BatchCodec.results(call, reply, sent), reply.isRepeated())),
         taken -> repeat(round),
         failure -> {
           if (round == 0 || !(failure instanceof AittaException known)) {
             return CompletableFuture.failedFuture(failure);
           }
-          open.forEach(index -> results[index] = failedRepeat(index, known));
+          pending.forEach(index -> results[index] = failedRetry(index, known));
           return ended();
         });
   }
 
-  /** Takes the results of a round. A refusal says nothing of the attempts before it. */
-  private void take(List<Integer> open, List<BatchResult> answered, boolean isRepeated) {
-    for (int i = 0; i < open.size(); i++) {
-      int index = open.get(i);
+  /**
+   * Records the results of one attempt. A failed write is marked as possibly applied if an earlier
+   * attempt may have applied it.
+   */
+  private void recordResults(
+      List<Integer> pending, List<BatchResult> answered, boolean isRepeated) {
+    for (int i = 0; i < pending.size(); i++) {
+      int index = pending.get(i);
       boolean wasTried =
           isRepeated && !(operations.get(index) instanceof BatchOperation.Get)
               || mayHaveWritten(index);
@@ -96,9 +102,9 @@ final class BatchSender {
   }
 
   private CompletionStage<List<BatchResult>> repeat(int round) {
-    List<Integer> again = toRepeat();
+    List<Integer> again = operationsToRetry();
     Duration pause = RetryPolicy.pause(round, null, ThreadLocalRandom.current());
-    if (again.isEmpty() || round >= MAX_ROUNDS || pause.compareTo(left()) >= 0) {
+    if (again.isEmpty() || round >= MAX_ROUNDS || pause.compareTo(remainingTime()) >= 0) {
       return ended();
     }
     return CompletableFuture.supplyAsync(
@@ -111,10 +117,11 @@ final class BatchSender {
   }
 
   /**
-   * Result of an operation whose repetition failed as a whole: keeps its earlier problem, and may
-   * have taken effect if either attempt may.
+   * Returns the result of an operation when the whole retry request failed. The result keeps the
+   * operation's earlier problem and is marked as possibly applied if either attempt may have taken
+   * effect.
    */
-  private BatchResult failedRepeat(int index, AittaException failure) {
+  private BatchResult failedRetry(int index, AittaException failure) {
     RefusedException before = ((BatchResult.Failed) results[index]).problem();
     boolean changes = !(operations.get(index) instanceof BatchOperation.Get);
     boolean unsure = before.mayHaveTakenEffect() || changes && failure.mayHaveTakenEffect();
@@ -124,20 +131,21 @@ final class BatchSender {
   }
 
   /**
-   * Operations to repeat. Skips those followed by a write of the same key that is done, or may be:
-   * repeated, they would overwrite it. An object overlaps with each of its fields.
+   * Returns the indexes of the operations to retry. An operation is not retried if a later write to
+   * the same key may have been applied, because the retry would overwrite that write. An object and
+   * its fields count as the same key.
    */
-  private List<Integer> toRepeat() {
+  private List<Integer> operationsToRetry() {
     List<Integer> again = new ArrayList<>();
-    Set<Key> written = new HashSet<>(); // keys written by later operations that are not repeated
-    Set<Key> touched = new HashSet<>(); // their objects
+    Set<Key> written = new HashSet<>(); // Keys that later operations may have written.
+    Set<Key> touched = new HashSet<>(); // The objects to which those keys belong.
     for (int i = results.length - 1; i >= 0; i--) {
       Key key = operations.get(i).key();
       boolean isOutdated =
           key.isPart()
               ? written.contains(key) || written.contains(key.object())
               : touched.contains(key);
-      if (mayRepeat(i) && !isOutdated) {
+      if (mayRetry(i) && !isOutdated) {
         again.add(i);
       } else if (mayHaveWritten(i)) {
         written.add(key);
@@ -156,19 +164,19 @@ final class BatchSender {
             && failed.problem().mayHaveTakenEffect();
   }
 
-  private boolean mayRepeat(int index) {
+  private boolean mayRetry(int index) {
     if (!(results[index] instanceof BatchResult.Failed failed)) {
       return false;
     }
     ProblemType type = failed.problem().type().orElse(null);
     boolean notDone =
         type == ProblemType.OVERLOADED || type == ProblemType.BUSY || type == ProblemType.NOT_READY;
-    boolean open = type == ProblemType.QUORUM_NOT_MET;
-    return notDone || open && BatchCodec.isRepeatable(operations.get(index));
+    boolean pending = type == ProblemType.QUORUM_NOT_MET;
+    return notDone || pending && BatchCodec.isRepeatable(operations.get(index));
   }
 
-  private Duration left() {
-    Duration left = dispatcher.deadline().minusNanos(System.nanoTime() - startNanos);
-    return left.isNegative() ? Duration.ZERO : left;
+  private Duration remainingTime() {
+    Duration remainingTime = dispatcher.deadline().minusNanos(System.nanoTime() - startNanos);
+    return remainingTime.isNegative() ? Duration.ZERO : remainingTime;
   }
 }

@@ -6,7 +6,10 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Changes of bucket properties; others keep their values. */
+/**
+ * An immutable set of changes to bucket properties, for {@link Buckets#change}. Start with {@link
+ * #nothing}. Properties that are not mentioned keep their values.
+ */
 public record BucketChange(Map<String, Object> properties) {
   public BucketChange {
     properties = Collections.unmodifiableMap(new LinkedHashMap<>(properties));
@@ -17,13 +20,16 @@ public record BucketChange(Map<String, Object> properties) {
   }
 
   /**
-   * Sets the replicas that a read waits for: {@code one}, {@code quorum}, {@code all}, or a number.
+   * Sets how many replicas a read waits for: {@code one}, {@code quorum}, {@code all}, or a number.
    */
   public BucketChange r(String level) {
     return with("r", level(level));
   }
 
-  /** Sets the replicas that a write waits for, like {@link #r}. */
+  /**
+   * Sets how many replicas a write waits for: {@code one}, {@code quorum}, {@code all}, or a
+   * number.
+   */
   public BucketChange w(String level) {
     return with("w", level(level));
   }
@@ -37,21 +43,21 @@ public record BucketChange(Map<String, Object> properties) {
     return with("conflicts", "siblings");
   }
 
-  /** Keeps only the newest of concurrent versions. */
+  /** Resolves concurrent writes by keeping only the newest version (last write wins). */
   public BucketChange latestWins() {
     return with("conflicts", "latest");
   }
 
   /**
-   * Sets the default time to live of later writes.
+   * Sets the default time to live for future writes.
    *
-   * @param time null for none
+   * @param time the time to live, or null if values should not expire by default
    */
   public BucketChange ttl(Duration time) {
     return with("ttl", time == null ? null : DurationText.format(time));
   }
 
-  /** Sets any property to its JSON value. */
+  /** Sets the property with the given name to a JSON value. */
   public BucketChange with(String name, Object value) {
     Map<String, Object> more = new LinkedHashMap<>(properties);
     more.put(name, value);

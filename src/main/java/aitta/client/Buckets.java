@@ -19,17 +19,20 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Operations on buckets: their names, properties and keys. An eventual bucket exists as soon as it
- * is used. A strong bucket must be {@linkplain #createStrong created} first.
+ * Operations that list buckets, configure them, and list or delete their keys. An eventual bucket
+ * exists as soon as it is used. A strong bucket must be {@linkplain #createStrong created} first.
  */
 public final class Buckets {
-  private static final int PAGE = 1000;
+  private static final int PAGE_SIZE = 1000;
 
-  /** Time for a change: a node may take 10 s to store it safely in the cluster. */
-  private static final Duration CHANGE = Duration.ofSeconds(10);
+  /**
+   * The timeout for changing properties. A node may need 10 s to store a change durably in the
+   * cluster.
+   */
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Time for a report: a node may have to ask others. */
-  private static final Duration REPORT = Duration.ofSeconds(5);
+  /** The timeout for reports, for which a node may have to query other nodes. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
   private final Dispatcher dispatcher;
 
@@ -38,9 +41,9 @@ public final class Buckets {
   }
 
   /**
-   * Lists the names of all buckets, fetched as the stream is read.
+   * Lists bucket names. Pages are fetched as the stream is consumed.
    *
-   * @param prefix of the names; null for all
+   * @param prefix the prefix that names must have, or null to list all buckets
    */
   public Stream<String> list(String prefix) {
     TargetBuilder target = TargetBuilder.at("/v1/buckets").with("prefix", prefix);
@@ -48,9 +51,9 @@ public final class Buckets {
   }
 
   /**
-   * Lists all buckets with the number and size of their keys, some seconds old.
+   * Lists buckets with their number of keys and total size. The figures may be a few seconds old.
    *
-   * @param prefix of the names; null for all
+   * @param prefix the prefix that bucket names must have, or null to list all buckets
    */
   public Stream<BucketSizePage.BucketSize> sizes(String prefix) {
     TargetBuilder target =
@@ -59,9 +62,10 @@ public final class Buckets {
   }
 
   /**
-   * Lists the keys that have several versions now. May lag writes by a few seconds.
+   * Lists the keys that currently have siblings. The listing may lag behind writes by a few
+   * seconds.
    *
-   * @param bucket null for all
+   * @param bucket the bucket to search, or null to search all buckets
    */
   public Stream<ConflictPage.Conflict> conflicts(String bucket) {
     TargetBuilder target = TargetBuilder.at("/v1/conflicts").with("bucket", bucket);
@@ -73,7 +77,7 @@ public final class Buckets {
       Class<P> type,
       Function<P, Iterable<T>> entries,
       Function<P, String> next) {
-    String first = target.with("limit", PAGE).toString();
+    String first = target.with("limit", PAGE_SIZE).toString();
     return stream(
         new Listing<P, T>(
             cursor -> {
@@ -84,7 +88,7 @@ public final class Buckets {
             next));
   }
 
-  /** Returns the properties of a bucket; the defaults if it was never used. */
+  /** Returns the properties of a bucket, or the default properties if the bucket was never used. */
   public BucketDocument properties(String bucket) {
     return document(HttpCall.read(TargetBuilder.bucket(bucket).toString()));
   }
@@ -105,11 +109,14 @@ public final class Buckets {
         bucket, BucketChange.nothing().with(BucketProperty.CONSISTENCY.label(), "strong"));
   }
 
-  /** Changes some properties, and returns all. Reaches every reachable node within 5 s. */
+  /**
+   * Changes some properties of a bucket and returns all of its properties. Every reachable node
+   * applies the change within 5 s.
+   */
   public BucketDocument change(String bucket, BucketChange change) {
     return document(
         HttpCall.change("PUT", TargetBuilder.bucket(bucket).toString(), Repeat.HARMLESS)
-            .patient(CHANGE)
+            .patient(CHANGE_TIMEOUT)
             .withJson(change.properties()));
   }
 
@@ -120,11 +127,11 @@ public final class Buckets {
             .thenApply(reply -> ResultParser.json(call, reply, BucketDocument.class)));
   }
 
-  /** Resets a bucket to the default properties. Its keys stay. */
+  /** Resets a bucket to the default properties without deleting its keys. */
   public void reset(String bucket) {
     HttpCall call =
         HttpCall.change("DELETE", TargetBuilder.bucket(bucket).toString(), Repeat.HARMLESS)
-            .patient(CHANGE);
+            .patient(CHANGE_TIMEOUT);
     CompletionStages.await(
         dispatcher.send(call).thenAccept(reply -> ResultParser.expect(call, reply, 204)));
   }
@@ -135,16 +142,18 @@ public final class Buckets {
   }
 
   /**
-   * Lists the keys of a bucket in byte order, fetched page by page as the stream is read, with at
-   * most two pages in memory. May lag writes by a few seconds. The stream fails with an {@link
-   * AittaException} if the cluster cannot list all keys; a new one {@link ListOptions#after after}
-   * the last key continues there. Close it unless it is read to the end.
+   * Lists the keys of a bucket in byte order. Pages are fetched as the stream is consumed, and at
+   * most two are held in memory. The listing may lag behind writes by a few seconds.
+   *
+   * <p>The stream throws an {@link AittaException} if the cluster cannot list all keys. To resume,
+   * start a new listing {@link ListOptions#after after} the last key received. Close the stream
+   * unless you consume it to the end.
    */
   public Stream<ListedKey> keys(String bucket, ListOptions options) {
     return stream(listing(dispatcher, bucket, options));
   }
 
-  /** Listing of keys by pages. */
+  /** Creates a paginated listing of the keys of a bucket. */
   static Listing<ListingPage, ListedKey> listing(
       Dispatcher dispatcher, String bucket, ListOptions options) {
     return new Listing<>(
@@ -157,10 +166,12 @@ public final class Buckets {
   }
 
   /**
-   * Lists the keys of a bucket like {@link #keys(String, ListOptions)}, but as one answer that is
-   * read line by line, in constant memory. Cheaper for long listings. If the answer breaks off, for
-   * example because its node fails, another one continues after the last key; the stream fails with
-   * an {@link AittaException} only if that fails too. Close it unless it is read to the end.
+   * Lists the keys of a bucket like {@link #keys(String, ListOptions)}, but streams them in a
+   * single response, in constant memory. This is cheaper for long listings.
+   *
+   * <p>If the response is interrupted, for example because the node fails, the client resumes after
+   * the last key with a new request. The stream throws an {@link AittaException} only if resuming
+   * fails too. Close the stream unless you consume it to the end.
    */
   public Stream<ListedKey> scan(String bucket, ListOptions options) {
     KeyStreamReader scan = new KeyStreamReader(dispatcher, bucket, options);
@@ -168,21 +179,23 @@ public final class Buckets {
   }
 
   /**
-   * Starts to delete all keys with a prefix, in the background. Not retried if the start is {@link
-   * AittaException#mayHaveTakenEffect uncertain}, since a second deletion would delete what was
-   * written since.
+   * Starts a background deletion of all keys with a prefix. The client does not retry a request
+   * that {@link AittaException#mayHaveTakenEffect may have taken effect}, because a second deletion
+   * would also delete keys written in between.
    *
-   * @param prefix not empty; for all keys there is {@link #deleteAllKeys}
-   * @return where its progress is told; null where the cluster does not say
+   * @param prefix must not be empty; use {@link #deleteAllKeys} to delete all keys
+   * @return the path to pass to {@link #deletion} to follow the progress, or null if the response
+   *     has no {@code Location} header
    */
   public String deleteKeys(String bucket, byte[] prefix) {
     if (prefix.length == 0) {
-      throw new IllegalArgumentException("an empty prefix; deleteAllKeys is for all keys");
+      throw new IllegalArgumentException(
+          "the prefix must not be empty; use deleteAllKeys to delete all keys");
     }
     return delete(TargetBuilder.bucket(bucket).then("/keys").with("prefix", prefix));
   }
 
-  /** Begins to delete all keys, as {@link #deleteKeys} does with some. */
+  /** Starts a background deletion of all keys in a bucket; see {@link #deleteKeys}. */
   public String deleteAllKeys(String bucket) {
     return delete(TargetBuilder.bucket(bucket).then("/keys").with("all", true));
   }
@@ -197,13 +210,14 @@ public final class Buckets {
   /**
    * Returns the progress of a deletion.
    *
-   * @param place path returned by {@link #deleteKeys}
+   * @param location the path returned by {@link #deleteKeys} or {@link #deleteAllKeys}
    */
-  public DeletionReport deletion(String place) {
-    if (!place.startsWith("/v1/")) {
-      throw new IllegalArgumentException("'" + place + "' is not the path of a deletion");
+  public DeletionReport deletion(String location) {
+    if (!location.startsWith("/v1/")) {
+      throw new IllegalArgumentException(
+          "'" + location + "' is not the path of a deletion; pass the result of deleteKeys");
     }
-    HttpCall call = HttpCall.read(place).patient(REPORT);
+    HttpCall call = HttpCall.read(location).patient(REPORT_TIMEOUT);
     return CompletionStages.await(
         dispatcher
             .send(call)

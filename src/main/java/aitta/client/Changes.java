@@ -10,16 +10,22 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Changes of a bucket, one after the other; see {@link AittaClient#watch}. Waits for the next one
- * as long as it takes. For one thread, but any may close it, which ends the waiting.
+ * A blocking iterator over the change feed of a bucket; see {@link AittaClient#changes}. It waits
+ * for the next event without a timeout.
+ *
+ * <p>Only one thread may iterate. Any thread may call {@link #close}, which unblocks the iterating
+ * thread.
  */
 public final class Changes implements Iterator<FeedEvent>, AutoCloseable {
-  /** One event, since the next is asked for once that is taken, and the end. */
-  private final BlockingQueue<CompletableFuture<FeedEvent>> told = new LinkedBlockingQueue<>();
+  /**
+   * Holds at most one event and the end-of-feed signal, because the next event is requested only
+   * after the previous one has been consumed.
+   */
+  private final BlockingQueue<CompletableFuture<FeedEvent>> received = new LinkedBlockingQueue<>();
 
   private Flow.Subscription subscription;
-  private boolean isAsked;
-  private CompletableFuture<FeedEvent> next; // of null at the end
+  private boolean isRequested;
+  private CompletableFuture<FeedEvent> next; // Holds null at the end of the feed.
 
   Changes(Flow.Publisher<FeedEvent> publisher) {
     publisher.subscribe(
@@ -31,35 +37,36 @@ public final class Changes implements Iterator<FeedEvent>, AutoCloseable {
 
           @Override
           public void onNext(FeedEvent event) {
-            told.add(CompletableFuture.completedFuture(event));
+            received.add(CompletableFuture.completedFuture(event));
           }
 
           @Override
           public void onError(Throwable failure) {
-            told.add(CompletableFuture.failedFuture(failure));
+            received.add(CompletableFuture.failedFuture(failure));
           }
 
           @Override
           public void onComplete() {
-            told.add(CompletableFuture.completedFuture(null));
+            received.add(CompletableFuture.completedFuture(null));
           }
         });
   }
 
   /**
-   * Waits until there is a next event.
+   * Blocks until the next event arrives.
    *
-   * @return false once this is closed, or all is told that was wanted
+   * @return false if the iterator is closed, or if a feed that does not wait for new changes has
+   *     delivered all existing ones
    */
   @Override
   public boolean hasNext() {
     if (next == null) {
-      if (!isAsked) {
-        isAsked = true;
+      if (!isRequested) {
+        isRequested = true;
         subscription.request(1);
       }
       try {
-        next = told.take();
+        next = received.take();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new NoAnswerException("interrupted while waiting for a change", false, e);
@@ -71,17 +78,17 @@ public final class Changes implements Iterator<FeedEvent>, AutoCloseable {
   @Override
   public FeedEvent next() {
     if (!hasNext()) {
-      throw new NoSuchElementException("no more changes are told");
+      throw new NoSuchElementException("the change feed has ended");
     }
     FeedEvent event = next.join();
     next = null;
-    isAsked = false;
+    isRequested = false;
     return event;
   }
 
   @Override
   public void close() {
     subscription.cancel();
-    told.add(CompletableFuture.completedFuture(null));
+    received.add(CompletableFuture.completedFuture(null));
   }
 }

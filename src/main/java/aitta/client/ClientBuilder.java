@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Builder of a client. The defaults suit most programs. */
+/** Configures and creates an {@link AittaClient}. The defaults suit most programs. */
 public final class ClientBuilder {
   private static final int MAX_IN_FLIGHT = 4096;
   private static final int MIN_ANSWER = 64 * 1024;
@@ -38,10 +38,12 @@ public final class ClientBuilder {
   }
 
   /**
-   * Adds a node to connect to first; one that runs is enough, more are safer.
+   * Adds a seed node, through which the client discovers the cluster. One running seed node is
+   * enough; several protect against that node being down.
    *
-   * @param url such as {@code http://127.0.0.1:8080}; {@code /v1} at its end means nothing
-   * @throws IllegalArgumentException if it can be no node's address
+   * @param url the node's URL, such as {@code http://127.0.0.1:8080}; a trailing {@code /v1} is
+   *     ignored
+   * @throws IllegalArgumentException if the URL is not a valid http or https address
    */
   public ClientBuilder node(String url) {
     boolean http = url.toLowerCase(Locale.ROOT).matches("https?://[^\\s?#]+");
@@ -58,9 +60,10 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the bearer token for all nodes, in place of {@code AITTA_TOKEN}.
+   * Sets the bearer token sent to all nodes, overriding the environment variable {@code
+   * AITTA_TOKEN}.
    *
-   * @param secret null or empty for none
+   * @param secret the token, or null or an empty string to send no token
    */
   public ClientBuilder token(String secret) {
     token = secret;
@@ -68,9 +71,10 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the certificate authorities for https, in place of {@code AITTA_TLS_CA} or the JDK's.
+   * Sets the certificate authorities to trust for https, overriding the environment variable {@code
+   * AITTA_TLS_CA} and the JDK's trust store.
    *
-   * @param pem a PEM file, read once
+   * @param pem a PEM file, which is read once when the client is built
    */
   public ClientBuilder trust(Path pem) {
     authorities = pem;
@@ -78,23 +82,26 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets whether to learn the ring and the addresses of other nodes (default: yes). Switch it off
-   * if the nodes cannot be reached under the addresses that they report.
+   * Sets whether the client discovers the ring and the other nodes, so that it can send each
+   * request directly to an owner of the key (default: true). Disable this if the nodes are not
+   * reachable at the addresses that they advertise.
    */
   public ClientBuilder followRing(boolean follows) {
     followsRing = follows;
     return this;
   }
 
-  /** Sets how old the known ring may become while the client is in use (default: 10 s). */
+  /**
+   * Sets how often the client refreshes its copy of the ring while it is in use (default: 10 s).
+   */
   public ClientBuilder ringInterval(Duration age) {
     ringInterval = age;
     return this;
   }
 
   /**
-   * Sets the time limit of each call, all its attempts together (default: 10 s). A call with a
-   * longer {@code timeout} of its own gets the time for one attempt.
+   * Sets the time limit of each call, including all retries (default: 10 s). A call whose own
+   * {@code timeout} option is longer gets enough time for one attempt.
    */
   public ClientBuilder deadline(Duration limit) {
     deadline = limit;
@@ -108,23 +115,27 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the maximum number of concurrent requests, hence connections, 1 to 4096 (default: 128).
+   * Sets the maximum number of concurrent requests, and therefore of connections, from 1 to 4096
+   * (default: 128).
    */
   public ClientBuilder maxInFlight(int requests) {
     maxInFlight = requests;
     return this;
   }
 
-  /** Sets the maximum number of waiting calls; further calls fail at once (default: 10,000). */
+  /**
+   * Sets how many calls may queue once {@link #maxInFlight} is reached (default: 10,000). Further
+   * calls fail immediately with {@link aitta.client.error.ClientBusyException}.
+   */
   public ClientBuilder maxWaiting(int calls) {
     maxWaiting = calls;
     return this;
   }
 
   /**
-   * Sets the maximum size of an answer in memory (default: 32 MiB, enough for the largest value, a
-   * full page or a full batch). Larger ones fail with {@link
-   * aitta.client.error.AnswerTooLargeException} and are not retried.
+   * Sets the maximum size of a response that the client reads into memory (default: 32 MiB, enough
+   * for the largest value, a full page or a full batch). A call with a larger response fails with
+   * {@link aitta.client.error.AnswerTooLargeException} and is not retried.
    */
   public ClientBuilder maxAnswerBytes(int bytes) {
     maxAnswerBytes = bytes;
@@ -140,18 +151,20 @@ public final class ClientBuilder {
     ClientSettings settings = new ClientSettings(nodes, followsRing, ringInterval, deadline);
     if (maxInFlight < 1 || maxInFlight > MAX_IN_FLIGHT || maxWaiting < 0) {
       throw new IllegalArgumentException(
-          "maxInFlight is 1 to 4096, maxWaiting 0 or more, not "
+          "maxInFlight must be 1 to 4096 and maxWaiting must be at least 0, but they are "
               + maxInFlight
               + " and "
               + maxWaiting);
     }
     if (maxAnswerBytes < MIN_ANSWER) {
-      throw new IllegalArgumentException("maxAnswerBytes is at least 65536, not " + maxAnswerBytes);
+      throw new IllegalArgumentException(
+          "maxAnswerBytes must be at least 65536, but is " + maxAnswerBytes);
     }
     HttpClient.Builder http =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER) // the token is only for the nodes
+            // A redirect could leak the token to another server.
+            .followRedirects(HttpClient.Redirect.NEVER)
             .connectTimeout(connectTimeout);
     Path usual = file(System.getenv("AITTA_TLS_CA"));
     if (authorities != null) {

@@ -24,14 +24,14 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reports and administration of the cluster. With access control, changes need the role {@code
- * admin}.
+ * Operations that inspect and administer the cluster. If access control is enabled, operations that
+ * change the cluster require the role {@code admin}.
  */
 public final class Cluster {
-  /** Time for a report: a node may have to ask others. */
-  private static final Duration REPORT = Duration.ofSeconds(5);
+  /** The timeout for reports, for which a node may have to query other nodes. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Duration CHANGE = Duration.ofSeconds(10);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Dispatcher dispatcher;
 
@@ -39,7 +39,7 @@ public final class Cluster {
     this.dispatcher = dispatcher;
   }
 
-  /** Returns the nodes, and the ranges that are moving. */
+  /** Returns the status of each node and the range transfers in progress. */
   public ClusterReport status() {
     return report(TargetBuilder.at("/v1/cluster"), ClusterReport.class);
   }
@@ -62,30 +62,31 @@ public final class Cluster {
   }
 
   /**
-   * Starts anti-entropy now; {@link #repairs} returns its progress.
+   * Starts anti-entropy repair immediately. Use {@link #repairs} to follow its progress.
    *
-   * @param range null for all
+   * @param range the range to repair, or null to repair all ranges
    */
   public void repair(Integer range) {
     accepted(TargetBuilder.at("/v1/cluster/repair").with("range", range), Repeat.HARMLESS);
   }
 
   /**
-   * Lets a range continue with the remaining data, where too few caught-up owners are left for
-   * good. Then starts anti-entropy.
+   * Accepts data loss in a range that has permanently lost too many of its up-to-date owners. The
+   * range resumes service with the remaining data, and anti-entropy repair starts.
    *
-   * @param range null for all {@link #lostRanges}
+   * @param range the range, or null to accept the loss for all {@link #lostRanges}
    */
   public LossReport acceptLoss(Integer range) {
     TargetBuilder target =
         TargetBuilder.at("/v1/cluster/repair").with("range", range).with("accept-loss", true);
-    HttpCall call = HttpCall.change("POST", target.toString(), Repeat.HARMLESS).patient(CHANGE);
+    HttpCall call =
+        HttpCall.change("POST", target.toString(), Repeat.HARMLESS).patient(CHANGE_TIMEOUT);
     return sent(call, LossReport.class);
   }
 
   /**
-   * The ranges of which nobody can be reached who has caught up, for which {@link #acceptLoss} can
-   * accept a loss; changes nothing.
+   * Returns the ranges that have no reachable up-to-date replica and are therefore candidates for
+   * {@link #acceptLoss}. This call changes nothing.
    */
   public RepairReport lostRanges() {
     return dryRun(
@@ -93,8 +94,8 @@ public final class Cluster {
   }
 
   /**
-   * Begins a backup on all nodes; what was acknowledged before is in it. {@link #backupStatus}
-   * tells how far it is.
+   * Starts a backup on all nodes. The backup includes every write acknowledged before this call.
+   * Use {@link #backupStatus} to follow its progress.
    *
    * @param name 1 to 128 characters of {@code A-Z a-z 0-9 . _ -}, not used by an earlier backup
    */
@@ -103,8 +104,9 @@ public final class Cluster {
   }
 
   /**
-   * Begins a continuous backup, or changes it: each node saves what has changed, again and again.
-   * {@link #backupStatus} tells up to when each has saved everything.
+   * Starts a continuous backup or changes its schedule. Each node then takes incremental backups
+   * periodically. {@link #backupStatus} reports the point in time up to which each node is backed
+   * up.
    */
   public BackupReport backup(BackupSchedule schedule) {
     Map<String, String> fields =
@@ -121,36 +123,38 @@ public final class Cluster {
     return BackupSchedule.parse(settings.path("backup.schedule").asText());
   }
 
-  /** Ends a continuous backup; what is saved stays. */
+  /** Stops a continuous backup. The data that has already been backed up is kept. */
   public BackupReport stopBackup(String name) {
     return backup(Map.of("name", name, "stop", true), Repeat.HARMLESS);
   }
 
   private BackupReport backup(Map<String, ?> fields, Repeat repeat) {
     HttpCall call =
-        HttpCall.change("POST", "/v1/cluster/backup", repeat).patient(CHANGE).withJson(fields);
+        HttpCall.change("POST", "/v1/cluster/backup", repeat)
+            .patient(CHANGE_TIMEOUT)
+            .withJson(fields);
     return sent(call, BackupReport.class);
   }
 
   /**
    * Returns the progress of a backup.
    *
-   * @throws aitta.client.error.RefusedException if no reachable node knows it
+   * @throws aitta.client.error.RefusedException if no reachable node knows the backup
    */
   public BackupReport backupStatus(String name) {
     return report(TargetBuilder.at("/v1/cluster/backup/" + segment(name)), BackupReport.class);
   }
 
   /**
-   * Restores a part of a backup, without waiting for it. Idempotent.
+   * Restores one batch of data from a backup, asynchronously. This call is idempotent.
    *
-   * @param piece as created by {@code aitta.server.store.backup.restore.RestoreBatch}
+   * @param piece a batch encoded by {@code aitta.server.store.backup.restore.RestoreBatch}
    * @param merge whether newer versions and tombstones in eventual buckets win over the backup
    */
   public CompletionStage<RestoreReport> restore(byte[] piece, boolean merge) {
     HttpCall call =
         HttpCall.change("POST", "/v1/cluster/restore?merge=" + merge, Repeat.HARMLESS)
-            .patient(CHANGE)
+            .patient(CHANGE_TIMEOUT)
             .with("Content-Type", "application/octet-stream")
             .with(piece);
     return dispatcher
@@ -158,35 +162,39 @@ public final class Cluster {
         .thenApply(reply -> ResultParser.json(call, reply, RestoreReport.class));
   }
 
-  /** Lets a node hand off its data, then stop. It disappears from {@link #status} when done. */
+  /**
+   * Decommissions a node: the node hands off its data and then stops. It disappears from {@link
+   * #status} when the handoff is complete.
+   */
   public void leave(String node) {
     leave(node, false);
   }
 
   /**
-   * Lets a node leave.
+   * Decommissions a node; see {@link #leave(String)}.
    *
-   * @param force even if fewer than N nodes would be left
+   * @param force whether to proceed even if fewer nodes than the replication factor would remain
    */
   public void leave(String node, boolean force) {
     accepted(member(node, "leave").with("force", force ? "true" : null), Repeat.HARMFUL);
   }
 
   /**
-   * Removes a dead node for good; the others re-create its replicas.
+   * Permanently removes a dead node. The remaining nodes re-create its replicas.
    *
-   * @param force even if it is alive, or fewer than N nodes would be left
+   * @param force whether to proceed even if the node is alive, or if fewer nodes than the
+   *     replication factor would remain
    */
   public void remove(String node, boolean force) {
     accepted(member(node, "remove").with("force", force ? "true" : null), Repeat.HARMFUL);
   }
 
-  /** Returns the ranges that {@link #leave} would move; changes nothing. */
+  /** Returns the ranges that {@link #leave} would move, without changing the cluster. */
   public MovePlan planLeave(String node, boolean force) {
     return dryRun(member(node, "leave").with("force", force ? "true" : null), MovePlan.class);
   }
 
-  /** Returns the ranges that {@link #remove} would move; changes nothing. */
+  /** Returns the ranges that {@link #remove} would move, without changing the cluster. */
   public MovePlan planRemove(String node, boolean force) {
     return dryRun(member(node, "remove").with("force", force ? "true" : null), MovePlan.class);
   }
@@ -202,18 +210,18 @@ public final class Cluster {
   private <T> T dryRun(TargetBuilder target, Class<T> type) {
     HttpCall call =
         HttpCall.change("POST", target.with("dry-run", "true").toString(), Repeat.READ)
-            .patient(CHANGE);
+            .patient(CHANGE_TIMEOUT);
     return sent(call, type);
   }
 
   private void accepted(TargetBuilder target, Repeat repeat) {
-    HttpCall call = HttpCall.change("POST", target.toString(), repeat).patient(CHANGE);
+    HttpCall call = HttpCall.change("POST", target.toString(), repeat).patient(CHANGE_TIMEOUT);
     CompletionStages.await(
         dispatcher.send(call).thenAccept(reply -> ResultParser.expect(call, reply, 202)));
   }
 
   private <T> T report(TargetBuilder target, Class<T> type) {
-    HttpCall call = HttpCall.read(target.toString()).patient(REPORT);
+    HttpCall call = HttpCall.read(target.toString()).patient(REPORT_TIMEOUT);
     return sent(call, type);
   }
 

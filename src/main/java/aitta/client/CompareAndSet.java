@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/** Compare-and-set loop: reads, changes, and writes only if there was no other write in between. */
+/**
+ * The compare-and-set loop of {@link AittaClient#compareAndUpdate}: reads a key, computes a new
+ * value, and writes it only if the key has not changed in between.
+ */
 record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Value> change) {
   private static final int MAX_ROUNDS = 32;
   private static final long MAX_PAUSE_MILLIS = 100;
@@ -38,8 +41,9 @@ record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Val
   }
 
   /**
-   * Begins the next round after a lost race, with a short random pause so that the same writers do
-   * not collide again. Fails where that was not the reason, or there were too many.
+   * Starts the next attempt after a failed precondition, following a short random backoff so that
+   * the same writers do not collide again. Any other failure, or reaching the attempt limit, fails
+   * the returned stage.
    */
   static <T> CompletionStage<T> retry(
       Throwable failure, int number, IntFunction<CompletionStage<T>> round) {

@@ -8,20 +8,26 @@ import aitta.core.model.Key;
 import java.io.IOException;
 import java.util.List;
 
-/** What somebody who watches a bucket is told; see {@link AittaClient#watch}. */
+/**
+ * An event in the change feed of a bucket: either a changed key or a cursor. See {@link
+ * AittaClient#watch}.
+ */
 public sealed interface FeedEvent {
   /**
    * The current state of a key that has changed. A change of a field is reported as a change of its
    * object.
    *
-   * @param line the change as the API tells it: ETag, size, times
+   * @param line the raw feed entry, with the ETag, size and timestamps
    */
   record Change(Key key, FeedLine line) implements FeedEvent {
     public boolean isDeleted() {
       return Boolean.TRUE.equals(line.deleted());
     }
 
-    /** All live values; none if it was deleted, or if values were not asked for. */
+    /**
+     * Returns the live values of the key. The list is empty if the key was deleted or the feed was
+     * opened without {@link WatchOptions#withValues}.
+     */
     public List<Value> values() {
       if (line.siblings() != null) {
         return line.siblings().stream()
@@ -40,8 +46,8 @@ public sealed interface FeedEvent {
   }
 
   /**
-   * Place behind all changes told so far. Once these are done, keep it: {@link WatchOptions#since}
-   * goes on there.
+   * The position in the feed after all changes delivered so far. Store the cursor once you have
+   * processed those changes, and pass it to {@link WatchOptions#since} to resume from there.
    */
   record Mark(String cursor) implements FeedEvent {}
 
@@ -53,8 +59,14 @@ public sealed interface FeedEvent {
         return new Mark(line.cursor());
       }
       return new Change(new Key(bucket, KeyText.decode(line.key())), line);
-    } catch (IOException | RuntimeException e) { // the latter for an invalid or missing name
-      throw new BadAnswerException("a line of a feed of " + bucket + " is no change", false, e);
+      // A missing or invalid key causes a RuntimeException.
+    } catch (IOException | RuntimeException e) {
+      throw new BadAnswerException(
+          "the change feed of bucket "
+              + bucket
+              + " sent a line that is neither a change nor a cursor",
+          false,
+          e);
     }
   }
 }

@@ -8,15 +8,15 @@ import java.math.BigDecimal;
 import java.util.Objects;
 
 /**
- * Options for reading a page of fields from a strong bucket.
+ * Options for reading a page of fields from an object in a strong bucket.
  *
- * @param kind of the object
- * @param order {@code highest} or {@code lowest} first, for a ranking; null for the byte order of
- *     the names
- * @param min lowest number wanted of a ranking; null for no bound
- * @param max highest number wanted of a ranking; null for no bound
- * @param cursor {@code next} of the page before; null for the first
- * @param limit fields in a page, 1 to 10,000
+ * @param kind the kind of the object, such as a map or a sorted set
+ * @param order for a sorted set, whether the {@code highest} or {@code lowest} score comes first;
+ *     null to sort by name in byte order
+ * @param min the lowest score to return from a sorted set, or null for no lower bound
+ * @param max the highest score to return from a sorted set, or null for no upper bound
+ * @param cursor the {@code next} cursor of the previous page, or null for the first page
+ * @param limit the maximum number of fields in a page, 1 to 10,000
  */
 public record FieldOptions(
     PartKind kind,
@@ -28,17 +28,17 @@ public record FieldOptions(
     ReadOptions read) {
   private static final int PAGE = 1000;
 
-  /** Fields in the byte order of their names. */
+  /** Selects the fields of an object in the byte order of their names. */
   public static FieldOptions of(PartKind kind) {
     return new FieldOptions(kind, null, null, null, null, PAGE, ReadOptions.DEFAULT);
   }
 
-  /** Members of a ranking, the highest number first. */
+  /** Selects the members of a sorted set, highest score first. */
   public static FieldOptions highest(int limit) {
     return ranking("highest", limit);
   }
 
-  /** Members of a ranking, the lowest number first. */
+  /** Selects the members of a sorted set, lowest score first. */
   public static FieldOptions lowest(int limit) {
     return ranking("lowest", limit);
   }
@@ -47,18 +47,24 @@ public record FieldOptions(
     return new FieldOptions(PartKind.RANKING, order, null, null, null, limit, ReadOptions.DEFAULT);
   }
 
-  /** Leaves out members of a ranking whose number is lower or higher; null for no bound. */
+  /**
+   * Restricts a sorted set to the members whose score is within the bounds. Either bound may be
+   * null.
+   */
   public FieldOptions between(BigDecimal lowest, BigDecimal highest) {
     return new FieldOptions(kind, order, lowest, highest, cursor, limit, read);
   }
 
   /**
-   * Continues behind a page.
+   * Returns options that read the page following {@code page}.
    *
-   * @param page not the last: that has no {@code next}
+   * @param page must not be the last page, whose {@code next} cursor is null
    */
   public FieldOptions after(ReadResult.Fields page) {
-    return after(Objects.requireNonNull(page.next(), "nothing is behind the last page"));
+    return after(
+        Objects.requireNonNull(
+            page.next(),
+            "this is the last page; check that page.next() is not null before requesting another"));
   }
 
   FieldOptions after(String next) {

@@ -20,17 +20,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A listing that the cluster sends line by line in one answer. Where it breaks off, another goes on
- * behind the last key, through any node; without a new key for as long as a call may take, it
- * fails. Where a proxy speaks HTTP/1.0, which has no such streams, it goes on page by page. For one
- * thread.
+ * Reads a key listing that the cluster streams line by line in a single response. Not thread-safe.
+ *
+ * <p>If the response is interrupted, the reader resumes after the last key on any node. It fails
+ * once several attempts in a row have produced no new key. Behind an HTTP/1.0 proxy, which cannot
+ * stream, it falls back to a paginated listing.
  */
 final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> {
 
-  /** Longer than the 30 s for which a node itself retries. */
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  /**
+   * How long to wait for the next line. This exceeds the 30 s for which a node retries internally.
+   */
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
 
-  private static final int MAX_BREAKS = 5;
+  private static final int MAX_INTERRUPTIONS = 5;
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final Dispatcher dispatcher;
@@ -38,9 +41,10 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
   private final ListOptions options;
   private byte[] last;
   private LineBody lines;
-  private Listing<ListingPage, ListedKey> pages; // null while lines come
-  private int breaks;
-  private boolean over;
+  // Null unless the reader has fallen back to pagination.
+  private Listing<ListingPage, ListedKey> pages;
+  private int interruptions;
+  private boolean finished;
 
   KeyStreamReader(Dispatcher dispatcher, String bucket, ListOptions options) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
@@ -52,7 +56,7 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
 
   @Override
   public boolean tryAdvance(Consumer<? super ListedKey> action) {
-    if (over) {
+    if (finished) {
       return false;
     }
     byte[] line = pages == null ? line() : null;
@@ -60,12 +64,12 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
       return pages.tryAdvance(action);
     }
     if (line == null) {
-      over = true;
+      finished = true;
       return false;
     }
     ListedKey key = key(line);
     last = key.key().name();
-    breaks = 0;
+    interruptions = 0;
     action.accept(key);
     return true;
   }
@@ -74,11 +78,15 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
     try {
       return ListingPage.listed(bucket, Json.MAPPER.readTree(line));
     } catch (IOException | IllegalArgumentException e) {
-      throw new BadAnswerException("a line of a listing of " + bucket + " is not a key", false, e);
+      throw new BadAnswerException(
+          "the listing of bucket " + bucket + " contains a line that is not a valid key", false, e);
     }
   }
 
-  /** Null behind the last, and where {@link #pages} are to be read instead. */
+  /**
+   * Returns the next line, reconnecting if necessary. Returns null at the end of the listing, or
+   * after falling back to {@link #pages}.
+   */
   private byte[] line() {
     while (true) {
       try {
@@ -90,7 +98,7 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
           }
           lines = reply.lines();
         }
-        return lines.next(PATIENCE);
+        return lines.next(IDLE_TIMEOUT);
       } catch (IOException e) {
         lines.close();
         lines = null;
@@ -109,20 +117,24 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
   }
 
   private void pause(IOException failure) {
-    if (++breaks > MAX_BREAKS) {
+    if (++interruptions > MAX_INTERRUPTIONS) {
       throw new NoAnswerException(
-          "a listing of " + bucket + " breaks off again and again: " + failure.getMessage(),
+          "the listing of bucket "
+              + bucket
+              + " was interrupted repeatedly without progress: "
+              + failure.getMessage(),
           false,
           failure);
     }
     CompletionStages.await(
         CompletableFuture.runAsync(
             () -> {},
-            CompletableFuture.delayedExecutor(PAUSE.toMillis() * breaks, TimeUnit.MILLISECONDS)));
+            CompletableFuture.delayedExecutor(
+                PAUSE.toMillis() * interruptions, TimeUnit.MILLISECONDS)));
   }
 
   void close() {
-    over = true;
+    finished = true;
     if (lines != null) {
       lines.close();
     }

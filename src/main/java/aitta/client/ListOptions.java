@@ -5,27 +5,27 @@ import aitta.client.transport.TargetBuilder;
 import java.time.Duration;
 
 /**
- * Options of a listing.
+ * Options for listing the keys of a bucket. Start from {@link #DEFAULT}.
  *
- * @param prefix of the keys; null for all
- * @param after lists only keys after this one; null for all
+ * @param prefix the prefix that keys must have, or null to list all keys
+ * @param after the key after which the listing starts, or null to start at the first key
  * @param include what to return for each key
  * @param pageSize keys per request, 1 to 10,000; ignored by {@link Buckets#scan}
- * @param timeout for each request; null for the server's default, 2 s
+ * @param timeout the timeout of each request, or null for the server's default of 2 s
  * @param strict see {@link #strictly}
  */
 public record ListOptions(
     byte[] prefix, byte[] after, Include include, int pageSize, Duration timeout, boolean strict) {
-  /** All keys, without metadata. */
+  /** Lists all keys, without metadata or values. */
   public static final ListOptions DEFAULT =
       new ListOptions(null, null, Include.KEYS, 1000, null, false);
 
-  /** Content of each entry. */
+  /** Selects what a listing returns for each key. */
   public enum Include {
     KEYS(null),
-    /** Size, type, ETag and times. */
+    /** Returns the size, content type, ETag and timestamps with each key. */
     META("meta"),
-    /** Metadata and value. */
+    /** Returns the metadata and the value with each key. */
     VALUES("value");
 
     private final String word;
@@ -37,7 +37,7 @@ public record ListOptions(
 
   public ListOptions {
     if (pageSize < 1 || pageSize > 10_000) {
-      throw new IllegalArgumentException("a page has 1 to 10000 keys, not " + pageSize);
+      throw new IllegalArgumentException("pageSize must be 1 to 10000, but is " + pageSize);
     }
   }
 
@@ -62,8 +62,8 @@ public record ListOptions(
   }
 
   /**
-   * Shows all that was acknowledged before, where a listing of an eventual bucket may else lag by
-   * some seconds. Needs a quorum of each range.
+   * Makes the listing reflect all previously acknowledged writes, which requires a quorum of each
+   * range. Otherwise a listing of an eventual bucket may lag by a few seconds.
    */
   public ListOptions strictly() {
     return new ListOptions(prefix, after, include, pageSize, timeout, true);
@@ -83,7 +83,7 @@ public record ListOptions(
     return HttpCall.read(target.toString()).within(timeout);
   }
 
-  /** Request for all keys in one answer, line by line. */
+  /** Builds the request that streams all keys in one response, one key per line. */
   HttpCall scan(String bucket) {
     TargetBuilder target =
         TargetBuilder.bucket(bucket)

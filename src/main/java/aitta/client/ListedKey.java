@@ -5,13 +5,16 @@ import aitta.core.model.PartKind;
 import java.util.List;
 
 /**
- * Key in a listing.
+ * One entry in a listing of keys.
  *
- * @param kind of an object with fields; null for a value, and unless metadata was requested
- * @param size of its value, or of all siblings together, in bytes; null if not requested
- * @param expires RFC 3339, of an object with fields; null without a time to live. Other keys have
- *     it in their versions
- * @param versions empty unless metadata was requested; two or more are siblings
+ * @param kind the kind of an object with fields; null for a plain value, or if metadata was not
+ *     requested
+ * @param size the size of the value, or the total size of all siblings, in bytes; null if metadata
+ *     was not requested
+ * @param expires the expiry time (RFC 3339) of an object with fields, or null if it does not
+ *     expire. For a plain value, the expiry time is in {@code versions}.
+ * @param versions the versions of the key, of which two or more are siblings; empty unless metadata
+ *     was requested
  */
 public record ListedKey(Key key, PartKind kind, Long size, String expires, List<Listed> versions) {
   public ListedKey {
@@ -19,14 +22,15 @@ public record ListedKey(Key key, PartKind kind, Long size, String expires, List<
   }
 
   /**
-   * Version in a listing.
+   * One version of a listed key.
    *
-   * @param etag without quotes
-   * @param lastModified RFC 3339
-   * @param size of the value in bytes; null for siblings
-   * @param expires RFC 3339; null without a time to live
+   * @param etag the ETag, without quotes
+   * @param lastModified the time of the write (RFC 3339)
+   * @param size the size of the value in bytes; null for siblings
+   * @param expires the expiry time (RFC 3339), or null if the version does not expire
    * @param deleted true for a tombstone among live versions, null otherwise
-   * @param value null unless requested. Shared, must not be written to.
+   * @param value null unless values were requested. The array is not copied and must not be
+   *     modified.
    */
   public record Listed(
       String etag,

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Stream of a paged listing. Fetches the next page while one is used, and never holds more than two
- * in memory.
+ * Iterates over the entries of a paginated listing. It prefetches the next page while the current
+ * one is consumed, and never holds more than two pages in memory.
  */
 final class Listing<P, T> extends Spliterators.AbstractSpliterator<T> {
   private final Function<String, CompletionStage<P>> fetch;
@@ -23,7 +23,9 @@ final class Listing<P, T> extends Spliterators.AbstractSpliterator<T> {
   private boolean closed;
 
   /**
-   * @param fetch fetches a page by its cursor, which is null for the first
+   * Creates a listing. No page is fetched until the first entry is requested.
+   *
+   * @param fetch fetches the page at a cursor; the cursor of the first page is null
    */
   Listing(
       Function<String, CompletionStage<P>> fetch,
@@ -46,7 +48,7 @@ final class Listing<P, T> extends Spliterators.AbstractSpliterator<T> {
     return true;
   }
 
-  /** Moves to the next page; false at the end. */
+  /** Moves to the next page, or returns false if there is none. */
   private boolean nextPage() {
     if (closed) {
       throw new IllegalStateException("this listing is closed");

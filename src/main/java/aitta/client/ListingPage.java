@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Page of the keys of a bucket.
+ * One page of the keys of a bucket.
  *
- * @param next cursor of the next page; null on the last
+ * @param next the cursor of the next page, or null on the last page
  */
 record ListingPage(List<ListedKey> keys, String next) {
   public ListingPage {
@@ -41,7 +41,9 @@ record ListingPage(List<ListedKey> keys, String next) {
     }
   }
 
-  /** Parses an entry: the key as text, or an object with metadata. */
+  /**
+   * Parses a listing entry, which is either a percent-encoded key or a JSON object with metadata.
+   */
   static ListedKey listed(String bucket, JsonNode entry) throws JsonProcessingException {
     if (entry.isTextual()) {
       return new ListedKey(

@@ -9,7 +9,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.stream.Collectors;
 
-/** HTTP requests for calls about one key. */
+/** Builds the HTTP requests for operations on a single key. */
 final class ObjectRequests {
   private static final String CONTEXT = "Aitta-Context";
 
@@ -57,10 +57,14 @@ final class ObjectRequests {
     TargetBuilder target =
         write(TargetBuilder.key(key).then("/add").with("number", number.toPlainString()), options)
             .with("ttl", text(options.ttl()));
-    return written("POST", key, target, options, options.id() != null); // else it may count twice
+    // Without an idempotency key, a retry could apply the increment twice.
+    return written("POST", key, target, options, options.id() != null);
   }
 
-  /** Builds a touch. It goes to the first owner, which is usually the leader of the range. */
+  /**
+   * Builds a request that renews a time to live. It is sent to the first owner, which is usually
+   * the leader of the range.
+   */
   static HttpCall touch(Key key, Duration ttl) {
     TargetBuilder target = TargetBuilder.key(key.object()).then("/touch").with("ttl", text(ttl));
     return HttpCall.change("POST", target.toString(), Repeat.HARMLESS).on(key, true);

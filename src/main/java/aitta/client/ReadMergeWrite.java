@@ -10,9 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Loop of read, merge and write. Dynamo, SOSP 2007, section 4.4. Each write supersedes only what
- * was read. Versions written in between stay as siblings, and the loop merges again. A strong
- * bucket refuses the write instead, and the loop reads again.
+ * The read-merge-write loop of {@link AittaClient#update}. Dynamo, SOSP 2007, section 4.4.
+ *
+ * <p>Each write supersedes only the versions that were read. Versions written in between remain as
+ * siblings, and the loop merges again. A strong bucket rejects the stale write instead, and the
+ * loop reads again.
  */
 record ReadMergeWrite(
     AsyncAittaClient client,
@@ -20,7 +22,10 @@ record ReadMergeWrite(
     Function<List<Value>, Value> merge,
     ReadOptions read,
     WriteOptions write) {
-  /** Limit for very busy keys; the last siblings are left to the next reader. */
+  /**
+   * Bounds the loop on heavily contended keys. Remaining siblings are left for the next reader to
+   * merge.
+   */
   private static final int MAX_ROUNDS = 8;
 
   CompletionStage<ReadResult> run() {
@@ -44,7 +49,7 @@ record ReadMergeWrite(
           return hasSiblings ? write(now, round + 1) : CompletableFuture.completedFuture(now);
         },
         failure -> {
-          // Others have written too much since the read: read again.
+          // If other clients have created too many siblings since the read, read again.
           boolean outdated =
               failure instanceof RefusedException refused
                   && refused.type().orElse(null) == ProblemType.TOO_MANY_SIBLINGS;

@@ -3,14 +3,14 @@ package aitta.client;
 import java.time.Duration;
 
 /**
- * Options of a read. Null means the bucket's default.
+ * Options for a read. Start from {@link #DEFAULT}; a null component selects the default.
  *
- * @param r replicas that must answer: a number, {@code one}, {@code quorum} or {@code all}
- * @param strict whether only owners count
- * @param timeout for the cluster to answer, 1 ms to 60 s; null for the server's default, 2 s
+ * @param r how many replicas must respond: a number, {@code one}, {@code quorum} or {@code all}
+ * @param strict whether only owners of the key, and no fallback nodes, count towards {@code r}
+ * @param timeout how long the cluster may take, 1 ms to 60 s; null for the server's default of 2 s
  */
 public record ReadOptions(String r, Boolean strict, Duration timeout) {
-  /** Defaults of the bucket. */
+  /** Reads with the bucket's default settings. */
   public static final ReadOptions DEFAULT = new ReadOptions(null, null, null);
 
   public ReadOptions r(int replicas) {
@@ -22,8 +22,8 @@ public record ReadOptions(String r, Boolean strict, Duration timeout) {
   }
 
   /**
-   * Counts only owners: with the default quorum, the read sees every strict write acknowledged
-   * before, or fails.
+   * Requests a strict quorum, in which only owners of the key count. With the default quorum sizes,
+   * the read then either sees every previously acknowledged strict write or fails.
    */
   public ReadOptions strictly() {
     return new ReadOptions(r, true, timeout);

@@ -6,31 +6,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Result of a read: one version, several siblings, or nothing.
+ * The result of a read: one version, several siblings, a page of fields, or a missing key.
  *
- * <p>Each has a context that identifies the versions it shows. A write with this context ({@link
- * WriteOptions#after}) supersedes exactly those.
+ * <p>The result carries a causal context that identifies the versions it contains. A write with
+ * this context ({@link WriteOptions#after}) supersedes exactly those versions.
  */
 public sealed interface ReadResult {
   /**
-   * Opaque context token for this key. Never expires, and works with any node. Null for an object
-   * with fields, which have contexts of their own.
+   * Returns the opaque causal context of this key, which never expires and is valid on any node.
+   * Returns null for an object with fields, because each field has its own context.
    */
   String context();
 
-  /** All live values, in no particular order: none, one, or one for each live sibling. */
+  /** Returns all live values in no particular order: none, one, or one for each live sibling. */
   List<Value> values();
 
   /**
-   * The value, if there is one.
+   * Returns the value, or an empty result if the key is missing.
    *
-   * @throws IllegalStateException if there are siblings: merge {@link #values} and write the
-   *     result, see {@link AittaClient#update}, or set the bucket's conflict policy to {@code
-   *     latest}
+   * @throws IllegalStateException if the key has siblings. In that case merge {@link #values} and
+   *     write the result (see {@link AittaClient#update}), or set the bucket's conflict policy to
+   *     {@code latest}.
    */
   Optional<Value> single();
 
-  /** Single live version. */
+  /** The key has exactly one live version. */
   record Found(StoredVersion version, String context) implements ReadResult {
     public Value value() {
       return version.value();
@@ -48,10 +48,10 @@ public sealed interface ReadResult {
   }
 
   /**
-   * Concurrent versions.
+   * The key has several concurrent versions, which the application should merge.
    *
-   * @param versions two or more, tombstones included
-   * @param etag of all siblings together
+   * @param versions two or more versions, including tombstones
+   * @param etag one ETag that identifies the whole set of siblings
    */
   record Siblings(List<StoredVersion> versions, String etag, String context) implements ReadResult {
     public Siblings {
@@ -79,9 +79,9 @@ public sealed interface ReadResult {
    * One page of an object that has fields instead of a value. Only strong buckets have such
    * objects.
    *
-   * @param fields in the byte order of their names, unless asked for otherwise
-   * @param expires null without a time to live
-   * @param next cursor of the next page; null on the last
+   * @param fields the fields, in the byte order of their names unless another order was requested
+   * @param expires the expiry time, or null if the object does not expire
+   * @param next the cursor of the next page, or null on the last page
    */
   record Fields(PartKind kind, List<Field> fields, Instant expires, String next)
       implements ReadResult {
@@ -97,7 +97,9 @@ public sealed interface ReadResult {
     @Override
     public List<Value> values() {
       throw new IllegalStateException(
-          "the object is a " + kind.label() + ": it has fields, and no value");
+          "the object is a "
+              + kind.label()
+              + ", which has fields instead of a value; read it with fields()");
     }
 
     @Override
@@ -106,7 +108,7 @@ public sealed interface ReadResult {
     }
   }
 
-  /** No live version: never written, deleted, or expired. */
+  /** The key has no live version: it was never written, was deleted, or has expired. */
   record Missing(String context) implements ReadResult {
     @Override
     public List<Value> values() {

@@ -20,13 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Parser of answers. */
+/** Converts HTTP responses into the client's result types. */
 final class ResultParser {
   private static final String CONTEXT = "Aitta-Context";
 
   private ResultParser() {}
 
-  /** Parses the answer to a read, or to a write that returns the state after it. */
+  /** Parses the response to a read, or to a write that returns the resulting state of the key. */
   static ReadResult toRead(HttpCall call, HttpReply reply) {
     if (reply.status() == 200 && reply.header("Aitta-Kind") != null) {
       return toFields(call, reply);
@@ -48,7 +48,6 @@ final class ResultParser {
     }
   }
 
-  /** Parses a page of fields. */
   static ReadResult.Fields toFields(HttpCall call, HttpReply reply) {
     return fields(call, call.key(), json(call, reply, FieldPage.class));
   }
@@ -76,7 +75,7 @@ final class ResultParser {
     return new Value(value, type, field.contentEncoding());
   }
 
-  /** Parses the response to an increment, which is the new number. */
+  /** Parses the response to an increment, which contains the new value of the counter. */
   static BigDecimal toNumber(HttpCall call, HttpReply reply) {
 
     if (reply.status() == 404) {
@@ -91,7 +90,8 @@ final class ResultParser {
 
   static WriteResult toWritten(HttpCall call, HttpReply reply) {
     if (reply.status() != 204) {
-      // Without a context it is said of the path, as a proxy may have changed it, not of the key.
+      // A 404 with a context means that the key is missing. Without a context it means that the
+      // path is unknown, for example because a proxy rewrote it.
       throw reply.status() == 404 && reply.header(CONTEXT) != null
           ? Failures.failure(call, reply, false)
           : Failures.bad(call, reply, "has an unexpected status", null);
@@ -150,7 +150,7 @@ final class ResultParser {
     return rfc3339 == null ? null : Instant.parse(rfc3339);
   }
 
-  /** Parses a JSON document from the body of an answer. */
+  /** Parses the body of a response as a JSON document of the given type. */
   static <T> T json(HttpCall call, HttpReply reply, Class<T> type) {
     if (reply.status() == 404) {
       throw Failures.failure(call, reply, false);
@@ -160,13 +160,14 @@ final class ResultParser {
       if (document != null) {
         return document;
       }
-    } catch (IOException | RuntimeException e) { // records throw the latter for invalid fields
+      // Record constructors throw a RuntimeException for invalid fields.
+    } catch (IOException | RuntimeException e) {
       throw Failures.bad(call, reply, "is not a " + type.getSimpleName(), e);
     }
     throw Failures.bad(call, reply, "is not a " + type.getSimpleName(), null);
   }
 
-  /** Checks an answer without a body. */
+  /** Throws unless the response has the expected status code. */
   static void expect(HttpCall call, HttpReply reply, int status) {
     if (reply.status() == 404) {
       throw Failures.failure(call, reply, false);

@@ -3,12 +3,13 @@ package aitta.client;
 import java.time.Instant;
 
 /**
- * Version of a key.
+ * One version of a key.
  *
- * @param value null for a tombstone, which a delete leaves among concurrent versions
- * @param etag identifies the version; without quotes
- * @param lastModified by the clock of the node that coordinated the write
- * @param expires null without a time to live
+ * @param value the value, or null for a tombstone (a delete that was concurrent with other
+ *     versions)
+ * @param etag the ETag that identifies the version, without quotes
+ * @param lastModified the time of the write, by the clock of the node that coordinated it
+ * @param expires the expiry time, or null if the version does not expire
  */
 public record StoredVersion(Value value, String etag, Instant lastModified, Instant expires) {
   public boolean isDeleted() {

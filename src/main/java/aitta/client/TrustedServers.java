@@ -21,13 +21,13 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Trust settings for https connections. */
+/** Creates the SSL contexts that determine which servers the client trusts. */
 public final class TrustedServers {
   private TrustedServers() {}
 
   /**
-   * Context for clients that use only http. Creating a real one takes a tenth of the start time of
-   * a command.
+   * Returns a stub SSL context for clients that use only plain http. Creating a real context would
+   * take a tenth of the startup time of a command-line invocation.
    */
   static SSLContext none() {
     return new SSLContext(new NoTls(), null, "none") {};
@@ -85,9 +85,10 @@ public final class TrustedServers {
   }
 
   /**
-   * Context that trusts servers signed by the authorities in {@code pem}.
+   * Returns an SSL context that trusts servers whose certificates are signed by an authority in
+   * {@code pem}.
    *
-   * @throws IllegalArgumentException if there is no certificate in {@code pem}
+   * @throws IllegalArgumentException if the file is unreadable or contains no certificate
    */
   public static SSLContext in(Path pem) {
     try (InputStream file = Files.newInputStream(pem)) {

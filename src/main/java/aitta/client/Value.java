@@ -5,11 +5,12 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Value of a key, with its media type. The store never interprets it.
+ * A value with its media type. The store never interprets the bytes.
  *
- * @param bytes shared, not copied; must not be written to
- * @param contentType media type; {@code application/octet-stream} if unknown
- * @param contentEncoding such as {@code gzip}; null for none. The client does not decompress.
+ * @param bytes the content; the array is not copied and must not be modified
+ * @param contentType the media type; {@code application/octet-stream} if unknown
+ * @param contentEncoding an encoding such as {@code gzip}, or null if the bytes are not encoded.
+ *     The client does not decompress values.
  */
 public record Value(byte[] bytes, String contentType, String contentEncoding) {
   /** Default media type. */
@@ -19,8 +20,8 @@ public record Value(byte[] bytes, String contentType, String contentEncoding) {
   private static final String JSON = "application/json";
 
   public Value {
-    Objects.requireNonNull(bytes, "a value has bytes");
-    Objects.requireNonNull(contentType, "a value has a content type");
+    Objects.requireNonNull(bytes, "bytes must not be null");
+    Objects.requireNonNull(contentType, "contentType must not be null");
   }
 
   public static Value of(byte[] bytes) {
@@ -31,7 +32,7 @@ public record Value(byte[] bytes, String contentType, String contentEncoding) {
     return new Value(bytes, contentType, null);
   }
 
-  /** Creates a value of plain text, in UTF-8. */
+  /** Creates a {@code text/plain} value encoded in UTF-8. */
   public static Value text(String text) {
     return of(text.getBytes(StandardCharsets.UTF_8), TEXT);
   }
@@ -58,7 +59,7 @@ public record Value(byte[] bytes, String contentType, String contentEncoding) {
     return 31 * Arrays.hashCode(bytes) + contentType.hashCode();
   }
 
-  /** Formats size and type only: values may be large, or secret. */
+  /** Returns only the size and media type, because the content may be large or secret. */
   @Override
   public String toString() {
     return bytes.length + " bytes of " + contentType;

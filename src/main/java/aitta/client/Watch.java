@@ -20,62 +20,70 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Feed of a bucket for one subscriber. Where it breaks off, it goes on behind the last cursor,
- * through any node. It reads on only as the subscriber asks, and holds a buffer or two of the
- * connection.
+ * One subscriber's subscription to the change feed of a bucket. If the connection breaks, the feed
+ * resumes from the last cursor on any node. The subscription applies backpressure: it reads only
+ * what the subscriber has requested and holds at most two network buffers.
  *
- * <p>Whatever happens calls {@link #drain}; whoever calls it first does the work of all who call
- * meanwhile. So the subscriber is told one thing after the other, and nobody waits for a lock.
+ * <p>Every event calls {@link #drain}. The first thread to enter also does the work of the threads
+ * that call it meanwhile, so the subscriber is notified serially and no thread waits for a lock.
  */
 final class Watch implements Flow.Subscription {
-  /** Nodes send an empty line after 15 s of silence; two of these may be missing. */
+  /**
+   * The default idle timeout. A node sends an empty heartbeat line after 15 s without changes, so
+   * this timeout spans two heartbeats.
+   */
   static final Duration PATIENCE = Duration.ofSeconds(35);
 
-  /** After so much time without a break, the next connection is made at once. */
-  private static final Duration STEADY = Duration.ofSeconds(5);
+  /** The reconnect backoff is reset once this much time has passed since the last disconnect. */
+  private static final Duration BACKOFF_RESET_INTERVAL = Duration.ofSeconds(5);
 
   private final Dispatcher dispatcher;
   private final String bucket;
   private final Flow.Subscriber<? super FeedEvent> subscriber;
-  private final Duration patience;
+  private final Duration idleTimeout;
   private final CompletableFuture<Void> end = new CompletableFuture<>();
-  private final AtomicLong wanted = new AtomicLong();
-  private final AtomicInteger calls = new AtomicInteger(); // of drain, not answered yet
-  private volatile RuntimeException stopped; // by the subscriber or the client
+  private final AtomicLong demand = new AtomicLong();
+  // The number of drain() calls not yet processed.
+  private final AtomicInteger pendingDrains = new AtomicInteger();
+  private volatile RuntimeException stopped; // The failure passed to stop(), if any.
   private volatile boolean cancelled;
 
-  // For whoever drains.
-  private WatchOptions options; // since the last cursor
+  // The following fields are accessed only by the thread that is running the drain loop.
+  private WatchOptions options; // Updated with each cursor received.
   private CompletableFuture<HttpReply> opening;
-  private LineBody lines; // null while it opens
-  private long heardNanos;
+  private LineBody lines; // Null while connecting.
+  private long lastReceivedNanos;
   private boolean hasBegun;
-  private int breaks; // in a row, each soon after the one before
-  private long brokenNanos;
+  private int disconnects; // Disconnects in quick succession; determines the backoff.
+  private long lastDisconnectNanos;
 
   /**
-   * @param patience silence after which a connection counts as lost
+   * Creates a subscription, which stays inactive until {@link #start} is called.
+   *
+   * @param idleTimeout how long a connection may deliver nothing before the client reconnects
    */
   Watch(
       Dispatcher dispatcher,
       String bucket,
       WatchOptions options,
       Flow.Subscriber<? super FeedEvent> subscriber,
-      Duration patience) {
+      Duration idleTimeout) {
     this.dispatcher = dispatcher;
     this.bucket = bucket;
     this.options = options;
     this.subscriber = subscriber;
-    this.patience = patience;
+    this.idleTimeout = idleTimeout;
   }
 
-  /** Completes once the subscriber is told nothing more. */
+  /** Returns a future that completes once the subscriber will receive no more signals. */
   CompletableFuture<Void> end() {
     return end;
   }
 
   void start() {
-    calls.set(1); // what the subscriber asks for now is done after it knows this subscription
+    // Enter the drain loop first, so that requests made inside onSubscribe are deferred until it
+    // returns.
+    pendingDrains.set(1);
     subscriber.onSubscribe(this);
     opening = dispatcher.send(options.call(bucket));
     opening.whenComplete((reply, failure) -> drain());
@@ -83,11 +91,13 @@ final class Watch implements Flow.Subscription {
     listen();
   }
 
-  /** Notices now and then that a node has fallen silent. */
+  /**
+   * Runs the drain loop periodically, so that the idle timeout is detected even if no event occurs.
+   */
   private void listen() {
     if (!end.isDone()) {
       drain();
-      later(patience.dividedBy(4)).execute(this::listen);
+      later(idleTimeout.dividedBy(4)).execute(this::listen);
     }
   }
 
@@ -98,10 +108,12 @@ final class Watch implements Flow.Subscription {
   @Override
   public void request(long more) {
     if (more <= 0) {
-      stop(new IllegalArgumentException("a subscriber asks for 1 or more, not " + more));
+      stop(
+          new IllegalArgumentException(
+              "a subscriber must request at least 1 event, but requested " + more));
       return;
     }
-    wanted.accumulateAndGet(more, (had, next) -> had + next < 0 ? Long.MAX_VALUE : had + next);
+    demand.accumulateAndGet(more, (had, next) -> had + next < 0 ? Long.MAX_VALUE : had + next);
     drain();
   }
 
@@ -111,14 +123,14 @@ final class Watch implements Flow.Subscription {
     drain();
   }
 
-  /** Ends it with a failure. */
+  /** Terminates the subscription and passes {@code why} to the subscriber's {@code onError}. */
   void stop(RuntimeException why) {
     stopped = why;
     drain();
   }
 
   private void drain() {
-    if (calls.getAndIncrement() == 0) {
+    if (pendingDrains.getAndIncrement() == 0) {
       work();
     }
   }
@@ -129,7 +141,7 @@ final class Watch implements Flow.Subscription {
       if (!end.isDone()) {
         step();
       }
-      done = calls.addAndGet(-done);
+      done = pendingDrains.addAndGet(-done);
     }
   }
 
@@ -140,16 +152,19 @@ final class Watch implements Flow.Subscription {
       } else if (stopped != null) {
         fail(stopped);
       } else if (lines != null || isOpen()) {
-        tell();
+        emitEvents();
       }
-    } catch (IOException e) { // broken off
+    } catch (IOException e) { // The connection broke.
       reopen();
-    } catch (RuntimeException | Error e) { // also of the subscriber
+    } catch (RuntimeException | Error e) { // This includes exceptions thrown by the subscriber.
       fail(e);
     }
   }
 
-  /** Takes the answer to the request for a feed, if it is there. */
+  /**
+   * Processes the response to the feed request if it has arrived, and returns whether the feed is
+   * now open.
+   */
   private boolean isOpen() {
     if (!opening.isDone()) {
       return false;
@@ -158,7 +173,7 @@ final class Watch implements Flow.Subscription {
     try {
       reply = opening.join();
     } catch (CompletionException e) {
-      if (hasBegun && e.getCause() instanceof AittaException failure && !isFinal(failure)) {
+      if (hasBegun && e.getCause() instanceof AittaException failure && !isPermanent(failure)) {
         reopen();
         return false;
       }
@@ -172,41 +187,44 @@ final class Watch implements Flow.Subscription {
     }
     hasBegun = true;
     lines = reply.lines();
-    heardNanos = System.nanoTime();
+    lastReceivedNanos = System.nanoTime();
     lines.whenMore(this::drain);
     return true;
   }
 
-  /** Whether other nodes would refuse as well, now and later. */
-  private static boolean isFinal(AittaException failure) {
+  /**
+   * Returns whether the failure is permanent, so that retrying later or on another node is
+   * pointless.
+   */
+  private static boolean isPermanent(AittaException failure) {
     return failure instanceof RefusedException refused
         && refused.status() < 500
         && refused.status() != 408
         && refused.status() != 429;
   }
 
-  private void tell() throws IOException {
-    while (wanted.get() > 0 && !cancelled && stopped == null) {
+  private void emitEvents() throws IOException {
+    while (demand.get() > 0 && !cancelled && stopped == null) {
       byte[] line = lines.poll();
       if (line == null) {
-        onNothing();
+        onNoLineAvailable();
         return;
       }
-      heardNanos = System.nanoTime();
-      if (line.length > 0) { // else it says only that the feed goes on
+      lastReceivedNanos = System.nanoTime();
+      if (line.length > 0) { // An empty line is only a heartbeat.
         FeedEvent event = FeedEvent.of(bucket, line);
         if (event instanceof FeedEvent.Mark mark) {
           options = options.since(mark.cursor());
         }
-        wanted.updateAndGet(left -> left == Long.MAX_VALUE ? left : left - 1);
+        demand.updateAndGet(left -> left == Long.MAX_VALUE ? left : left - 1);
         subscriber.onNext(event);
       }
     }
   }
 
-  private void onNothing() {
+  private void onNoLineAvailable() {
     if (!lines.isOver()) {
-      if (System.nanoTime() - heardNanos > patience.toNanos()) {
+      if (System.nanoTime() - lastReceivedNanos > idleTimeout.toNanos()) {
         reopen();
       }
     } else if (options.waits()) {
@@ -221,9 +239,10 @@ final class Watch implements Flow.Subscription {
     close(lines);
     lines = null;
     long now = System.nanoTime();
-    breaks = now - brokenNanos > STEADY.toNanos() ? 0 : breaks + 1;
-    brokenNanos = now;
-    Duration pause = RetryPolicy.pause(breaks, null, ThreadLocalRandom.current());
+    disconnects =
+        now - lastDisconnectNanos > BACKOFF_RESET_INTERVAL.toNanos() ? 0 : disconnects + 1;
+    lastDisconnectNanos = now;
+    Duration pause = RetryPolicy.pause(disconnects, null, ThreadLocalRandom.current());
     opening =
         CompletableFuture.supplyAsync(() -> dispatcher.send(options.call(bucket)), later(pause))
             .thenCompose(reply -> reply);
@@ -237,7 +256,7 @@ final class Watch implements Flow.Subscription {
 
   private void close() {
     close(lines);
-    opening.thenAccept(reply -> close(reply.lines())); // if its answer is still to come
+    opening.thenAccept(reply -> close(reply.lines())); // Also close a response that arrives later.
     end.complete(null);
   }
 

@@ -4,34 +4,40 @@ import aitta.client.transport.HttpCall;
 import aitta.client.transport.TargetBuilder;
 
 /**
- * Options for watching a bucket.
+ * Options for watching the change feed of a bucket. Start from {@link #DEFAULT}.
  *
- * @param prefix of the keys; null for all
- * @param since a cursor; {@code now}, or {@code 0} for every key that there is, once, and then what
- *     changes
- * @param values whether changes have values
- * @param part such as {@code 3/32}, with cursors of its own; null for the whole bucket, which a
- *     ring with more than 256 ranges does not have
- * @param waits whether it goes on once all is told
+ * @param prefix the prefix that keys must have, or null to watch all keys
+ * @param since where the feed starts: a cursor, {@code now}, or {@code 0} to receive every existing
+ *     key once before the changes
+ * @param values whether each change includes the value
+ * @param part the partition of the feed to read, such as {@code 3/32}, or null for the whole
+ *     bucket. Each partition has its own cursors. A ring with more than 256 ranges requires a
+ *     partition.
+ * @param waits whether the feed stays open for new changes after it has caught up
  */
 public record WatchOptions(
     byte[] prefix, String since, boolean values, String part, boolean waits) {
-  /** What changes from now on, without values. */
+  /** Watches all future changes, without values. */
   public static final WatchOptions DEFAULT = new WatchOptions(null, "now", false, null, true);
 
-  /** Time without a change after which a node ends a feed, the longest that it takes. */
+  /**
+   * The longest idle time that the server accepts. After this time without a change, the node
+   * closes the feed and the client reconnects.
+   */
   private static final String WAIT = "1h";
 
   public WatchOptions prefix(byte[] bytes) {
     return new WatchOptions(bytes, since, values, part, waits);
   }
 
-  /** Goes on behind a {@link FeedEvent.Mark}, at any node. */
+  /**
+   * Resumes the feed from the cursor of a {@link FeedEvent.Mark}. A cursor is valid on any node.
+   */
   public WatchOptions since(String cursor) {
     return new WatchOptions(prefix, cursor, values, part, waits);
   }
 
-  /** Begins with every key that there is. */
+  /** Starts the feed with every existing key, followed by the changes. */
   public WatchOptions sinceBeginning() {
     return since("0");
   }
@@ -41,15 +47,18 @@ public record WatchOptions(
   }
 
   /**
-   * Watches one part of the bucket, to share the work.
+   * Watches one of {@code of} partitions of the bucket, so that several consumers can share the
+   * work.
    *
-   * @param number 1 to {@code of}
+   * @param number the partition, from 1 to {@code of}
    */
   public WatchOptions part(int number, int of) {
     return new WatchOptions(prefix, since, values, number + "/" + of, waits);
   }
 
-  /** Sets whether to wait for more, or to end once all is told that has changed by now. */
+  /**
+   * Sets whether the feed waits for new changes (the default) or completes once it has caught up.
+   */
   public WatchOptions waits(boolean forMore) {
     return new WatchOptions(prefix, since, values, part, forMore);
   }

@@ -6,39 +6,44 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Options of a write or delete. Null means the bucket's default.
+ * Options for a write or delete. Start from {@link #DEFAULT}; a null component selects the default.
  *
- * @param basis versions that the write replaces, or its condition
- * @param w replicas that must have it durably: a number, {@code one}, {@code quorum} or {@code all}
- * @param strict whether only owners count
- * @param timeout for the cluster to answer, 1 ms to 60 s; null for the server's default, 2 s
- * @param ttl time to live, 1 s to 3650 d; ignored by a delete
- * @param id by which a strong bucket knows the write when it is repeated; empty for a new one with
- *     each call, null for none
+ * @param basis which versions the write replaces, or the condition under which it is applied
+ * @param w how many replicas must store the write durably: a number, {@code one}, {@code quorum} or
+ *     {@code all}
+ * @param strict whether only owners of the key, and no fallback nodes, count towards {@code w}
+ * @param timeout how long the cluster may take, 1 ms to 60 s; null for the server's default of 2 s
+ * @param ttl the time to live, 1 s to 3650 d; ignored by a delete
+ * @param id the idempotency key by which a strong bucket recognizes a retried write. An empty
+ *     string generates a new key for each call, and null sends no key.
  */
 public record WriteOptions(
     Basis basis, String w, Boolean strict, Duration timeout, Duration ttl, String id) {
-  /** Plain overwrite with the bucket's defaults. */
+  /** Overwrites the key unconditionally, with the bucket's default settings. */
   public static final WriteOptions DEFAULT =
       new WriteOptions(Overwrite.INSTANCE, null, null, null, null, null);
 
-  /** Versions that a write replaces, or its condition. */
+  /**
+   * Specifies which existing versions a write replaces, or the condition under which the write is
+   * applied.
+   */
   public sealed interface Basis {}
 
-  /** Replaces all versions acknowledged before. */
+  /** Replaces all versions that were acknowledged before the write. */
   public enum Overwrite implements Basis {
     INSTANCE
   }
 
-  /** Replaces nothing: the new version becomes a sibling of what is there. */
+  /** Replaces nothing: the new version becomes a sibling of the existing versions. */
   public enum Beside implements Basis {
     INSTANCE
   }
 
-  /** Replaces exactly the versions that the context covers. */
+  /** Replaces exactly the versions that the causal context covers. */
   public record After(String context) implements Basis {
     public After {
-      Objects.requireNonNull(context, "a write after a read needs its context");
+      Objects.requireNonNull(
+          context, "context must not be null; pass the context of an earlier read or write");
     }
   }
 
@@ -59,8 +64,8 @@ public record WriteOptions(
   }
 
   /**
-   * Replaces exactly the versions that {@code context} covers. Others are concurrent and stay as
-   * siblings: nothing is lost.
+   * Replaces exactly the versions that the causal context covers. Any other version is concurrent
+   * and remains as a sibling, so no write is lost.
    */
   public WriteOptions after(String context) {
     return with(new After(context));
@@ -71,7 +76,7 @@ public record WriteOptions(
     return after(read.context());
   }
 
-  /** Replaces nothing: the new version becomes a sibling of what is there. */
+  /** Replaces nothing: the new version becomes a sibling of the existing versions. */
   public WriteOptions beside() {
     return with(Beside.INSTANCE);
   }
@@ -100,7 +105,7 @@ public record WriteOptions(
     return new WriteOptions(basis, level, strict, timeout, ttl, id);
   }
 
-  /** Counts only owners, no fallback nodes. */
+  /** Requests a strict quorum, in which only owners of the key count and fallback nodes do not. */
   public WriteOptions strictly() {
     return new WriteOptions(basis, w, true, timeout, ttl, id);
   }
@@ -114,18 +119,19 @@ public record WriteOptions(
   }
 
   /**
-   * Does the write once, though the client sends it again where no answer came. Only for buckets
-   * that are strong; others refuse it.
+   * Sends a generated idempotency key with each call, so that the client can retry after a lost
+   * response without applying the write twice. Requires a strong bucket.
    */
   public WriteOptions once() {
     return once("");
   }
 
   /**
-   * Does the write once, also if the program itself repeats it: within 10 minutes, one with the
-   * same id has the first answer. Only for buckets that are strong; others refuse it.
+   * Sends the given idempotency key, so that the application can also retry the write safely. For
+   * 10 minutes, a write with the same idempotency key returns the original response and is not
+   * applied again. Requires a strong bucket.
    *
-   * @param id 1 to 128 visible characters of ASCII, another one for each write of a key
+   * @param id 1 to 128 visible ASCII characters, different for each write to the same key
    */
   public WriteOptions once(String id) {
     return new WriteOptions(basis, w, strict, timeout, ttl, id);
@@ -136,17 +142,21 @@ public record WriteOptions(
   }
 
   /**
-   * Whether the write may be repeated if it is unknown whether an attempt took effect.
+   * Returns whether the write may be retried when the outcome of an attempt is unknown.
    *
-   * <p>Plain overwrites and writes after a context may: at worst, two equal siblings are left. A
-   * write beside others would leave two versions, and a conditional one would fail on its own first
-   * attempt. With an id, any write may.
+   * <p>Plain overwrites and writes with a context are safe to retry: at worst they leave two equal
+   * siblings. A {@link #beside} write would add a second version, and a conditional write could
+   * fail because its own first attempt succeeded. Any write with an idempotency key is safe to
+   * retry.
    */
   boolean isRepeatable() {
     return id != null || basis == Overwrite.INSTANCE || basis instanceof After;
   }
 
-  /** Id to send with a call, however often; null for none. */
+  /**
+   * Returns the idempotency key to send with all attempts of one call, generating one if {@code id}
+   * is empty. Returns null if the write has no idempotency key.
+   */
   String idOfCall() {
     return id != null && id.isEmpty() ? UUID.randomUUID().toString() : id;
   }

@@ -1,10 +1,10 @@
 package aitta.client;
 
 /**
- * Result of an acknowledged write.
+ * The result of an acknowledged write.
  *
- * @param etag of the new version, without quotes; null for a delete
- * @param context covers exactly the new version and what it superseded. The next write may be
- *     {@link WriteOptions#after after} it, without a read in between.
+ * @param etag the ETag of the new version, without quotes; null for a delete
+ * @param context the causal context that covers exactly the new version and the versions it
+ *     superseded. Pass it to {@link WriteOptions#after} to write again without reading first.
  */
 public record WriteResult(String etag, String context) {}

@@ -1,32 +1,33 @@
 /**
- * Java client: {@link aitta.client.AittaClient} blocks, {@link aitta.client.AsyncAittaClient} does
- * not.
+ * The Java client. {@link aitta.client.AittaClient} is the blocking API, and {@link
+ * aitta.client.AsyncAittaClient} is the non-blocking API.
  *
- * <p>{@code ObjectRequests} creates a request, {@code Dispatcher} sends it to one node after the
- * other until one gives a usable answer, {@code ResultParser} turns that into a result or an
- * exception. Requests go to an owner of their key first, which saves a hop (Dynamo, SOSP 2007,
- * section 6.4).
+ * <p>{@code ObjectRequests} builds a request, {@code Dispatcher} tries nodes in order until one
+ * returns a usable response, and {@code ResultParser} converts the response into a result or an
+ * exception. A request goes to an owner of its key first, which saves a network hop (Dynamo, SOSP
+ * 2007, section 6.4).
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>Every call ends by its deadline, with a result or an {@link
+ *   <li>Every call completes by its deadline, with a result or an {@link
  *       aitta.client.error.AittaException}.
- *   <li>After an uncertain attempt, only reads, plain overwrites, and writes and deletes after a
- *       context are repeated. Other writes are repeated only if they certainly were not done.
- *   <li>The ring only affects the order of nodes. Any node serves every request, so an old ring, or
- *       none, gives the same answers.
- *   <li>Concurrent requests, waiting calls, attempts per call, the size of an answer and the memory
- *       of a listing are bounded. A scan does not count as a concurrent request while it is read,
- *       so its reader may make other calls.
- *   <li>Who watches a bucket does so without a deadline, until it is closed or refused. It holds a
- *       buffer or two of its connection, and is no concurrent request either.
- *   <li>Dependencies are {@code aitta.api}, {@code aitta.core.model}, Jackson and the JDK.
+ *   <li>If the outcome of an attempt is unknown, the client retries only reads, plain overwrites,
+ *       writes and deletes with a context, and writes with an idempotency key. It retries other
+ *       writes only if they were certainly not applied.
+ *   <li>The ring affects only the order in which nodes are tried. Any node can serve any request,
+ *       so a stale or missing ring gives the same results.
+ *   <li>Concurrent requests, queued calls, attempts per call, response size and the memory used by
+ *       a listing are bounded. A scan does not count as a concurrent request while it is being
+ *       read, so its reader may make other calls.
+ *   <li>A change feed has no deadline and runs until it is closed or rejected. It holds at most two
+ *       network buffers and does not count as a concurrent request either.
+ *   <li>The only dependencies are {@code aitta.api}, {@code aitta.core.model}, Jackson and the JDK.
  * </ul>
  *
- * <p>A repeated plain overwrite may reach the cluster while the first attempt is still on its way.
- * If a stuck node completes that attempt late, it also overwrites what was written in between.
- * Where this matters, write {@link aitta.client.WriteOptions#after after a context}: a late attempt
- * then becomes a sibling, and nothing is lost.
+ * <p>A retried plain overwrite may reach the cluster while the first attempt is still in flight. If
+ * a stalled node completes the first attempt late, that attempt also overwrites what was written in
+ * between. Where this matters, write {@link aitta.client.WriteOptions#after with a context}: a late
+ * attempt then becomes a sibling, and nothing is lost.
  */
 package aitta.client;

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupScheduleTest {
   @Test
-  void isReadAsWritten() {
+  void roundTripsThroughItsTextForm() {
     BackupSchedule schedule = new BackupSchedule("shop", Duration.ofMinutes(1), Duration.ofDays(7));
     assertThat(schedule).hasToString("shop every 1m keep 7d");
     assertThat(BackupSchedule.parse("shop every 1m keep 7d")).isEqualTo(schedule);
@@ -27,7 +27,7 @@ class BackupScheduleTest {
         "shop every 1m keep 0s",
         "shop every 1m keep 7d "
       })
-  void anythingElseIsNone(String text) {
+  void invalidTextParsesToNull(String text) {
     assertThat(BackupSchedule.parse(text)).isNull();
   }
 }

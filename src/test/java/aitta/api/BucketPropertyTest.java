@@ -18,7 +18,7 @@ class BucketPropertyTest {
   private static final int REPLICAS = 3;
 
   @Test
-  void theDescriptionOfTheApiHasThemAll() throws IOException {
+  void openApiSchemaListsEveryProperty() throws IOException {
     try (InputStream file = getClass().getResourceAsStream("/aitta/http/openapi.json")) {
       JsonNode bucket = Json.MAPPER.readTree(file).at("/components/schemas/Bucket/properties");
       List<String> labels =
@@ -29,7 +29,7 @@ class BucketPropertyTest {
 
   @ParameterizedTest
   @EnumSource
-  void theDocsTellItsFirstValue(BucketProperty property) throws IOException {
+  void apiDocsShowTheDefaultValue(BucketProperty property) throws IOException {
     Object first = property.json(property.initial());
     assertThat(Files.readString(Path.of("src/site/markdown/http-api.md")))
         .containsPattern("[{,]\"" + property.label() + "\":" + Json.text(first) + "[},]");
@@ -37,7 +37,7 @@ class BucketPropertyTest {
 
   @ParameterizedTest
   @EnumSource
-  void itsFirstValueIsReadBackInEveryForm(BucketProperty property) {
+  void defaultValueIsValidAsTextAndAsJson(BucketProperty property) {
     Object first = property.initial();
     assertThat(property.text(first)).isEmpty();
     assertThat(property.takes(property.json(first))).isTrue();

@@ -33,7 +33,7 @@ class DurationTextTest {
         "9999999999999999s",
         "999999999999999d"
       })
-  void anyOtherTextIsRefused(String text) {
+  void malformedOrOverflowingTextIsRejected(String text) {
     assertThat(DurationText.parse(text)).isNull();
   }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyTextTest {
   @Test
-  void allKeysAreDecodedToTheirBytes() {
+  void randomKeysRoundTripThroughEncodeAndDecode() {
     Random random = new Random(11);
     for (int i = 0; i < 1000; i++) {
       byte[] key = new byte[1 + random.nextInt(40)];
@@ -29,14 +29,14 @@ class KeyTextTest {
   }
 
   @Test
-  void halfOfASurrogatePairIsRefused() {
+  void unpairedSurrogateIsRejected() {
     assertThatThrownBy(() -> KeyText.decode("a\ud800")).hasMessageContaining("surrogate");
     assertThatThrownBy(() -> Key.of("b", "a\ud801")).hasMessageContaining("surrogate");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"%", "a%2", "%zz", "%٣٣"})
-  void percentSignAloneIsRefused(String text) {
+  void percentSignWithoutTwoHexDigitsIsRejected(String text) {
     assertThatThrownBy(() -> KeyText.decode(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("%25");

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the JSON of each document has the fields of the API contract, in its order. */
+/**
+ * Checks that each document serializes to the JSON fields of the API contract, in the contract's
+ * order.
+ */
 class ReportsTest {
 
   private static String json(Object document) {
@@ -15,7 +18,7 @@ class ReportsTest {
   }
 
   @Test
-  void cluster() throws Exception {
+  void clusterReportMatchesTheApiContract() throws Exception {
     ClusterReport report =
         new ClusterReport(
             "n1",
@@ -56,7 +59,7 @@ class ReportsTest {
   }
 
   @Test
-  void ring() throws Exception {
+  void ringReportMatchesTheApiContract() throws Exception {
     RingReport report =
         new RingReport(
             "id",
@@ -76,7 +79,7 @@ class ReportsTest {
   }
 
   @Test
-  void locate() throws Exception {
+  void locateReportMatchesTheApiContract() throws Exception {
     LocateReport report = new LocateReport("ab", 3, List.of("n1"), List.of("n2"));
     assertThat(json(report))
         .isEqualTo("{\"hash\":\"ab\",\"range\":3,\"owners\":[\"n1\"],\"standIns\":[\"n2\"]}");

@@ -29,7 +29,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Single calls against scripted nodes: results, retries, failures. */
+/** Tests the results, retries and failures of single calls against scripted nodes. */
 class AittaClientTest {
   private static final Key KEY = Key.of("b", "k");
   private static final Answer WRITTEN =
@@ -80,7 +80,7 @@ class AittaClientTest {
   }
 
   @Test
-  void siblingsHaveTheirOwnResult() {
+  void concurrentVersionsAreReturnedAsSiblings() {
     start(
         Answer.json(
                 300,
@@ -104,14 +104,14 @@ class AittaClientTest {
   }
 
   @Test
-  void aMissingKeyIsAResult() {
+  void missingKeyIsReturnedAsAResultInsteadOfAnException() {
     start(Answer.problem(404, "not-found").with("Aitta-Context", "c0"));
     assertThat(client.get(KEY)).isEqualTo(new ReadResult.Missing("c0"));
     assertThat(client.get(KEY).single()).isEmpty();
   }
 
   @Test
-  void optionsAreSent() {
+  void writeOptionsAreSentAsParametersAndHeaders() {
     start(WRITTEN);
     Duration second = Duration.ofSeconds(1);
     client.put(
@@ -145,7 +145,7 @@ class AittaClientTest {
   }
 
   @Test
-  void keysOfDotsReachTheNode() {
+  void dotAndBinaryKeysArePercentEncodedInThePath() {
     start(FOUND);
     client.get(Key.of("b", ".."));
     client.get(new Key("b", new byte[] {0, '%', (byte) 0xff}));
@@ -154,7 +154,7 @@ class AittaClientTest {
   }
 
   @Test
-  void tokenIsSent() {
+  void tokenIsSentInTheAuthorizationHeader() {
     node = ScriptedNode.answering(FOUND);
     client = plain().node(node.url()).token("secret").build();
     client.get(KEY, ReadOptions.DEFAULT.r("all").strictly());
@@ -163,14 +163,14 @@ class AittaClientTest {
   }
 
   @Test
-  void readsAreRepeatedAfterAnyFailure() {
+  void readsAreRetriedAfterAnyTransientFailure() {
     start(Answer.CUT, NO_QUORUM, Answer.problem(429, "overloaded"), Answer.of(502), FOUND);
     assertThat(client.get(KEY).single()).contains(Value.text("rye"));
     assertThat(node.asked()).hasSize(5);
   }
 
   @Test
-  void overwritesAndWritesAfterAContextAreRepeatedUnchanged() {
+  void overwritesAndWritesWithAContextAreRetriedUnchanged() {
     start(NO_QUORUM, Answer.CUT, WRITTEN);
     assertThat(client.put(KEY, Value.text("x"))).isEqualTo(new WriteResult("e1", "c1"));
     assertThat(node.asked()).hasSize(3);
@@ -182,7 +182,7 @@ class AittaClientTest {
   }
 
   @Test
-  void conditionalWritesAreNotRepeatedIfTheyMayHaveTakenEffect() {
+  void conditionalWritesAreNotRetriedIfTheyMayHaveTakenEffect() {
     start(NO_QUORUM, WRITTEN);
     for (WriteOptions options :
         List.of(
@@ -204,14 +204,14 @@ class AittaClientTest {
   }
 
   @Test
-  void conditionalWritesAreRepeatedIfNothingWasDone() {
+  void conditionalWritesAreRetriedIfTheyWereCertainlyNotApplied() {
     start(Answer.problem(429, "overloaded"), Answer.problem(503, "not-ready"), WRITTEN);
     client.put(KEY, Value.text("x"), WriteOptions.DEFAULT.ifAbsent());
     assertThat(node.asked()).hasSize(3);
   }
 
   @Test
-  void aFailedPreconditionReturnsThePresentEtagAndContext() {
+  void failedPreconditionReportsTheCurrentEtagAndContext() {
     start(
         Answer.problem(412, "precondition-failed")
             .with("ETag", "\"now\"")
@@ -226,7 +226,7 @@ class AittaClientTest {
   }
 
   @Test
-  void refusalIsTypedAndFinal() {
+  void rejectedRequestThrowsWithItsProblemTypeAndIsNotRetried() {
     start(Answer.problem(403, "forbidden"));
     RefusedException refused = catchThrowableOfType(RefusedException.class, () -> client.get(KEY));
     assertThat(refused.type()).contains(ProblemType.FORBIDDEN);
@@ -239,7 +239,7 @@ class AittaClientTest {
   }
 
   @Test
-  void defectsAreRetriedAtMostThreeTimes() {
+  void callGivesUpAfterThreeInternalErrors() {
     start(Answer.problem(500, "internal-error"));
     RefusedException refused =
         catchThrowableOfType(RefusedException.class, () -> client.put(KEY, Value.text("x")));
@@ -249,11 +249,12 @@ class AittaClientTest {
   }
 
   @Test
-  void deadlineEndsRepeatsWithTheLastReason() {
+  void retriesStopAtTheDeadlineAndReportTheLastError() {
     node = ScriptedNode.answering(NO_QUORUM);
     client = plain().node(node.url()).deadline(Duration.ofSeconds(1)).build();
     ReadOptions brief = ReadOptions.DEFAULT.timeout(Duration.ofMillis(1));
-    // The type of the last answer, or no answer if the deadline fell into an attempt.
+    // The exception reflects the last response, or is NoAnswerException if the deadline expired
+    // during an attempt.
     assertThatThrownBy(() -> client.get(KEY, brief))
         .isInstanceOfAny(QuorumNotMetException.class, NoAnswerException.class)
         .hasMessageContaining("T: D");
@@ -261,7 +262,7 @@ class AittaClientTest {
   }
 
   @Test
-  void aLongerTimeoutOfACallExceedsTheDeadline() {
+  void explicitCallTimeoutOverridesAShorterClientDeadline() {
     node =
         new ScriptedNode(
             asked -> {
@@ -270,8 +271,8 @@ class AittaClientTest {
             });
     client = plain().node(node.url()).deadline(Duration.ofMillis(100)).build();
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(NoAnswerException.class);
-    ReadOptions patient = ReadOptions.DEFAULT.timeout(Duration.ofSeconds(3));
-    assertThat(client.get(KEY, patient).single()).isPresent();
+    ReadOptions longTimeout = ReadOptions.DEFAULT.timeout(Duration.ofSeconds(3));
+    assertThat(client.get(KEY, longTimeout).single()).isPresent();
   }
 
   @Test
@@ -284,7 +285,7 @@ class AittaClientTest {
   }
 
   @Test
-  void nodeThatNeverAnswersIsGivenUpAtTheDeadline() throws IOException {
+  void callToAnUnresponsiveNodeFailsAtTheDeadline() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
       client =
           plain()
@@ -301,7 +302,7 @@ class AittaClientTest {
   }
 
   @Test
-  void anEarlierReasonIsNamedIfTheDeadlineEndsTheLastAttempt() throws Exception {
+  void errorIncludesAnEarlierResponseIfTheLastAttemptTimedOut() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
     AtomicBoolean first = new AtomicBoolean(true);
     node =
@@ -330,7 +331,7 @@ class AittaClientTest {
   }
 
   @Test
-  void anEarlierAnswerIsNamedIfTheLastAttemptWasCut() {
+  void errorIncludesAnEarlierResponseIfTheLastConnectionWasDropped() {
     int[] asked = {0};
     node =
         new ScriptedNode(
@@ -363,9 +364,9 @@ class AittaClientTest {
     assertThat(none.mayHaveTakenEffect()).isFalse();
   }
 
-  /** A deadline of hours: waiting for it would never end the test. */
+  /** The deadline is nine hours, so the test would hang if the client waited for it. */
   @Test
-  void wrongSchemeIsToldAtOnce() throws IOException {
+  void httpAndHttpsMismatchIsReportedImmediately() throws IOException {
     try (ServerSocket open = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
       Thread refusing =
           new Thread(
@@ -375,7 +376,7 @@ class AittaClientTest {
                     socket.getInputStream().read(new byte[4096]);
                     RawNode.send(socket.getOutputStream(), "HTTP/1.1 400 Bad Request\r\n\r\n");
                   } catch (IOException e) {
-                    continue; // closed by either side
+                    continue; // The client or the test closed the socket.
                   }
                 }
               });
@@ -393,7 +394,7 @@ class AittaClientTest {
   }
 
   @Test
-  void answersOfOtherServersAreReportedAsSuch() {
+  void responsesFromNonAittaServersThrowBadAnswerException() {
     start(Answer.of(200).with("Content-Type", "text/html").body("<html>hello"));
     assertThatThrownBy(() -> client.get(KEY))
         .isInstanceOf(BadAnswerException.class)
@@ -401,7 +402,8 @@ class AittaClientTest {
     assertThatThrownBy(() -> client.cluster().status()).isInstanceOf(BadAnswerException.class);
     node.script(asked -> Answer.of(404).body("not here"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
-    node.script(asked -> Answer.problem(404, "not-found")); // of the path, not of the key
+    // A 404 without a context refers to the path, not the key.
+    node.script(asked -> Answer.problem(404, "not-found"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
     assertThatThrownBy(() -> client.delete(KEY)).isInstanceOf(BadAnswerException.class);
     node.script(asked -> Answer.of(301).with("Location", "http://127.0.0.1:1/"));
@@ -417,7 +419,7 @@ class AittaClientTest {
   }
 
   @Test
-  void invalidSettingsAreRefused() {
+  void invalidSettingsAreRejected() {
     assertThatThrownBy(() -> AittaClient.of()).hasMessageContaining("at least one node");
     for (String url :
         List.of("127.0.0.1:8080", "ftp://h:1", "http://", "http://h:1?x", "http://a b")) {
@@ -435,7 +437,7 @@ class AittaClientTest {
   }
 
   @Test
-  void closedClientTakesNoCalls() {
+  void closedClientRejectsCalls() {
     start(FOUND);
     client.close();
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(IllegalStateException.class);

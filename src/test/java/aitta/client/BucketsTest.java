@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests of listings, properties, batches, and cluster reports. */
+/** Tests listings, bucket properties, batches and cluster reports against an in-memory cluster. */
 class BucketsTest {
   private final MemoryCluster cluster = new MemoryCluster(1);
   private final AittaClient client =
@@ -48,7 +48,7 @@ class BucketsTest {
   }
 
   @Test
-  void keysComePageByPage() {
+  void keysAreFetchedPageByPage() {
     fill(25);
     ListOptions options = ListOptions.DEFAULT.pageSize(10);
     try (Stream<ListedKey> keys = client.buckets().keys("b", options)) {
@@ -63,7 +63,7 @@ class BucketsTest {
   }
 
   @Test
-  void onlyThePageInUseAndTheNextAreFetched() {
+  void listingPrefetchesAtMostOnePage() {
     fill(50);
     try (Stream<ListedKey> keys =
         client.buckets().keys("b", ListOptions.DEFAULT.pageSize(5).prefix(bytes("k0")))) {
@@ -77,7 +77,7 @@ class BucketsTest {
   }
 
   @Test
-  void prefixAndAfterAreBytes() {
+  void listingAcceptsBinaryPrefixAndStartKey() {
     client.put(new Key("b", new byte[] {(byte) 0xff, 0}), Value.text("1"));
     client.put(new Key("b", new byte[] {(byte) 0xff, '%'}), Value.text("2"));
     client.put(Key.of("b", "a"), Value.text("3"));
@@ -92,7 +92,7 @@ class BucketsTest {
   }
 
   @Test
-  void metadataAndValuesAreReturned() {
+  void listingReturnsMetadataAndValuesOnRequest() {
     client.put(Key.of("b", "one"), Value.text("rye"), WriteOptions.DEFAULT.ttl(Duration.ofDays(1)));
     client.put(Key.of("b", "two"), Value.text("x"), WriteOptions.DEFAULT.beside());
     client.put(Key.of("b", "two"), Value.text("yy"), WriteOptions.DEFAULT.beside());
@@ -111,7 +111,7 @@ class BucketsTest {
   }
 
   @Test
-  void aListingThatBreaksOffFails_andCanBeContinued() {
+  void failedListingCanBeResumedAfterTheLastKey() {
     fill(30);
     AtomicInteger pages = new AtomicInteger();
     cluster.first(
@@ -132,7 +132,7 @@ class BucketsTest {
   }
 
   @Test
-  void anInvalidPageIsABadAnswer() {
+  void malformedPageThrowsBadAnswerException() {
     for (String page : List.of("{}", "[]", "{\"keys\":[\"%\"]}", "{\"keys\":[{\"key\":\"\"}]}")) {
       cluster.first(asked -> Answer.json(200, page));
       assertThatThrownBy(() -> client.buckets().keys("b").toList())
@@ -141,7 +141,7 @@ class BucketsTest {
   }
 
   @Test
-  void bucketsAndTheirProperties() {
+  void bucketsCanBeListedConfiguredAndEmptied() {
     client.put(Key.of("b1", "k"), Value.text("x"));
     client.put(Key.of("b2", "k"), Value.text("x"));
     client.put(Key.of("c", "k"), Value.text("x"));
@@ -222,7 +222,7 @@ class BucketsTest {
   }
 
   @Test
-  void onlyFailedOperationsAreRepeated() {
+  void onlyFailedBatchOperationsAreRetried() {
     AtomicInteger failures = new AtomicInteger();
     cluster.first(
         asked ->
@@ -250,7 +250,7 @@ class BucketsTest {
   }
 
   @Test
-  void anOperationIsNotRepeatedIfItsKeyWasWrittenAfterIt() {
+  void batchOperationIsNotRetriedIfALaterOperationWroteItsKey() {
     Key key = Key.of("b", "busy");
     BatchOperation first = BatchOperation.put(key, Value.text("1"));
     BatchOperation second = BatchOperation.put(key, Value.text("2"));
@@ -272,7 +272,7 @@ class BucketsTest {
   }
 
   @Test
-  void anObjectAndItsFieldsCountAsOneKeyWhenOperationsAreRepeated() {
+  void objectAndItsFieldsCountAsOneKeyForBatchRetries() {
     cluster.createStrong("b");
     Key cart = Key.of("b", "busy");
     BatchOperation field = BatchOperation.put(cart.inMap("apples"), Value.text("2"));
@@ -288,7 +288,7 @@ class BucketsTest {
   }
 
   @Test
-  void failedOperationsOfOneKeyAreRepeatedInTheirOrder() {
+  void failedOperationsOnOneKeyAreRetriedInOrder() {
     Key key = Key.of("b", "busy");
     refuse(2);
     List<BatchResult> results =
@@ -301,7 +301,7 @@ class BucketsTest {
     assertThat(client.get(key).single()).contains(Value.text("2"));
   }
 
-  /** Refuses the first {@code operations} operations of the key "busy". */
+  /** Rejects the first {@code operations} operations on the key "busy" as overloaded. */
   private void refuse(int operations) {
     AtomicInteger asked = new AtomicInteger();
     cluster.first(
@@ -312,7 +312,7 @@ class BucketsTest {
   }
 
   @Test
-  void aDeletionIsNotRepeatedIfItMayHaveStarted() {
+  void bulkDeletionIsNotRetriedIfItMayHaveStarted() {
     cluster.first(asked -> Answer.CUT);
     assertThatThrownBy(() -> client.buckets().deleteAllKeys("b"))
         .isInstanceOfSatisfying(
@@ -321,7 +321,7 @@ class BucketsTest {
   }
 
   @Test
-  void resultsOfABatchAreReturnedEvenIfTheRepetitionFails() {
+  void batchResultsAreReturnedEvenIfTheRetryFails() {
     AtomicInteger batches = new AtomicInteger();
     cluster.first(
         asked -> {
@@ -340,13 +340,14 @@ class BucketsTest {
     assertThat(results.get(0)).isInstanceOf(BatchResult.Done.class);
     RefusedException put = ((BatchResult.Failed) results.get(1)).problem();
     assertThat(put.type()).contains(ProblemType.OVERLOADED);
-    assertThat(put.mayHaveTakenEffect()).isTrue(); // by the repetition, which had no answer
+    // The retry got no response, so it may have been applied.
+    assertThat(put.mayHaveTakenEffect()).isTrue();
     assertThat(((BatchResult.Failed) results.get(2)).problem().mayHaveTakenEffect()).isFalse();
     assertThat(batches).hasValue(2);
   }
 
   @Test
-  void wholeBatchIsRepeatedOnlyIfAllItsOperationsMayBe() {
+  void wholeBatchIsRetriedOnlyIfAllOperationsAreSafeToRetry() {
     AtomicInteger cuts = new AtomicInteger();
     cluster.first(
         asked ->
@@ -367,7 +368,7 @@ class BucketsTest {
   }
 
   @Test
-  void aLargeBatchHasMoreTime() {
+  void largeBatchGetsALongerTimeout() {
     client.batch(Collections.nCopies(99, BatchOperation.get(Key.of("b", "k"))));
     client.batch(Collections.nCopies(1000, BatchOperation.get(Key.of("b", "k"))));
     assertThat(cluster.asked("POST"))
@@ -376,7 +377,7 @@ class BucketsTest {
   }
 
   @Test
-  void reportsOfTheCluster() {
+  void clusterOperationsSendTheExpectedRequestsAndParseTheReports() {
     assertThat(client.cluster().status().nodes()).hasSize(1);
     assertThat(client.cluster().ring().ranges()).hasSize(MemoryCluster.RANGES);
     Key odd = new Key("b", new byte[] {0, '&', ' '});

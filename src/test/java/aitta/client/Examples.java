@@ -22,7 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Examples in the documentation of {@link AittaClient} and on the page of examples, word by word.
+ * The code examples from the Javadoc of {@link AittaClient} and from the documentation pages.
+ * {@link ExamplesTest} checks that the documentation matches this code exactly.
  */
 public final class Examples {
   public Set<String> union(List<Value> versions) {
@@ -120,14 +121,14 @@ public final class Examples {
 
   public Optional<Value> cached(
       AittaClient client, Key key, ConcurrentHashMap<Key, Optional<Value>> cache) {
-    ReadOptions all = ReadOptions.DEFAULT.r("all"); // a change may be told before a majority has it
+    ReadOptions all = ReadOptions.DEFAULT.r("all"); // The feed may be ahead of a majority.
     return cache.computeIfAbsent(key, absent -> client.get(key, all).single());
   }
 
   public void dropChanged(
       AittaClient client, String bucket, ConcurrentHashMap<Key, Optional<Value>> cache) {
     try (Changes changes = client.changes(bucket)) {
-      changes.next(); // from here on, nothing is missed
+      changes.next(); // No change after this first event is missed.
       cache.clear();
       while (changes.hasNext()) {
         if (changes.next() instanceof FeedEvent.Change change) {
@@ -139,7 +140,7 @@ public final class Examples {
 
   public static class SearchIndex {
     private final Path file;
-    private final Properties texts = new Properties(); // by key; under "" is the place behind them
+    private final Properties texts = new Properties(); // The key "" holds the feed cursor.
 
     public SearchIndex(Path file) throws IOException {
       this.file = file;
@@ -171,13 +172,13 @@ public final class Examples {
             save();
           }
         }
-      } catch (CursorExpiredException e) { // away for too long
+      } catch (CursorExpiredException e) { // The cursor is too old: rebuild the index.
         texts.clear();
         follow(client, bucket);
       }
     }
 
-    private void save() throws IOException { // texts and place together, or neither
+    private void save() throws IOException { // Saves the texts and the cursor atomically.
       Path fresh = file.resolveSibling("index.new");
       try (Writer out = Files.newBufferedWriter(fresh)) {
         texts.store(out, null);

@@ -25,7 +25,7 @@ class ExamplesTest {
     while (shown.find()) {
       String text = shown.group(1).replaceAll("(?m)^ \\* ?", "");
       if (text.contains("try (")) {
-        continue; // the first steps, which the next test takes
+        continue; // The introductory example is covered by putGetAndDeleteWorkAsInTheIntroduction.
       }
       assertThat(code).contains(squeezed(text));
       found++;
@@ -34,7 +34,7 @@ class ExamplesTest {
   }
 
   @Test
-  void pageOfExamplesShowsTheTestedCode() throws IOException {
+  void examplesPageShowsTheTestedCode() throws IOException {
     String code = squeezed(Files.readString(Path.of("src/test/java/aitta/client/Examples.java")));
     String page = Files.readString(Path.of("src/site/markdown/examples.md"));
     assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(page).results())
@@ -43,7 +43,7 @@ class ExamplesTest {
   }
 
   @Test
-  void pageOfTheClientShowsTheTestedCode() throws IOException {
+  void javaClientPageShowsTheTestedCode() throws IOException {
     String code = squeezed(Files.readString(Path.of("src/test/java/aitta/client/Examples.java")));
     String page = Files.readString(Path.of("src/site/markdown/java-client.md"));
     Matcher shown = Pattern.compile("(?s)```java\n(boolean book.*?)```").matcher(page);
@@ -56,7 +56,7 @@ class ExamplesTest {
   }
 
   @Test
-  void firstSteps() {
+  void putGetAndDeleteWorkAsInTheIntroduction() {
     try (MemoryCluster cluster = new MemoryCluster(3);
         AittaClient client = AittaClient.of(cluster.urls())) {
       Key rye = Key.of("barn", "rye");
@@ -84,7 +84,7 @@ class ExamplesTest {
   }
 
   @Test
-  void sessionIsSavedUsedAndEnded() {
+  void sessionCanBeSavedRenewedAndDeleted() {
     try (MemoryCluster cluster = new MemoryCluster(1);
         AittaClient client = AittaClient.of(cluster.urls())) {
       examples.prepareSessions(client);

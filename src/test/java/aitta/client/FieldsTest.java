@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Objects with fields, and additions, against a scripted node. */
+/** Tests operations on fields and counters against a scripted node. */
 class FieldsTest {
   private static final Key CART = Key.of("b", "cart");
   private static final Answer NO_QUORUM = Answer.problem(503, "quorum-not-met");
@@ -41,7 +41,7 @@ class FieldsTest {
   }
 
   @Test
-  void aFieldIsAKeyForEveryCall() {
+  void fieldKeysWorkWithPutDeleteAndTouch() {
     start(Answer.of(204).with("ETag", "\"e1\"").with("Aitta-Context", "c1"));
     client.put(CART.inMap("a/b"), Value.text("1"), WriteOptions.DEFAULT.ifAbsent());
     client.put(CART.inSet(".."), Value.of(new byte[0]));
@@ -58,7 +58,7 @@ class FieldsTest {
   }
 
   @Test
-  void anAdditionIsRepeatedOnlyUnderAnId() {
+  void incrementIsRetriedOnlyWithAnIdempotencyKey() {
     Answer sum = Answer.of(200).with("Aitta-Context", "c").body("42.5");
     start(NO_QUORUM, NO_QUORUM, Answer.CUT, sum);
     Key ann = CART.inRanking("ann");
@@ -86,7 +86,7 @@ class FieldsTest {
   }
 
   @Test
-  void somethingElseThanANumberIsNotAddedTo() {
+  void incrementFailsIfTheValueOrResponseIsNotANumber() {
     start(Answer.problem(409, "wrong-kind"));
     assertThatThrownBy(() -> client.add(CART, 1)).isInstanceOf(RefusedException.class);
     node.script(asked -> Answer.of(200).body("<html>"));
@@ -94,7 +94,7 @@ class FieldsTest {
   }
 
   @Test
-  void anObjectWithFieldsIsAResultOfItsOwn() {
+  void readingAMapReturnsItsFieldsInsteadOfAValue() {
     start(
         page(
             "map",
@@ -118,7 +118,7 @@ class FieldsTest {
   }
 
   @Test
-  void allFieldsComePageByPage() {
+  void allFieldsAreFetchedPageByPage() {
     start(
         page("set", "{\"field\":\"a\"}", ",\"next\":\"n1\""),
         page("set", "{\"field\":\"b\"}", ",\"next\":\"n2\""),
@@ -138,7 +138,7 @@ class FieldsTest {
   }
 
   @Test
-  void aPageOfARankingIsInTheOrderOfItsNumbers() {
+  void sortedSetPageIsRequestedInScoreOrder() {
     start(page("ranking", "{\"field\":\"ann\",\"number\":\"7\"}", ",\"next\":\"n1\""));
     FieldOptions top =
         FieldOptions.highest(1)
@@ -158,7 +158,7 @@ class FieldsTest {
   }
 
   @Test
-  void aBatchNamesFieldsAndAdds() {
+  void batchSupportsFieldsAndIncrements() {
     start(
         Answer.json(
             200,

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Listings that arrive as one stream of lines. */
+/** Tests key listings that are streamed line by line in one response. */
 class KeyStreamReaderTest {
   private static final int MAX = 1 << 16;
 
@@ -52,7 +52,7 @@ class KeyStreamReaderTest {
   }
 
   @Test
-  void eachLineIsAKey() {
+  void parsesEachLineAsAKey() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
@@ -76,14 +76,14 @@ class KeyStreamReaderTest {
   }
 
   @Test
-  void aBrokenStreamContinuesAfterTheLastKey() {
+  void interruptedStreamResumesAfterTheLastKey() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
                   begin(out);
                   if (number == 0) {
                     lines(out, key("a"), key("b"));
-                    RawNode.send(out, RawNode.chunk("{\"key\":\"c")); // and cut
+                    RawNode.send(out, RawNode.chunk("{\"key\":\"c")); // Disconnect in mid-line.
                   } else if (number == 1) {
                     lines(out, key("c"));
                   } else {
@@ -101,9 +101,12 @@ class KeyStreamReaderTest {
     }
   }
 
-  /** Many rounds, as the JDK's threads see the head and the break in either order. */
+  /**
+   * Runs many listings, because the JDK's threads may see the response headers and the disconnect
+   * in either order.
+   */
   @Test
-  void aBreakRightBehindTheHeadIsOneOfTheStream() {
+  void disconnectRightAfterTheHeadersCountsAsAnInterruptedStream() {
     try (RawNode node = new RawNode((number, out) -> begin(out));
         AittaClient client = node.client(MAX)) {
       List<CompletableFuture<List<String>>> listings =
@@ -115,14 +118,14 @@ class KeyStreamReaderTest {
               .limit(40)
               .toList();
       for (CompletableFuture<List<String>> listing : listings) {
-        assertThatThrownBy(listing::join).hasMessageContaining("breaks off");
+        assertThatThrownBy(listing::join).hasMessageContaining("interrupted repeatedly");
       }
       assertThat(node.asked()).hasSize(40 * 6);
     }
   }
 
   @Test
-  void aStreamWithoutProgressFails() {
+  void failsAfterRepeatedInterruptionsWithoutProgress() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
@@ -136,13 +139,13 @@ class KeyStreamReaderTest {
       assertThat(keys.next().key().encodedName()).isEqualTo("a");
       assertThatThrownBy(keys::hasNext)
           .isInstanceOf(NoAnswerException.class)
-          .hasMessageContaining("breaks off");
+          .hasMessageContaining("interrupted repeatedly");
       assertThat(node.asked()).hasSize(6);
     }
   }
 
   @Test
-  void pagesAreReadWhereAStreamIsRefusedForAnOldHttp() {
+  void fallsBackToPaginationIfStreamingIsRejectedForHttp10() {
     try (MemoryCluster cluster = new MemoryCluster(1);
         AittaClient client = AittaClient.of(cluster.urls())) {
       for (String key : List.of("a", "b", "c")) {
@@ -160,14 +163,14 @@ class KeyStreamReaderTest {
   }
 
   @Test
-  void whatIsNotReadIsNotTakenIntoMemory() {
+  void unreadKeysAreNotBufferedInMemory() {
     AtomicInteger sent = new AtomicInteger();
     String thousand = (key("k".repeat(90)) + "\n").repeat(1000);
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
                   begin(out);
-                  for (int i = 0; i < 100_000; i++) { // ten gigabytes
+                  for (int i = 0; i < 100_000; i++) { // Ten gigabytes in total.
                     RawNode.send(out, RawNode.chunk(thousand));
                     sent.incrementAndGet();
                   }
@@ -176,7 +179,8 @@ class KeyStreamReaderTest {
         Stream<ListedKey> keys = client.buckets().scan("b", ListOptions.DEFAULT)) {
       Iterator<ListedKey> iterator = keys.iterator();
       iterator.next();
-      // Only what fits into the sockets of both ends is sent; then the stream is closed.
+      // Backpressure lets the server send only what fits into the socket buffers before the stream
+      // is closed.
       await().until(() -> sent.get() > 0);
       for (int i = 0; i < 5_000; i++) {
         iterator.next();
@@ -186,7 +190,7 @@ class KeyStreamReaderTest {
   }
 
   @Test
-  void invalidStreamsAndLinesAreBadAnswers() {
+  void malformedStreamsAndLinesFailTheListing() {
     List<String> bodies =
         List.of("{}", "{\"key\":\"%\"}", "nonsense", "x".repeat(MAX + 1), key("a") + "\n" + "[");
     for (String body : bodies) {

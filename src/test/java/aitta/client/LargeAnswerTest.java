@@ -11,7 +11,9 @@ import java.io.OutputStream;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Answers above the size limit are cut off, with or without a Content-Length. */
+/**
+ * Tests that responses above the size limit are aborted, with or without a Content-Length header.
+ */
 class LargeAnswerTest {
   private static final int MAX = 1 << 16;
   private static final String HEAD = "HTTP/1.1 200 OK\r\nAitta-Context: c\r\n";
@@ -29,7 +31,7 @@ class LargeAnswerTest {
   }
 
   @Test
-  void aLargeContentLengthIsNotRead() {
+  void oversizedContentLengthFailsWithoutReadingTheBody() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> RawNode.send(out, HEAD + "Content-Length: 2000000000\r\n\r\nx"));
@@ -39,12 +41,13 @@ class LargeAnswerTest {
       assertThat(refusal.limit()).isEqualTo(MAX);
       assertThat(refusal).hasMessageContaining("GET /v1/buckets/b/keys/k");
       assertThat(refusal.mayHaveTakenEffect()).isFalse();
-      assertThat(node.asked()).hasSize(1); // another node would answer the same
+      // There is no retry, because another node would return the same response.
+      assertThat(node.asked()).hasSize(1);
     }
   }
 
   @Test
-  void aLargeAnswerWithoutALengthIsCutOff() {
+  void oversizedChunkedResponseIsAborted() {
     int kib = 1 << 20;
     try (RawNode node = new RawNode((number, out) -> chunks(out, kib, sent));
         AittaClient client = node.client(MAX)) {
@@ -55,7 +58,7 @@ class LargeAnswerTest {
   }
 
   @Test
-  void anAnswerOfMaximumSizeIsAccepted() {
+  void responseOfMaximumSizeIsAccepted() {
     try (RawNode node = new RawNode((number, out) -> chunks(out, MAX / 1024, sent));
         AittaClient client = node.client(MAX)) {
       assertThat(client.get(Key.of("b", "k")).single().orElseThrow().bytes()).hasSize(MAX);
@@ -65,7 +68,7 @@ class LargeAnswerTest {
   }
 
   @Test
-  void aWriteWithALargeAnswerMayHaveTakenEffect() {
+  void writeWithAnOversizedResponseMayHaveTakenEffect() {
     try (RawNode node = new RawNode((number, out) -> chunks(out, 100, sent));
         AittaClient client = node.client(MAX)) {
       AnswerTooLargeException refusal =

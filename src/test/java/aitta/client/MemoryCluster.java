@@ -24,8 +24,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
- * Nodes in this process that serve one {@link MemoryStore}: a small version of the API, for tests
- * of the client and the command line with many related calls.
+ * A fake cluster of in-process HTTP servers that share one {@link MemoryStore}. It implements a
+ * subset of the API for client and command-line tests that make many related calls.
  */
 public final class MemoryCluster implements AutoCloseable {
   public static final int RANGES = 16;
@@ -52,7 +52,10 @@ public final class MemoryCluster implements AutoCloseable {
     return nodes.stream().map(ScriptedNode::url).toArray(String[]::new);
   }
 
-  /** Sets a handler that is asked first; null passes the request on. */
+  /**
+   * Installs an interceptor that sees each request first. If the interceptor returns null, the
+   * request is handled normally.
+   */
   public void first(Function<Asked, Answer> other) {
     first = other;
   }
@@ -65,12 +68,15 @@ public final class MemoryCluster implements AutoCloseable {
     }
   }
 
-  /** Moves the owners of every range by one node, under a new ring version. */
+  /** Shifts the owners of every range by one node and increments the ring version. */
   public void turnRing() {
     ringVersion++;
   }
 
-  /** Requests to all nodes whose first line starts with {@code start}, in the order of arrival. */
+  /**
+   * Returns the requests to any node whose request line starts with {@code start}, in order of
+   * arrival.
+   */
   public List<Asked> asked(String start) {
     return all.stream().filter(asked -> asked.line().startsWith(start)).toList();
   }
@@ -252,7 +258,7 @@ public final class MemoryCluster implements AutoCloseable {
     return Answer.json(200, answer.toString());
   }
 
-  /** Handles one operation like a single request. */
+  /** Handles one operation of a batch as if it were a separate request. */
   private ObjectNode one(JsonNode operation) {
     String op = operation.path("op").asText();
     Map<String, String> headers = new HashMap<>();
@@ -301,7 +307,10 @@ public final class MemoryCluster implements AutoCloseable {
     return result;
   }
 
-  /** Kind and name of the field that an operation of a batch is about; null for none. */
+  /**
+   * Returns the kind and name of the field that a batch operation addresses, or null if it
+   * addresses a whole key.
+   */
   private static String field(JsonNode operation) {
     for (String kind : List.of("map", "set", "ranking")) {
       if (operation.has(kind)) {

@@ -22,12 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Store in memory that supports just enough of the API to test clients. A version is a number; a
- * context lists the numbers that it covers. Like a real node, it refuses fields, touches and
- * preconditions unless the bucket is strong.
+ * An in-memory store that implements just enough of the API to test clients. Each version has a
+ * number, and a context lists the numbers that it covers. Like a real node, the store rejects
+ * fields, touches and preconditions unless the bucket is strong.
  */
 final class MemoryStore {
-  /** Version; a null value is a tombstone. */
+  /** One version of a key. A null value represents a tombstone. */
   record Held(int number, byte[] value, String type, String encoding, Instant expires) {
     String etag() {
       return "v" + number;
@@ -50,12 +50,12 @@ final class MemoryStore {
     }
   }
 
-  /** Present versions of a key, and the numbers of all earlier ones. */
+  /** The current versions of a key, and the numbers of all versions that it has ever had. */
   static final class Cell {
     final List<Held> versions = new ArrayList<>();
     final Set<Integer> seen = new TreeSet<>();
 
-    /** By kind and percent-encoded name, as in {@code map/apples}. */
+    /** The object's fields, keyed by kind and percent-encoded name, as in {@code map/apples}. */
     final NavigableMap<String, Cell> fields = new TreeMap<>();
 
     boolean isLive() {
@@ -71,7 +71,7 @@ final class MemoryStore {
     }
   }
 
-  private static final int FIELDS = 150; // in a page
+  private static final int FIELDS = 150; // The number of fields per page.
 
   private final Map<String, NavigableMap<byte[], Cell>> buckets = new TreeMap<>();
   private final Map<String, ObjectNode> properties = new ConcurrentHashMap<>();
@@ -95,9 +95,9 @@ final class MemoryStore {
   }
 
   /**
-   * {@code /v1/buckets/{bucket}/keys/{key}}.
+   * Handles a request to {@code /v1/buckets/{bucket}/keys/{key}}.
    *
-   * @param field of the key, as in {@code map/apples}; null for none
+   * @param field the addressed field, as in {@code map/apples}, or null for the whole key
    */
   synchronized Answer object(
       Asked asked, String bucket, byte[] key, String field, Map<String, String> query) {
@@ -123,7 +123,7 @@ final class MemoryStore {
     }
   }
 
-  /** Few fields at a time, so that there are several pages. */
+  /** Returns one page of an object's fields. Pages are small so that tests exercise pagination. */
   private static Answer page(Cell object, String cursor) {
     ObjectNode page = Json.MAPPER.createObjectNode();
     NavigableMap<String, Cell> rest =

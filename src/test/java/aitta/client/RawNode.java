@@ -14,9 +14,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Server that answers with given bytes, one request per connection. */
+/**
+ * A test server that writes scripted raw bytes as its response and serves one request per
+ * connection.
+ */
 final class RawNode implements AutoCloseable {
-  /** Writes the answer to a request, numbered from 0. */
+  /** Writes the response to a request. Requests are numbered from 0. */
   interface Script {
     void answer(int number, OutputStream out) throws IOException;
   }
@@ -45,7 +48,7 @@ final class RawNode implements AutoCloseable {
     out.flush();
   }
 
-  /** First lines of the requests. */
+  /** Returns the request lines received so far. */
   List<String> asked() {
     return asked;
   }
@@ -69,7 +72,7 @@ final class RawNode implements AutoCloseable {
         Socket socket = server.accept();
         threads.execute(() -> serve(socket));
       } catch (IOException e) {
-        return; // closed
+        return; // The server socket was closed.
       }
     }
   }
@@ -89,7 +92,7 @@ final class RawNode implements AutoCloseable {
         script.answer(number, socket.getOutputStream());
       }
     } catch (IOException e) {
-      return; // the client may close the connection
+      return; // The client may close the connection at any time.
     }
   }
 

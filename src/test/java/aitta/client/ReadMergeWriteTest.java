@@ -60,7 +60,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void firstUpdateFindsNothing() {
+  void updateCreatesAMissingKey() {
     client.update(KEY, adding("a"));
     assertThat(client.get(KEY).single().map(Value::asText)).contains("a");
     client.delete(KEY);
@@ -100,7 +100,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void tooManySiblingsCauseANewRead() {
+  void updateReadsAgainAfterATooManySiblingsError() {
     AtomicInteger refused = new AtomicInteger();
     cluster.first(
         asked ->
@@ -119,7 +119,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void exceptionsOfTheMergeReachTheCaller() {
+  void exceptionsFromTheMergeFunctionReachTheCaller() {
     assertThatThrownBy(
             () ->
                 client.update(
@@ -164,7 +164,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void compareAndUpdateIsNotRepeatedIfItMayHaveTakenEffect() {
+  void compareAndUpdateIsNotRetriedIfItMayHaveTakenEffect() {
     cluster.first(
         asked -> asked.method().equals("PUT") ? Answer.problem(503, "quorum-not-met") : null);
     assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("1")))
@@ -174,7 +174,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void compareAndUpdateGivesUpIfOthersAreAlwaysFaster() {
+  void compareAndUpdateGivesUpAfterTooManyConflicts() {
     cluster.first(
         asked -> asked.method().equals("PUT") ? Answer.problem(412, "precondition-failed") : null);
     assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("1")))

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Writes with a context, which a strong bucket refuses once anything has changed. */
+/**
+ * Tests retries of writes with a causal context, which a strong bucket rejects if the key has
+ * changed since the context was read.
+ */
 class RepeatedWriteTest {
   private static final Key KEY = Key.of("b", "k");
   private static final Value VALUE = Value.text("2");
@@ -45,7 +48,7 @@ class RepeatedWriteTest {
   }
 
   @Test
-  void aRepeatedWriteMayHaveMetItsOwnFirstAttempt() {
+  void retriedWriteThatFailsItsPreconditionMayHaveTakenEffect() {
     answerWrites(REFUSED);
     assertThat(mayHaveTakenEffect(() -> client.put(KEY, VALUE, afterRead))).isFalse();
     answerWrites(Answer.CUT, REFUSED);
@@ -55,7 +58,7 @@ class RepeatedWriteTest {
   }
 
   @Test
-  void soMayAnOperationOfABatch() {
+  void retriedBatchOperationThatFailsItsPreconditionMayHaveTakenEffect() {
     for (Answer first : List.of(Answer.CUT, inBatch(503, "quorum-not-met"))) {
       answerWrites(first, inBatch(412, "precondition-failed"));
       BatchResult result =
@@ -75,7 +78,7 @@ class RepeatedWriteTest {
   }
 
   @Test
-  void anUpdateReadsAgainUnlessItMayBeDone() {
+  void updateRestartsAfterAConflictUnlessItsWriteMayHaveTakenEffect() {
     answerWrites(REFUSED, REFUSED);
     assertThat(client.update(KEY, found -> VALUE).single().map(Value::asText)).contains("2");
     answerWrites(Answer.CUT, REFUSED);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests of a client that learns the ring, follows it, or works without it. */
+/** Tests how the client discovers the ring, routes requests to owners, and works without a ring. */
 class RingAwareTest {
   private static final WriteOptions CONDITIONAL = WriteOptions.DEFAULT.ifMatch();
 
@@ -44,7 +44,10 @@ class RingAwareTest {
     await().until(() -> countMisdirected() == 0);
   }
 
-  /** Number of keys whose requests do not reach their first owner. */
+  /**
+   * Writes 20 keys and returns how many of the conditional writes did not go to the key's first
+   * owner.
+   */
   private int countMisdirected() {
     int wrong = 0;
     for (int i = 0; i < 20; i++) {
@@ -82,14 +85,14 @@ class RingAwareTest {
   }
 
   @Test
-  void newRingIsFollowed() {
+  void requestsGoToTheNewOwnersAfterARingChange() {
     learn();
     cluster.turnRing();
     await().untilAsserted(() -> assertThat(countMisdirected()).isZero());
   }
 
   @Test
-  void sameRingIsNotFetchedAgain() {
+  void unchangedRingIsNotFetchedAgain() {
     learn();
     int known = cluster.asked("GET /v1/cluster/ring").size();
     int reports = cluster.asked("GET /v1/cluster ").size();
@@ -101,7 +104,7 @@ class RingAwareTest {
   }
 
   @Test
-  void ownersThatAreDownAreReplacedByAnyNode() {
+  void requestsFailOverToOtherNodesWhenOwnersAreDown() {
     learn();
     cluster.node(1).close();
     cluster.node(2).close();
@@ -115,7 +118,7 @@ class RingAwareTest {
   }
 
   @Test
-  void aClusterWithoutARingReportIsUsable() {
+  void clientWorksEvenIfItCannotFetchTheRing() {
     cluster.first(
         asked -> asked.path().startsWith("/v1/cluster") ? Answer.problem(403, "forbidden") : null);
     for (int i = 0; i < 10; i++) {
@@ -143,7 +146,7 @@ class RingAwareTest {
   }
 
   @Test
-  void requestsInFlightAreBounded_andOthersWait() throws InterruptedException {
+  void requestsBeyondTheInFlightLimitWaitInABoundedQueue() throws InterruptedException {
     CountDownLatch hold = new CountDownLatch(1);
     List<Integer> most = new ArrayList<>();
     int[] now = {0};

@@ -18,10 +18,13 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** HTTP server on loopback that answers as scripted and records its requests. */
+/**
+ * An HTTP server on the loopback interface that returns scripted responses and records the requests
+ * it receives.
+ */
 public final class ScriptedNode implements AutoCloseable {
   static {
-    // Otherwise each answer on a reused connection waits 40 ms for an acknowledgement.
+    // Without TCP_NODELAY, each response on a reused connection waits 40 ms for a delayed ACK.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 
@@ -30,7 +33,7 @@ public final class ScriptedNode implements AutoCloseable {
   private final List<Asked> asked = new CopyOnWriteArrayList<>();
   private volatile Function<Asked, Answer> script;
 
-  /** Received request. */
+  /** A request that the node has received. */
   public record Asked(String method, String target, Map<String, String> headers, byte[] body) {
     public String header(String name) {
       return headers.get(name.toLowerCase(Locale.ROOT));
@@ -50,9 +53,9 @@ public final class ScriptedNode implements AutoCloseable {
   }
 
   /**
-   * Scripted answer.
+   * A scripted response.
    *
-   * @param status 0 to cut the connection instead
+   * @param status the HTTP status, or 0 to close the connection without responding
    */
   public record Answer(int status, Map<String, String> headers, byte[] body) {
     public static final Answer CUT = of(0);
@@ -100,7 +103,7 @@ public final class ScriptedNode implements AutoCloseable {
     server.start();
   }
 
-  /** Creates a node that gives these answers one after the other, then repeats the last one. */
+  /** Creates a node that returns these responses in order and then repeats the last one. */
   public static ScriptedNode answering(Answer... answers) {
     int[] at = {0};
     return new ScriptedNode(
@@ -148,7 +151,7 @@ public final class ScriptedNode implements AutoCloseable {
       asked.add(request);
       Answer answer = script.apply(request);
       if (answer.status() == 0) {
-        return; // closing without an answer cuts the connection
+        return; // Closing the exchange without a response drops the connection.
       }
       answer.headers().forEach(exchange.getResponseHeaders()::add);
       int length = answer.body().length;

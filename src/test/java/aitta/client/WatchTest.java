@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Feeds as a client reads them, from servers that send, break off and refuse as told. */
+/**
+ * Tests the client's change feed against scripted servers that send events, disconnect or reject
+ * the request.
+ */
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
 class WatchTest {
   private static final int MAX = 1 << 16;
@@ -75,15 +78,18 @@ class WatchTest {
     return "{\"cursor\":\"" + text + "\"}";
   }
 
-  /** Key or cursor of each of the next events. */
+  /**
+   * Reads the next {@code count} events and returns the key of each change and the cursor of each
+   * mark.
+   */
   private static List<String> next(Changes changes, int count) {
-    List<String> told = new ArrayList<>();
+    List<String> received = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       FeedEvent event = changes.next();
-      told.add(
+      received.add(
           event instanceof Change change ? change.key().encodedName() : ((Mark) event).cursor());
     }
-    return told;
+    return received;
   }
 
   private static List<String> since(RawNode node) {
@@ -93,7 +99,7 @@ class WatchTest {
   }
 
   @Test
-  void tellsValuesFieldsDeletesAndPlaces() {
+  void deliversValuesSiblingsDeletesAndCursors() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
@@ -136,13 +142,13 @@ class WatchTest {
   }
 
   @Test
-  void goesOnBehindTheLastCursorWhereAFeedBreaksOffOrEnds() {
+  void resumesFromTheLastCursorAfterTheConnectionBreaksOrCloses() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
                   if (number == 0) {
                     begin(out, cursor("c1"), change("a"), cursor("c2"), change("b"));
-                    RawNode.send(out, RawNode.chunk("{\"key\":\"half")); // and cut
+                    RawNode.send(out, RawNode.chunk("{\"key\":\"half")); // Disconnect in mid-line.
                   } else if (number == 1) {
                     begin(out, change("b"), cursor("c3"));
                     end(out);
@@ -162,7 +168,7 @@ class WatchTest {
   }
 
   @Test
-  void goesOnAtAnotherNode() {
+  void failsOverToAnotherNode() {
     CountDownLatch isRead = new CountDownLatch(1);
     RawNode first =
         new RawNode(
@@ -171,7 +177,7 @@ class WatchTest {
               try {
                 isRead.await();
               } catch (InterruptedException e) {
-                return; // the node ends
+                return; // The node is shutting down.
               }
             });
     try (first;
@@ -185,18 +191,18 @@ class WatchTest {
           AittaClient.builder().node(first.url()).node(second.url()).followRing(false).build();
       try (both;
           Changes changes = both.changes("b")) {
-        List<String> told = new ArrayList<>(next(changes, 2));
+        List<String> received = new ArrayList<>(next(changes, 2));
         (first.asked().isEmpty() ? second : first).close();
         isRead.countDown();
         over.countDown();
-        told.addAll(next(changes, 2));
-        assertThat(told).containsExactlyInAnyOrder("c1", "a", "c2", "b");
+        received.addAll(next(changes, 2));
+        assertThat(received).containsExactlyInAnyOrder("c1", "a", "c2", "b");
       }
     }
   }
 
   @Test
-  void nodeThatSaysNothingAnyMoreIsLeft() {
+  void reconnectsAfterTheIdleTimeout() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
@@ -212,13 +218,15 @@ class WatchTest {
   }
 
   @Test
-  void endsWhereOnlyThePastIsWanted() {
+  void nonWaitingFeedCompletesOnceItHasCaughtUp() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
                   begin(out, number == 0 ? cursor("c1") : change("a"));
                   if (number == 1) {
-                    end(out); // the first breaks off, which says nothing about what there is
+                    // Only this response ends normally. The first is interrupted, which must not
+                    // complete the feed.
+                    end(out);
                   }
                 });
         AittaClient client = node.client(MAX);
@@ -232,7 +240,7 @@ class WatchTest {
 
   @ParameterizedTest
   @CsvSource({"400,invalid-request", "401,unauthenticated", "403,forbidden", "410,cursor-expired"})
-  void refusalIsFinalAtTheBeginningAndLater(int status, String name) {
+  void rejectionFailsTheFeedOnBothConnectAndReconnect(int status, String name) {
     AtomicInteger served = new AtomicInteger();
     try (RawNode node =
             new RawNode(
@@ -260,7 +268,7 @@ class WatchTest {
   }
 
   @Test
-  void clusterThatNeverAnswersIsAFailure() {
+  void failsIfNoNodeIsReachableAtTheStart() {
     AittaClient client = AittaClient.builder().node("http://127.0.0.1:1").followRing(false).build();
     try (client;
         Changes changes = client.changes("b")) {
@@ -270,7 +278,7 @@ class WatchTest {
   }
 
   @Test
-  void whatIsNoFeedIsABadAnswer() {
+  void malformedOrOversizedLineFailsTheFeed() {
     for (String line : List.of("{}", "nonsense", "{\"key\":\"%\"}", "x".repeat(MAX + 1))) {
       try (RawNode node = new RawNode((number, out) -> begin(out, line));
           AittaClient client = node.client(MAX);
@@ -284,14 +292,14 @@ class WatchTest {
   }
 
   @Test
-  void whatIsNotAskedForStaysWithTheNode() {
+  void slowConsumerAppliesBackpressureToTheNode() {
     AtomicInteger sent = new AtomicInteger();
     String thousand = (change("k".repeat(64)) + "\n").repeat(1000);
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
                   begin(out);
-                  for (int i = 0; i < 100_000; i++) { // ten gigabytes
+                  for (int i = 0; i < 100_000; i++) { // Ten gigabytes in total.
                     RawNode.send(out, RawNode.chunk(thousand));
                     sent.incrementAndGet();
                   }
@@ -304,7 +312,7 @@ class WatchTest {
   }
 
   @Test
-  void closingEndsTheWaiting() {
+  void closingUnblocksAWaitingConsumer() {
     try (RawNode node =
         new RawNode(
             (number, out) -> {
@@ -325,9 +333,9 @@ class WatchTest {
     }
   }
 
-  /** Keeps what it is told, and asks for more when the test does. */
+  /** A subscriber that records the events it receives. The test controls its demand. */
   private static final class Subscriber implements Flow.Subscriber<FeedEvent> {
-    private final List<FeedEvent> told = new ArrayList<>();
+    private final List<FeedEvent> received = new ArrayList<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private volatile Flow.Subscription subscription;
 
@@ -338,14 +346,14 @@ class WatchTest {
 
     @Override
     public synchronized void onNext(FeedEvent event) {
-      told.add(event);
+      received.add(event);
       if (event.equals(new Mark("throw"))) {
-        throw new IllegalStateException("a defect of the subscriber");
+        throw new IllegalStateException("a bug in the subscriber");
       }
     }
 
     synchronized int count() {
-      return told.size();
+      return received.size();
     }
 
     @Override
@@ -360,7 +368,7 @@ class WatchTest {
   }
 
   @Test
-  void subscriberIsToldAsMuchAsItAsksFor() {
+  void subscriberReceivesOnlyAsManyEventsAsItRequests() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
@@ -380,7 +388,7 @@ class WatchTest {
       assertThat(one.count()).isEqualTo(2);
       one.subscription.request(Long.MAX_VALUE);
       one.subscription.request(Long.MAX_VALUE);
-      assertThat(one.failure.join()).hasMessage("a defect of the subscriber");
+      assertThat(one.failure.join()).hasMessage("a bug in the subscriber");
       assertThat(one.count()).isEqualTo(4);
       over.countDown();
     }

@@ -6,29 +6,34 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Objects whose fields have begun in a source. Of very many it remembers only the last in byte
- * order: that is enough for any length of a source in this order, as exports are.
+ * Tracks the objects for which an import has already read a field, in order to detect the first
+ * field of each object. To bound memory, it forgets the objects that sort first. That is sufficient
+ * for input of any length that is sorted by key, as exports are.
  */
 final class BegunObjects {
-  private final int most;
+  private final int capacity;
   private final boolean grouped;
   private final NavigableSet<Key> objects = new TreeSet<>();
-  private Key forgotten; // last in byte order of those that are not remembered; null for none
+  private Key forgotten; // The greatest forgotten key, or null if none has been forgotten.
 
   /**
-   * @param most number of objects that are remembered
-   * @param grouped whether all fields of an object follow one another: then one is enough
+   * Creates an empty tracker.
+   *
+   * @param capacity the maximum number of objects to remember
+   * @param grouped whether the fields of each object are consecutive in the input, so that only the
+   *     current object must be remembered
    */
-  BegunObjects(int most, boolean grouped) {
-    this.most = most;
+  BegunObjects(int capacity, boolean grouped) {
+    this.capacity = capacity;
     this.grouped = grouped;
   }
 
   /**
-   * Takes the next key of the source.
+   * Records the next key of the input.
    *
-   * @return whether it is the first field of its object, or the first after a value of that
-   * @throws IOException if that is not known any more
+   * @return whether the key is the first field of its object, or the first field since the input
+   *     set that object to a plain value
+   * @throws IOException if the input is unsorted and the object may have been forgotten
    */
   boolean begins(Key key) throws IOException {
     Key object = key.object();
@@ -41,14 +46,14 @@ final class BegunObjects {
           "key "
               + object.encodedName()
               + " is out of order: more than "
-              + most
+              + capacity
               + " keys with fields must come in byte order; sort the source first");
     }
     if (grouped && !objects.contains(object)) {
       objects.clear();
     }
     boolean begins = objects.add(object);
-    if (objects.size() > most) {
+    if (objects.size() > capacity) {
       forgotten = objects.pollFirst();
     }
     return begins;

@@ -8,15 +8,16 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * Progress of a transfer, kept in a file beside the data.
+ * The progress of an import or export, stored in a file next to the data so that the transfer can
+ * be resumed.
  *
  * @param verb {@code import} or {@code export}
- * @param cluster id of its ring
- * @param prefix of the exported keys, percent-encoded; null for all
- * @param items number of finished ones, counted from the first
- * @param position of an export: length of the file up to the last finished item; of an import:
- *     checksum of the finished items
- * @param last key of the last finished item, percent-encoded; null if there is none
+ * @param cluster the id of the cluster's ring
+ * @param prefix the percent-encoded prefix of the exported keys, or null if all keys are exported
+ * @param items the number of consecutive finished items, counted from the first
+ * @param position for an export, the length of the file up to the last finished item; for an
+ *     import, the checksum of the finished items
+ * @param last the percent-encoded key of the last finished item, or null if there is none
  */
 public record Checkpoint(
     String verb,
@@ -52,7 +53,7 @@ public record Checkpoint(
     Transfers.replace(file, Json.bytes(this));
   }
 
-  /** Whether both belong to the same transfer. */
+  /** Returns whether this checkpoint and {@code other} belong to the same transfer. */
   boolean isOf(Checkpoint other) {
     return verb.equals(other.verb)
         && Objects.equals(cluster, other.cluster)

@@ -14,9 +14,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Compares items with the values stored in the cluster. Expired items are skipped. */
+/**
+ * Verifies a transfer by comparing items with the values stored in the cluster. Expired items are
+ * skipped.
+ */
 public final class Comparison {
-  private static final int MOST_SHOWN = 20;
+  private static final int MAX_SHOWN = 20;
 
   private final AittaClient client;
   private final String bucket;
@@ -28,24 +31,24 @@ public final class Comparison {
     this.bucket = bucket;
   }
 
-  /** Number of keys that differ. */
+  /** Returns the number of keys whose stored value differs from the item. */
   public synchronized long different() {
     return different;
   }
 
-  /** First keys that differ, percent-encoded. */
+  /** Returns the first few keys that differ, percent-encoded, for display. */
   public synchronized List<String> shown() {
     return List.copyOf(shown);
   }
 
   /** Compares all items of the reader. */
   public void run(ItemReader reader, Importer.Watcher watcher) throws IOException {
-    InOrder<List<Item>> underWay = new InOrder<>(Exporter.MOST_UNDER_WAY, watcher::done);
+    InOrder<List<Item>> inFlight = new InOrder<>(Exporter.MOST_UNDER_WAY, watcher::done);
     List<Item> group = new ArrayList<>();
     long size = 0;
     for (Item item = reader.read(); item != null; item = reader.read()) {
       if (group.size() == Exporter.MOST_KEYS || size + item.size() > Exporter.MOST_BYTES) {
-        underWay.add(of(group));
+        inFlight.add(of(group));
         group = new ArrayList<>();
         size = 0;
       }
@@ -53,15 +56,14 @@ public final class Comparison {
       size += item.size();
     }
     if (!group.isEmpty()) {
-      underWay.add(of(group));
+      inFlight.add(of(group));
     }
-    underWay.drain();
+    inFlight.drain();
   }
 
   /**
-   * Compares some items.
-   *
-   * @return the items
+   * Compares a batch of items and records the differences. The returned stage completes with the
+   * same items.
    */
   CompletionStage<List<Item>> of(List<Item> items) {
     List<Key> keys = items.stream().map(item -> item.in(bucket)).toList();
@@ -70,35 +72,41 @@ public final class Comparison {
         .thenApply(
             results -> {
               for (int i = 0; i < results.size(); i++) {
-                judge(items.get(i), results.get(i), now);
+                compare(items.get(i), results.get(i), now);
               }
               return items;
             });
   }
 
-  private synchronized void judge(Item item, ReadResult found, Instant now) {
-    Set<Value> wanted =
+  private synchronized void compare(Item item, ReadResult found, Instant now) {
+    Set<Value> expected =
         item.versions().stream()
             .filter(version -> version.expires() == null || version.expires().isAfter(now))
             .map(Item.Version::value)
-            .map(value -> bare(item, value))
+            .map(value -> normalize(item, value))
             .collect(Collectors.toSet());
-    boolean hasFields = found instanceof ReadResult.Fields; // where the item has a value
-    Set<Value> there =
+    // The item is a plain value, so a stored object with fields is a mismatch.
+    boolean hasFields = found instanceof ReadResult.Fields;
+    Set<Value> actual =
         hasFields
             ? Set.of()
-            : found.values().stream().map(value -> bare(item, value)).collect(Collectors.toSet());
-    boolean isSame = !hasFields && there.equals(wanted);
+            : found.values().stream()
+                .map(value -> normalize(item, value))
+                .collect(Collectors.toSet());
+    boolean isSame = !hasFields && actual.equals(expected);
     if (!isSame) {
       different++;
-      if (shown.size() < MOST_SHOWN) {
+      if (shown.size() < MAX_SHOWN) {
         shown.add(item.name());
       }
     }
   }
 
-  /** Ignores the case of media types, which the store may change, and what a set does not have. */
-  private static Value bare(Item item, Value value) {
+  /**
+   * Normalizes a value for comparison. The store may change the case and spacing of a media type,
+   * and it keeps no value for a member of a set.
+   */
+  private static Value normalize(Item item, Value value) {
     if (item.kind() == PartKind.SET) {
       return Value.of(new byte[0]);
     }

@@ -29,20 +29,24 @@ import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * Reads tables as spreadsheets write them. The first line names the columns: {@code key} and {@code
- * value}, or {@code key} and others. The other columns become the fields of a map in a strong
- * bucket, and one JSON object of strings in an eventual bucket. Both omit empty cells.
+ * Reads CSV files as spreadsheets write them. The first line names the columns: either {@code key}
+ * and {@code value}, or {@code key} and any other columns. The other columns become the fields of a
+ * map in a strong bucket, and one JSON object of strings in an eventual bucket. Empty cells are
+ * omitted in both cases.
  */
 final class CsvReader implements ItemReader {
-  private static final int LONGEST_HEADER = 64 * 1024;
+  private static final int MAX_HEADER_LENGTH = 64 * 1024;
 
-  /** The largest value, and room for other cells of the row. */
-  private static final int LONGEST_ROW = 32 * 1024 * 1024;
+  /** The maximum length of a row, which leaves room for the largest value and the other cells. */
+  private static final int MAX_ROW_LENGTH = 32 * 1024 * 1024;
 
-  /** Keys that are remembered to notice them a second time; some 10 MB. */
-  private static final int MOST_KEYS = 100_000;
+  /** The number of keys that are remembered to detect duplicates, which takes about 10 MB. */
+  private static final int MAX_TRACKED_KEYS = 100_000;
 
-  /** Stands for bytes that are no text in the file's encoding; it is no character of any text. */
+  /**
+   * Replaces bytes that are invalid in the file's encoding. U+FFFF is a noncharacter, so valid text
+   * does not contain it.
+   */
   private static final String UNREADABLE = "\uFFFF";
 
   private final RowReader rows;
@@ -54,14 +58,14 @@ final class CsvReader implements ItemReader {
   private final int keyColumn;
   private final boolean hasValues;
   private final boolean isStrong;
-  private final Map<String, Long> lines = new HashMap<>(); // of keys
-  private final Deque<Item> items = new ArrayDeque<>(); // of the current row
-  private long line = 1; // where the current row begins
+  private final Map<String, Long> lines = new HashMap<>(); // The line number of each key seen.
+  private final Deque<Item> items = new ArrayDeque<>(); // The unread items of the current row.
+  private long line = 1; // The line on which the current row begins.
 
   /**
-   * Reads the first line.
+   * Creates a reader and reads the header line.
    *
-   * @param delimiters of which the first line has one
+   * @param delimiters the candidate delimiters; the most frequent one in the header line is used
    * @param isStrong whether the target bucket is strong
    */
   CsvReader(InputStream in, String delimiters, LeftOut leftOut, boolean isStrong)
@@ -80,7 +84,7 @@ final class CsvReader implements ItemReader {
     hasValues = columns.stream().filter(name -> !name.isEmpty()).count() == 2 && find("value") >= 0;
   }
 
-  /** UTF-8, or UTF-16 where a byte order mark says so. */
+  /** Decodes the input as UTF-8, or as UTF-16 if it starts with a UTF-16 byte order mark. */
   private static Reader decoded(InputStream in) throws IOException {
     BOMInputStream bytes =
         BOMInputStream.builder()
@@ -94,13 +98,16 @@ final class CsvReader implements ItemReader {
         charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(UNREADABLE));
   }
 
-  /** The delimiter that the first line has most often; reads nothing. */
+  /**
+   * Returns the candidate delimiter that occurs most often in the header line, without consuming
+   * any input.
+   */
   private static char delimiter(BufferedReader text, String delimiters) throws IOException {
-    StringBuilder header = new StringBuilder(); // without what is quoted
+    StringBuilder header = new StringBuilder(); // Collects only the text outside quotes.
     boolean quoted = false;
-    text.mark(LONGEST_HEADER);
+    text.mark(MAX_HEADER_LENGTH);
     int character = text.read();
-    for (int i = 1; i < LONGEST_HEADER && character >= 0; i++) {
+    for (int i = 1; i < MAX_HEADER_LENGTH && character >= 0; i++) {
       if (character == '"') {
         quoted = !quoted;
       } else if (!quoted) {
@@ -153,7 +160,7 @@ final class CsvReader implements ItemReader {
         return null;
       }
       if (row.stream().allMatch(String::isBlank)) {
-        continue; // spreadsheets write such rows at the end
+        continue; // Spreadsheets often append blank rows.
       }
       try {
         add(row);
@@ -169,7 +176,7 @@ final class CsvReader implements ItemReader {
     return items.poll();
   }
 
-  /** Next row; null after the last. */
+  /** Returns the next row, or null at the end of the input. */
   private CSVRecord next() throws IOException {
     line = parser.getCurrentLineNumber() + 1;
     rows.begin();
@@ -179,9 +186,9 @@ final class CsvReader implements ItemReader {
       String problem = String.valueOf(e.getCause().getMessage());
       String why =
           problem.contains("EOF reached")
-              ? "a quote opens there that nothing closes"
+              ? "a quoted cell is never closed; add the closing quote"
               : problem.contains("encapsulated token")
-                  ? "a quote stands within a cell; there it has to be doubled, and the cell quoted"
+                  ? "a cell contains an unescaped quote; double it and quote the whole cell"
                   : problem;
       throw new IOException("line " + line + " can't be read: " + why, e.getCause());
     }
@@ -197,7 +204,7 @@ final class CsvReader implements ItemReader {
     if (key.isEmpty()) {
       throw new IllegalArgumentException("its key is empty");
     }
-    Long earlier = lines.size() < MOST_KEYS ? lines.putIfAbsent(key, line) : lines.get(key);
+    Long earlier = lines.size() < MAX_TRACKED_KEYS ? lines.putIfAbsent(key, line) : lines.get(key);
     if (earlier != null) {
       throw new IllegalArgumentException("line " + earlier + " has the same key '" + key + "'");
     }
@@ -233,7 +240,10 @@ final class CsvReader implements ItemReader {
         List.of(new Item.Version(value, null)));
   }
 
-  /** Bounds a row, as one whose quote is not closed has no end. */
+  /**
+   * Limits the length of a row, because a row with an unclosed quote would otherwise consume the
+   * rest of the input.
+   */
   private static final class RowReader extends FilterReader {
     private long length;
 
@@ -249,7 +259,7 @@ final class CsvReader implements ItemReader {
     public int read(char[] buffer, int from, int count) throws IOException {
       int read = super.read(buffer, from, count);
       length += Math.max(0, read);
-      if (length > LONGEST_ROW) {
+      if (length > MAX_ROW_LENGTH) {
         throw new IOException("it is longer than 32 MiB; is a quote not closed?");
       }
       return read;

@@ -16,9 +16,12 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/** Exports a bucket to a file with a checkpoint, or to a stream. */
+/**
+ * One run of {@code aitta export}: writes a bucket to a stream, or to a file with a checkpoint from
+ * which an interrupted export can resume.
+ */
 public final class Export {
-  private static final long NOTE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long CHECKPOINT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int BUFFER = 64 * 1024;
 
   private final AittaClient client;
@@ -28,14 +31,17 @@ public final class Export {
   private final ProgressBar bar;
   private String cluster;
   private Checkpoint done;
-  private long expected; // number of keys, about; 0 if unknown
-  private long before; // number of items of earlier runs
+  private long expected; // The estimated number of keys, or 0 if unknown.
+  private long before; // The number of items that earlier runs exported.
   private long items;
-  private long notedAt =
-      System.nanoTime() - NOTE_NANOS; // the first batch writes a checkpoint at once
+  private long lastCheckpointNanos =
+      // Backdated so that the first batch writes a checkpoint immediately.
+      System.nanoTime() - CHECKPOINT_INTERVAL_NANOS;
 
   /**
-   * @param prefix null for all keys
+   * Creates an export.
+   *
+   * @param prefix the prefix of the keys to export, or null to export all keys
    */
   public Export(AittaClient client, String bucket, Format format, byte[] prefix, ProgressBar bar) {
     this.client = client;
@@ -49,46 +55,50 @@ public final class Export {
     return items;
   }
 
-  /** Exports to a stream, which stays open. */
+  /** Exports to a stream without closing it. */
   public void to(OutputStream out) throws IOException {
     ItemWriter writer = format.writer(out);
-    Exporter exporter = new Exporter(client, bucket, (count, last) -> tell(count));
+    Exporter exporter = new Exporter(client, bucket, (count, last) -> showProgress(count));
     run(exporter, null, writer);
     writer.finish();
   }
 
   /**
-   * Exports to a file, continuing an earlier run.
+   * Exports to a file, resuming an interrupted run if there is a checkpoint.
    *
-   * @param note path of the checkpoint
-   * @param restart ignores an earlier run
-   * @return null, or the reason why the export did not begin
+   * @param checkpointFile the path of the checkpoint
+   * @param restart whether to ignore an existing checkpoint and overwrite the file
+   * @return null on success, or the reason why the export did not start
    */
-  public String to(Path file, Path note, boolean restart) throws IOException {
+  public String to(Path file, Path checkpointFile, boolean restart) throws IOException {
     Path folder = file.toAbsolutePath().getParent();
     if (folder != null && !Files.isDirectory(folder)) {
-      return "there is no folder " + folder;
+      return "there is no folder " + folder + "; create it first";
     }
     cluster = client.cluster().ring().id();
     Checkpoint fresh = checkpoint(0, 0, null);
-    Checkpoint earlier = restart ? null : Checkpoint.read(note);
+    Checkpoint earlier = restart ? null : Checkpoint.read(checkpointFile);
     if (earlier == null && !restart && Files.exists(file)) {
       return file + " exists already; --restart overwrites it";
     }
     if (earlier != null
         && (!earlier.isOf(fresh) || !Files.exists(file) || Files.size(file) < earlier.position())) {
-      return note + " is of another export, or its file has changed; --restart starts over";
+      return checkpointFile
+          + " belongs to another export, or the output file has changed; --restart starts over";
     }
     long length = earlier == null ? 0 : earlier.position();
     done = earlier == null ? fresh : earlier;
-    done.write(note);
+    done.write(checkpointFile);
     try (FileChannel channel =
             FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER)) {
       channel.truncate(length).position(length);
       ItemWriter writer = format.writer(out);
       Exporter exporter =
-          new Exporter(client, bucket, (count, last) -> note(note, channel, count, last));
+          new Exporter(
+              client,
+              bucket,
+              (count, last) -> recordProgress(checkpointFile, channel, count, last));
       exporter.startAt(done.items());
       if (earlier != null) {
         bar.startAt(done.items());
@@ -98,29 +108,33 @@ public final class Export {
         run(exporter, done.last() == null ? null : KeyText.decode(done.last()), writer);
       } catch (IOException | RuntimeException e) {
         channel.force(true);
-        done.write(note);
+        done.write(checkpointFile);
         throw e;
       }
       writer.finish();
       channel.force(true);
     }
-    Files.deleteIfExists(note);
+    Files.deleteIfExists(checkpointFile);
     return null;
   }
 
-  private void tell(long count) {
+  private void showProgress(long count) {
     items = count;
     bar.at(count, count - before, expected - before);
   }
 
-  /** Writes a checkpoint once the items that it counts are on disk. */
-  private void note(Path note, FileChannel channel, long count, String last) throws IOException {
-    tell(count);
+  /**
+   * Reports progress and, at most once a second, writes a checkpoint. The file is fsynced first, so
+   * a checkpoint never counts items that are not on disk.
+   */
+  private void recordProgress(Path checkpointFile, FileChannel channel, long count, String last)
+      throws IOException {
+    showProgress(count);
     done = checkpoint(count, channel.position(), last);
-    if (System.nanoTime() - notedAt >= NOTE_NANOS) {
+    if (System.nanoTime() - lastCheckpointNanos >= CHECKPOINT_INTERVAL_NANOS) {
       channel.force(true);
-      done.write(note);
-      notedAt = System.nanoTime();
+      done.write(checkpointFile);
+      lastCheckpointNanos = System.nanoTime();
     }
   }
 
@@ -139,12 +153,12 @@ public final class Export {
   private long expected() {
     try (Stream<BucketSize> sizes = client.buckets().sizes(bucket)) {
       return sizes
-          .limit(1) // those of buckets with longer names follow
+          .limit(1) // The listing matches by prefix, and an exact match comes first.
           .filter(size -> prefix == null && size.bucket().equals(bucket))
           .mapToLong(BucketSize::keys)
           .sum();
     } catch (AittaException e) {
-      return 0; // it only makes the display better
+      return 0; // The estimate is only for the progress bar.
     }
   }
 

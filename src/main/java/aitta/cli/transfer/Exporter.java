@@ -16,27 +16,36 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Writes the keys of a bucket in byte order, with all their versions, fields and metadata. */
+/**
+ * Reads the keys of a bucket in byte order and passes them to an {@link ItemWriter}, with all their
+ * versions, fields and metadata.
+ */
 public final class Exporter {
-  /** Called after each written batch. */
+  /** A progress listener that is called after each batch has been written. */
   public interface Watcher {
     /**
      * Reports progress.
      *
-     * @param items written so far
-     * @param last key of the last one, percent-encoded
+     * @param items the number of items written so far
+     * @param last the percent-encoded key of the last item
      */
     void written(long items, String last) throws IOException;
   }
 
-  /** Keys of one batch with their values; deleted keys are included, to mark the progress. */
+  /**
+   * The keys of one batch and their read results. Keys deleted since the listing are included,
+   * because they still advance the checkpoint.
+   */
   private record Fetched(List<Key> keys, List<ReadResult> results) {}
 
   static final int MOST_UNDER_WAY = 4;
   static final int MOST_KEYS = 200;
   static final long MOST_BYTES = 2 * 1024 * 1024;
 
-  /** Size assumed for the first page of an object with fields, which listings do not tell. */
+  /**
+   * The assumed size of an object's first page of fields, because listings report no size for such
+   * objects.
+   */
   private static final long FIELDS_BYTES = 64 << 10;
 
   private final AittaClient client;
@@ -60,14 +69,14 @@ public final class Exporter {
   }
 
   /**
-   * Exports keys.
+   * Exports the keys in byte order.
    *
-   * @param prefix null for all keys
-   * @param after null to begin at the first
+   * @param prefix the prefix of the keys to export, or null to export all keys
+   * @param after the key after which to start, or null to start at the first key
    */
   public void run(byte[] prefix, byte[] after, ItemWriter writer) throws IOException {
     ListOptions options = ListOptions.DEFAULT.prefix(prefix).after(after).include(Include.META);
-    InOrder<Fetched> underWay = new InOrder<>(MOST_UNDER_WAY, fetched -> write(fetched, writer));
+    InOrder<Fetched> inFlight = new InOrder<>(MOST_UNDER_WAY, fetched -> write(fetched, writer));
     try (Stream<ListedKey> keys = client.buckets().keys(bucket, options)) {
       List<Key> group = new ArrayList<>();
       long size = 0;
@@ -75,7 +84,7 @@ public final class Exporter {
         ListedKey next = listed.next();
         long nextSize = next.size() == null ? FIELDS_BYTES : next.size();
         if (!group.isEmpty() && (group.size() == MOST_KEYS || size + nextSize > MOST_BYTES)) {
-          underWay.add(fetch(group));
+          inFlight.add(fetch(group));
           group = new ArrayList<>();
           size = 0;
         }
@@ -83,9 +92,9 @@ public final class Exporter {
         size += nextSize;
       }
       if (!group.isEmpty()) {
-        underWay.add(fetch(group));
+        inFlight.add(fetch(group));
       }
-      underWay.drain();
+      inFlight.drain();
     }
     writer.flush();
   }
@@ -101,7 +110,7 @@ public final class Exporter {
         continue;
       }
       Item item = Item.of(fetched.keys().get(i).name(), fetched.results().get(i));
-      if (item != null) { // else it was deleted after it was listed
+      if (item != null) { // Null means that the key was deleted after it was listed.
         writer.write(item);
         items++;
       }

@@ -6,9 +6,9 @@ import java.io.OutputStream;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
-/** File formats; users type the names in lower case. */
+/** The file formats for import and export. On the command line their names are in lower case. */
 public enum Format {
-  /** One line of JSON per key; other layouts are read too. */
+  /** One line of JSON per key. The reader also accepts arrays and multi-line objects. */
   NDJSON {
     @Override
     ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
@@ -21,7 +21,7 @@ public enum Format {
       return new NdjsonWriter(out);
     }
   },
-  /** Tar archive with one file per value. */
+  /** A tar archive with one file per value. */
   TAR {
     @Override
     ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong) {
@@ -33,7 +33,10 @@ public enum Format {
       return new TarWriter(out);
     }
   },
-  /** Table of a spreadsheet; read only, as it has no place for siblings, types and expiry. */
+  /**
+   * Comma-separated values from a spreadsheet. This format is import-only, because it cannot
+   * represent siblings, content types or expiry times.
+   */
   CSV {
     @Override
     ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
@@ -41,7 +44,7 @@ public enum Format {
       return new CsvReader(in, ",;\t", leftOut, isStrong.getAsBoolean());
     }
   },
-  /** The same with tabs between the cells. */
+  /** Like {@link #CSV}, but with tab-separated cells. */
   TSV {
     @Override
     ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
@@ -51,24 +54,28 @@ public enum Format {
   };
 
   /**
-   * Opens a reader.
+   * Opens a reader for this format.
    *
-   * @param isStrong returns whether the target bucket is strong. Only tables call it, because it
-   *     costs a request.
+   * @param isStrong returns whether the target bucket is strong. It costs a request, so only the
+   *     CSV and TSV readers call it.
    */
   abstract ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
       throws IOException;
 
   ItemWriter writer(OutputStream out) {
-    throw new UnsupportedOperationException(this + " is only read");
+    throw new UnsupportedOperationException(
+        this + " can be imported but not exported; use ndjson or tar");
   }
 
-  /** Whether it is only read; all fields of an object follow one another in it. */
+  /**
+   * Returns whether this is a tabular format. Tabular formats are import-only, and the fields of
+   * each object are consecutive in them.
+   */
   public boolean isTable() {
     return this == CSV || this == TSV;
   }
 
-  /** Guesses the format from the ending of the file's name; it may be packed. */
+  /** Guesses the format from a file name's extension, ignoring a trailing {@code .gz}. */
   public static Format of(String file) {
     String name = file.toLowerCase(Locale.ROOT).replaceFirst("[.]gz$", "");
     return name.matches(".*[.](tar|tgz)")

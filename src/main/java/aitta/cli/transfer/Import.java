@@ -18,10 +18,13 @@ import java.util.zip.Checksum;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.io.input.BoundedInputStream;
 
-/** Imports a file or a stream into a bucket, with a checkpoint. */
+/**
+ * One run of {@code aitta import}: reads a file or a stream into a bucket, with a checkpoint from
+ * which an interrupted import can resume.
+ */
 public final class Import {
-  /** Time between two checkpoints. A repeated command repeats at most as much work. */
-  private static final Duration NOTED_EVERY = Duration.ofSeconds(1);
+  /** The interval between checkpoints, which limits how much work a resumed import repeats. */
+  private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
 
   private static final int BUFFER = 64 * 1024;
   private static final byte[] GZIP = {0x1f, (byte) 0x8b};
@@ -33,15 +36,17 @@ public final class Import {
   private final Comparison comparison;
   private final LeftOut leftOut;
   private final ProgressBar bar;
-  private final long noteNanos;
+  private final long checkpointIntervalNanos;
   private final Checksum sum = new CRC32();
   private String cluster;
   private long items;
   private long expired;
-  private long notedAt = System.nanoTime();
+  private long lastCheckpointNanos = System.nanoTime();
 
   /**
-   * @param verifies whether all values are read back and compared
+   * Creates an import.
+   *
+   * @param verifies whether to read all values back and compare them with the input
    */
   public Import(
       AittaClient client,
@@ -50,7 +55,7 @@ public final class Import {
       boolean verifies,
       LeftOut leftOut,
       ProgressBar bar) {
-    this(client, bucket, format, verifies, leftOut, bar, NOTED_EVERY);
+    this(client, bucket, format, verifies, leftOut, bar, CHECKPOINT_INTERVAL);
   }
 
   Import(
@@ -60,7 +65,7 @@ public final class Import {
       boolean verifies,
       LeftOut leftOut,
       ProgressBar bar,
-      Duration notedEvery) {
+      Duration checkpointInterval) {
     this.client = client;
     this.bucket = bucket;
     this.format = format;
@@ -68,7 +73,7 @@ public final class Import {
     this.comparison = new Comparison(client, bucket);
     this.leftOut = leftOut;
     this.bar = bar;
-    this.noteNanos = notedEvery.toNanos();
+    this.checkpointIntervalNanos = checkpointInterval.toNanos();
   }
 
   public long items() {
@@ -83,16 +88,16 @@ public final class Import {
     return comparison.different();
   }
 
-  /** The first keys that differ. */
+  /** Returns the first few keys that verification found to differ. */
   public List<String> shown() {
     return comparison.shown();
   }
 
   /** Compares a file with the cluster without writing. */
-  public void compare(Path file, InputStream standard) throws IOException {
-    through(
+  public void compare(Path file, InputStream stdin) throws IOException {
+    processInput(
         file,
-        standard,
+        stdin,
         (reader, watcher) -> {
           comparison.run(reader, watcher);
           return null;
@@ -100,25 +105,25 @@ public final class Import {
   }
 
   /**
-   * Imports items.
+   * Imports all items, resuming an interrupted run if there is a checkpoint.
    *
-   * @param file null for standard input
-   * @param note path of the checkpoint; null for none
-   * @param restart ignores an earlier run
-   * @return null, or the reason why the import did not begin
+   * @param file the input file, or null to read standard input
+   * @param checkpointFile the path of the checkpoint, or null to use no checkpoint
+   * @param restart whether to ignore an existing checkpoint
+   * @return null on success, or the reason why the import did not start
    */
-  public String from(Path file, InputStream standard, Path note, boolean restart)
+  public String from(Path file, InputStream stdin, Path checkpointFile, boolean restart)
       throws IOException {
-    cluster = note == null ? null : client.cluster().ring().id();
-    Checkpoint found = restart || note == null ? null : Checkpoint.read(note);
+    cluster = checkpointFile == null ? null : client.cluster().ring().id();
+    Checkpoint found = restart || checkpointFile == null ? null : Checkpoint.read(checkpointFile);
     if (found != null && !found.isOf(checkpoint(null))) {
-      return note + " is of another import; --restart starts over";
+      return checkpointFile + " belongs to another import; --restart starts over";
     }
-    Checkpoint earlier = found == null || isGone(found.last()) ? null : found;
+    Checkpoint earlier = found == null || isMissing(found.last()) ? null : found;
     String refusal =
-        through(
+        processInput(
             file,
-            standard,
+            stdin,
             (reader, watcher) -> {
               Importer importer =
                   new Importer(
@@ -129,28 +134,36 @@ public final class Import {
                       leftOut,
                       finished -> {
                         watcher.done(finished);
-                        write(note, finished);
+                        write(checkpointFile, finished);
                       });
-              if (earlier != null && !isSame(earlier, reader, importer, watcher)) {
-                return "what " + note + " is of has changed; --restart starts over";
+              if (earlier != null && !skipImportedItems(earlier, reader, importer, watcher)) {
+                return "the input has changed since "
+                    + checkpointFile
+                    + " was written; --restart starts over";
               }
               importer.run(reader);
               expired = importer.expired();
               return null;
             });
-    if (note != null && refusal == null) {
-      Files.deleteIfExists(note);
+    if (checkpointFile != null && refusal == null) {
+      Files.deleteIfExists(checkpointFile);
     }
     return refusal;
   }
 
-  /** Whether a key of the earlier run is no longer there, as in a bucket emptied since. */
-  private boolean isGone(String key) {
+  /**
+   * Returns whether a key that an earlier run imported is now missing, for example because the
+   * bucket has been emptied.
+   */
+  private boolean isMissing(String key) {
     return client.get(new Key(bucket, KeyText.decode(key))) instanceof ReadResult.Missing;
   }
 
-  /** Reads, and compares if requested, what an earlier run has imported. */
-  private boolean isSame(
+  /**
+   * Skips the items that an earlier run imported, verifying them if requested. Returns whether
+   * their count and checksum still match the checkpoint.
+   */
+  private boolean skipImportedItems(
       Checkpoint earlier, ItemReader reader, Importer importer, Importer.Watcher watcher)
       throws IOException {
     bar.startAt(earlier.items());
@@ -174,20 +187,20 @@ public final class Import {
   }
 
   private interface Work {
-    /** Handles all items; returns null, or the reason why it did not begin. */
+    /** Processes all items. Returns null on success, or the reason why processing did not start. */
     String run(ItemReader reader, Importer.Watcher watcher) throws IOException;
   }
 
-  private String through(Path file, InputStream standard, Work work) throws IOException {
+  private String processInput(Path file, InputStream stdin, Work work) throws IOException {
     long total = file == null ? 0 : Files.size(file);
     try (BoundedInputStream in =
         BoundedInputStream.builder()
-            .setInputStream(file == null ? standard : Files.newInputStream(file))
+            .setInputStream(file == null ? stdin : Files.newInputStream(file))
             .get()) {
       String refusal =
           work.run(
               format.reader(
-                  unpacked(in), leftOut, () -> client.buckets().properties(bucket).isStrong()),
+                  decompressed(in), leftOut, () -> client.buckets().properties(bucket).isStrong()),
               finished -> {
                 items += finished.size();
                 finished.forEach(item -> item.addTo(sum));
@@ -203,8 +216,8 @@ public final class Import {
     }
   }
 
-  /** Unpacks what gzip has packed. */
-  private static InputStream unpacked(InputStream in) throws IOException {
+  /** Decompresses the stream if it starts with the gzip magic number. */
+  private static InputStream decompressed(InputStream in) throws IOException {
     BufferedInputStream bytes = new BufferedInputStream(in, BUFFER);
     bytes.mark(GZIP.length);
     boolean isPacked = Arrays.equals(bytes.readNBytes(GZIP.length), GZIP);
@@ -217,10 +230,11 @@ public final class Import {
         : bytes;
   }
 
-  private void write(Path note, List<Item> finished) throws IOException {
-    if (note != null && System.nanoTime() - notedAt >= noteNanos) {
-      checkpoint(KeyText.encode(finished.get(finished.size() - 1).key())).write(note);
-      notedAt = System.nanoTime();
+  private void write(Path checkpointFile, List<Item> finished) throws IOException {
+    if (checkpointFile != null
+        && System.nanoTime() - lastCheckpointNanos >= checkpointIntervalNanos) {
+      checkpoint(KeyText.encode(finished.get(finished.size() - 1).key())).write(checkpointFile);
+      lastCheckpointNanos = System.nanoTime();
     }
   }
 

@@ -25,42 +25,48 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes items into a bucket. Each overwrites the versions of its key; the first field of an object
- * replaces all that was there.
+ * Writes items into a bucket in batches. Each item overwrites all versions of its key. The first
+ * field of an object replaces the entire existing object.
  */
 public final class Importer {
-  /** Called after each batch that was acknowledged, and compared if requested. */
+  /**
+   * A progress listener that is called after each batch has been acknowledged and, if requested,
+   * verified.
+   */
   public interface Watcher {
     /**
      * Reports progress.
      *
-     * @param finished in the order of the source
+     * @param finished the items of the batch, in input order
      */
     void done(List<Item> finished) throws IOException;
   }
 
-  private static final int MOST_TRIES = 3;
-  private static final int MOST_KNOWN = 2 * Exporter.MOST_UNDER_WAY * Exporter.MOST_KEYS;
+  private static final int MAX_ATTEMPTS = 3;
+  private static final int MAX_TRACKED_KEYS = 2 * Exporter.MOST_UNDER_WAY * Exporter.MOST_KEYS;
 
-  /** Objects that are remembered; some 10 MB. */
-  private static final int MOST_BEGUN = 100_000;
+  /** The number of objects that {@link BegunObjects} remembers, which takes about 10 MB. */
+  private static final int MAX_TRACKED_OBJECTS = 100_000;
 
-  private static final Duration SHORTEST = Duration.ofSeconds(1);
+  private static final Duration MIN_TTL = Duration.ofSeconds(1);
 
   private final AittaClient client;
   private final String bucket;
   private final Comparison comparison;
   private final LeftOut leftOut;
-  private final InOrder<List<Item>> underWay;
+  private final InOrder<List<Item>> inFlight;
   private final BegunObjects begun;
-  private final Set<Key> clearing = new HashSet<>(); // objects begun in batches that are in flight
+  // Objects whose first field is in a batch that is in flight.
+  private final Set<Key> clearing = new HashSet<>();
   private final AtomicLong recordsWritten = new AtomicLong();
   private Group group = new Group();
   private long expired;
 
   /**
-   * @param format of the source
-   * @param comparison reads back what was written; null for none
+   * Creates an importer.
+   *
+   * @param format the format of the input
+   * @param comparison verifies the written items by reading them back; null to skip verification
    */
   public Importer(
       AittaClient client,
@@ -69,27 +75,30 @@ public final class Importer {
       Comparison comparison,
       LeftOut leftOut,
       Watcher watcher) {
-    this.begun = new BegunObjects(MOST_BEGUN, format.isTable());
+    this.begun = new BegunObjects(MAX_TRACKED_OBJECTS, format.isTable());
     this.client = client;
     this.bucket = bucket;
     this.comparison = comparison;
     this.leftOut = leftOut;
-    this.underWay = new InOrder<>(Exporter.MOST_UNDER_WAY, watcher::done);
+    this.inFlight = new InOrder<>(Exporter.MOST_UNDER_WAY, watcher::done);
   }
 
-  /** Number of skipped items whose time to live had run out. */
+  /** Returns the number of items that were skipped because they had already expired. */
   public long expired() {
     return expired;
   }
 
-  /** Passes over an item that an earlier run has written; other fields of its object may follow. */
+  /**
+   * Skips an item that an earlier run has written, but remembers its object, so that later fields
+   * do not delete the fields already imported.
+   */
   void passOver(Item item) throws IOException {
     begun.begins(item.in(bucket));
   }
 
   /** Writes all remaining items of the reader. */
   public void run(ItemReader reader) throws IOException {
-    Set<Key> keys = new HashSet<>(); // keys of this batch and of those in flight
+    Set<Key> keys = new HashSet<>(); // The keys in this batch and in the batches in flight.
     boolean acceptsFields = false;
     for (Item item = reader.read(); item != null; item = reader.read()) {
       Key key = item.in(bucket);
@@ -98,17 +107,17 @@ public final class Importer {
         acceptsFields = true;
       }
       boolean begins = begun.begins(key);
-      boolean isTwice = keys.contains(key) || begins && keys.contains(key.object());
-      if (group.isFull(item) || isTwice || item.versions().size() > 1) {
+      boolean isDuplicate = keys.contains(key) || begins && keys.contains(key.object());
+      if (group.isFull(item) || isDuplicate || item.versions().size() > 1) {
         send();
       }
-      if (isTwice || clearing.contains(key.object()) || keys.size() > MOST_KNOWN) {
-        underWay.drain(); // writes of one key take effect in the order of the source
+      if (isDuplicate || clearing.contains(key.object()) || keys.size() > MAX_TRACKED_KEYS) {
+        inFlight.drain(); // Wait, so that writes to the same key take effect in input order.
         clearing.clear();
         keys.clear();
-        group.items.forEach(waiting -> note(waiting.in(bucket), keys));
+        group.items.forEach(waiting -> trackKey(waiting.in(bucket), keys));
       }
-      note(key, keys);
+      trackKey(key, keys);
       if (begins) {
         group.begun.put(key.object(), item);
       }
@@ -118,7 +127,7 @@ public final class Importer {
       }
     }
     send();
-    underWay.drain();
+    inFlight.drain();
   }
 
   /**
@@ -129,7 +138,7 @@ public final class Importer {
    */
   private void requireStrongBucket(Item firstField) throws IOException {
     send();
-    underWay.drain();
+    inFlight.drain();
     try {
       // Any field will do. The item itself may be a list element, which only a batch can name.
       client.get(firstField.in(bucket).object().inMap("any"));
@@ -144,21 +153,21 @@ public final class Importer {
   private void send() throws IOException {
     if (!group.items.isEmpty()) {
       clearing.addAll(group.begun.keySet());
-      underWay.add(write(group));
+      inFlight.add(write(group));
       group = new Group();
     }
   }
 
-  private static void note(Key key, Set<Key> keys) {
+  private static void trackKey(Key key, Set<Key> keys) {
     keys.add(key);
     keys.add(key.object());
   }
 
-  /** Items that are written together, or one with siblings. */
+  /** A batch of items that are written together. An item with siblings always has its own batch. */
   private static final class Group {
     private final List<Item> items = new ArrayList<>();
 
-    /** Objects whose fields begin here, with the first of these. */
+    /** The objects whose first field is in this batch, each mapped to that field. */
     private final Map<Key, Item> begun = new HashMap<>();
 
     private long size;
@@ -181,23 +190,25 @@ public final class Importer {
             .filter(item -> item.versions().stream().anyMatch(version -> isAlive(version, now)))
             .toList();
     expired += items.size() - alive.size();
-    boolean isAlone = items.get(0).versions().size() > 1 || group.size > Exporter.MOST_BYTES;
-    if (isAlone && !alive.isEmpty() && !Reading.needsBatch(items.get(0).in(bucket))) {
-      // in base64 a large value may not fit into a batch
-      return cleared(group, now)
-          .thenCompose(done -> writeAlone(items.get(0), 1))
+    boolean needsOwnRequest =
+        items.get(0).versions().size() > 1 || group.size > Exporter.MOST_BYTES;
+    if (needsOwnRequest && !alive.isEmpty() && !Reading.needsBatch(items.get(0).in(bucket))) {
+      // Use a single request, because a large value may not fit into a batch once it is
+      // base64-encoded.
+      return deleteReplacedObjects(group, now)
+          .thenCompose(done -> writeIndividually(items.get(0), 1))
           .thenCompose(this::countAndCompare)
           .thenApply(done -> items);
     }
     List<BatchOperation> puts = alive.stream().map(item -> put(item, now)).toList();
-    return cleared(group, now)
+    return deleteReplacedObjects(group, now)
         .thenCompose(done -> client.async().batch(puts))
         .thenCompose(
             results -> {
               List<Item> written = new ArrayList<>();
               for (int i = 0; i < results.size(); i++) {
                 if (results.get(i) instanceof BatchResult.Failed failed) {
-                  leaveOut(alive.get(i), failed.problem());
+                  skipOrFail(alive.get(i), failed.problem());
                 } else {
                   written.add(alive.get(i));
                 }
@@ -207,8 +218,11 @@ public final class Importer {
         .thenApply(done -> items);
   }
 
-  /** Deletes what is there under the keys of objects whose fields begin in a group. */
-  private CompletionStage<?> cleared(Group group, Instant now) {
+  /**
+   * Deletes the existing objects whose first field is in the batch, so that the imported fields
+   * replace them.
+   */
+  private CompletionStage<?> deleteReplacedObjects(Group group, Instant now) {
     List<BatchOperation> deletes = new ArrayList<>();
     group.begun.forEach(
         (key, first) -> {
@@ -232,18 +246,24 @@ public final class Importer {
             });
   }
 
-  /** Each field brings the time to live of its object: else it would get that of the bucket. */
+  /**
+   * Builds the put operation for an item. Each field is sent with its object's time to live,
+   * because it would otherwise get the bucket's default.
+   */
   private BatchOperation put(Item item, Instant now) {
     Item.Version version = item.versions().get(0);
     Duration ttl = left(version, now);
     return new BatchOperation.Put(item.in(bucket), version.value(), WriteOptions.DEFAULT.ttl(ttl));
   }
 
-  /** Leaves out an item that no repetition would get in; any other failure ends the import. */
-  private void leaveOut(Item item, RefusedException problem) {
-    // 409: more siblings than this cluster allows.
-    boolean isItsFault = Set.of(400, 409, 413).contains(problem.status());
-    if (!isItsFault || !leftOut.isKept()) {
+  /**
+   * Skips an item that the cluster would reject on every retry, if skipping is enabled. Any other
+   * failure aborts the import.
+   */
+  private void skipOrFail(Item item, RefusedException problem) {
+    // 409 means that the item has more siblings than this cluster allows.
+    boolean isInvalidItem = Set.of(400, 409, 413).contains(problem.status());
+    if (!isInvalidItem || !leftOut.isKept()) {
       throw new TransferException(item.name(), problem);
     }
     try {
@@ -254,13 +274,13 @@ public final class Importer {
   }
 
   /**
-   * Writes one item: its first version overwrites all that are there, siblings are added beside it.
-   * Adding cannot be retried when its outcome is unknown, so the key then starts again with the
-   * first.
+   * Writes one item without a batch. Its first version overwrites the key, and the others are added
+   * as siblings. Adding a sibling is not idempotent, so after an unknown outcome the item is
+   * rewritten from its first version.
    *
-   * @return the item; nothing if it was left out
+   * @return a list with the item, or an empty list if the item was skipped
    */
-  private CompletionStage<List<Item>> writeAlone(Item item, int round) {
+  private CompletionStage<List<Item>> writeIndividually(Item item, int round) {
     Key key = item.in(bucket);
     Instant now = Instant.now();
     CompletionStage<?> stage = CompletableFuture.completedFuture(null);
@@ -277,12 +297,13 @@ public final class Importer {
         .handle(
             (written, failure) -> {
               Throwable cause = failure == null ? null : failure.getCause();
-              boolean open = cause instanceof AittaException known && known.mayHaveTakenEffect();
-              if (open && round < MOST_TRIES) {
-                return writeAlone(item, round + 1);
+              boolean mayBeApplied =
+                  cause instanceof AittaException known && known.mayHaveTakenEffect();
+              if (mayBeApplied && round < MAX_ATTEMPTS) {
+                return writeIndividually(item, round + 1);
               }
               if (cause instanceof RefusedException refused) {
-                leaveOut(item, refused);
+                skipOrFail(item, refused);
                 return CompletableFuture.completedFuture(List.<Item>of());
               }
               return failure == null
@@ -308,8 +329,8 @@ public final class Importer {
       return null;
     }
     Duration left = Duration.between(now, version.expires());
-    return left.compareTo(SHORTEST) < 0
-        ? SHORTEST
+    return left.compareTo(MIN_TTL) < 0
+        ? MIN_TTL
         : Collections.min(List.of(left, BucketProperty.MAX_TTL));
   }
 }

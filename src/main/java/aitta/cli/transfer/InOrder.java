@@ -6,40 +6,47 @@ import java.util.Deque;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Runs a few tasks concurrently and handles their results in order. */
+/**
+ * Keeps a bounded number of asynchronous tasks in flight and handles their results in submission
+ * order.
+ */
 final class InOrder<T> {
-  /** Handles a result; may fail, as writing to a disk does. */
+  /** Handles the result of one task, for example by writing it to disk. */
   interface Use<T> {
     void accept(T result) throws IOException;
   }
 
-  private final int most;
+  private final int maxInFlight;
   private final Use<T> use;
-  private final Deque<CompletionStage<T>> underWay = new ArrayDeque<>();
+  private final Deque<CompletionStage<T>> inFlight = new ArrayDeque<>();
 
-  InOrder(int most, Use<T> use) {
-    this.most = most;
+  InOrder(int maxInFlight, Use<T> use) {
+    this.maxInFlight = maxInFlight;
     this.use = use;
   }
 
-  /** Adds a task; waits for the oldest one where too many are in flight. */
+  /**
+   * Adds a task. If the in-flight limit is reached, blocks until the oldest task completes and
+   * handles its result.
+   */
   void add(CompletionStage<T> stage) throws IOException {
-    underWay.add(stage);
-    while (underWay.size() >= most) {
-      useOldest();
+    inFlight.add(stage);
+    while (inFlight.size() >= maxInFlight) {
+      handleOldest();
     }
   }
 
   void drain() throws IOException {
-    while (!underWay.isEmpty()) {
-      useOldest();
+    while (!inFlight.isEmpty()) {
+      handleOldest();
     }
   }
 
-  private void useOldest() throws IOException {
+  private void handleOldest() throws IOException {
     T result;
     try {
-      result = underWay.poll().toCompletableFuture().join(); // completes by the client's deadline
+      // No timeout is needed, because every task completes by the client's deadline.
+      result = inFlight.poll().toCompletableFuture().join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
         throw cause;

@@ -15,24 +15,25 @@ import java.util.List;
 import java.util.zip.Checksum;
 
 /**
- * A key with its versions, or a field of one.
+ * The unit of import and export: either a key with its versions, or one field of an object.
  *
- * @param kind of the object that has the field; null for a key with a value
- * @param field its name; empty for a key with a value
- * @param versions one version, or the siblings of a key with a value
+ * @param kind the kind of the object that has the field; null for a plain value
+ * @param field the name of the field; empty for a plain value
+ * @param versions one version, or the siblings of a plain value
  */
 public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versions) {
   public Item {
     if (key.length < 1 || key.length > Key.MAX_NAME_BYTES) {
-      throw new IllegalArgumentException("a key has 1 to 1024 bytes, not " + key.length);
+      throw new IllegalArgumentException(
+          "a key must be 1 to 1024 bytes long, but this one has " + key.length);
     }
     if (field.length > Key.MAX_PART_BYTES) {
       throw new IllegalArgumentException(
-          "the name of a field has at most 16 MiB, not " + field.length + " bytes");
+          "a field name must be at most 16 MiB long, but this one has " + field.length + " bytes");
     }
     versions = List.copyOf(versions);
     if (versions.isEmpty()) {
-      throw new IllegalArgumentException("an item has at least one value");
+      throw new IllegalArgumentException("an item must have at least one live value");
     }
     if (kind != null && versions.size() > 1) {
       throw new IllegalArgumentException(
@@ -49,10 +50,10 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
   /**
    * One version of an item.
    *
-   * @param expires null without a time to live
+   * @param expires the expiry time, or null if the version does not expire
    */
   public record Version(Value value, Instant expires) {
-    /** Media type of numbers, as the API has it. */
+    /** The media type that the API uses for counters and scores. */
     static final String NUMBER = "text/plain";
 
     boolean isNumber() {
@@ -67,8 +68,8 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
   }
 
   /**
-   * Makes an item of a read; null where the key has no live version. Tombstones among siblings are
-   * left out.
+   * Creates an item from a read result, omitting tombstones. Returns null if the key has no live
+   * version.
    */
   static Item of(byte[] key, ReadResult found) {
     if (found instanceof ReadResult.Found one) {
@@ -86,9 +87,9 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
   }
 
   /**
-   * Makes an item of a field.
+   * Creates an item from a field.
    *
-   * @param expires of its object; null without a time to live
+   * @param expires the expiry time of the field's object, or null if it does not expire
    */
   public static Item of(Field field, Instant expires) {
     Key key = field.key();
@@ -100,7 +101,7 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
     return new Version(version.value(), version.expires());
   }
 
-  /** Names the item in a bucket. */
+  /** Returns the key of this item in the given bucket. */
   Key in(String bucket) {
     Key object = new Key(bucket, key);
     return kind == null ? object : object.part(kind, field);
@@ -122,15 +123,16 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
   }
 
   /**
-   * Percent-encoded name of the key, for a field {@code key/map/field}. No part of it is empty, or
-   * means another folder.
+   * Returns the percent-encoded key, or {@code key/map/field} for a field. The name is safe to use
+   * as a relative path, because no segment is empty, {@code .} or {@code ..}.
    */
   String name() {
     return kind == null ? name(key) : name(key) + "/" + kind.label() + "/" + fieldName();
   }
 
   /**
-   * Abbreviates a long field to its hash, because it would be useless as a file name or message.
+   * Returns the encoded field name. A long name is replaced by its hash, because it would be
+   * unusable in a file name or message.
    */
   private String fieldName() {
     return FieldNames.isLong(field)

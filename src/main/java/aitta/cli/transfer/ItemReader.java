@@ -8,8 +8,9 @@ interface ItemReader {
   /**
    * Reads the next item.
    *
-   * @return null at the end
-   * @throws IOException also if an item is malformed; the message says which and why
+   * @return the item, or null at the end of the input
+   * @throws IOException if reading fails or an item is malformed; the message identifies the item
+   *     and the reason
    */
   Item read() throws IOException;
 }

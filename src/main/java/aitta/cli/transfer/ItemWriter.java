@@ -9,6 +9,6 @@ interface ItemWriter {
   /** Writes buffered items to the stream. */
   void flush() throws IOException;
 
-  /** Writes the end of the file format. */
+  /** Writes the format's trailer, if it has one, and flushes the stream. */
   void finish() throws IOException;
 }

@@ -6,19 +6,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Counts what an import leaves out, and keeps it in a file if requested. */
+/**
+ * Counts the records that an import skips, and saves them to a file if {@code --skip-bad} is given.
+ */
 public final class LeftOut {
   private final Path file;
   private long count;
 
   /**
-   * @param file receives lines and items that can't be imported; null if these end the import
+   * Creates an empty counter.
+   *
+   * @param file receives the lines and items that cannot be imported; null if such a record should
+   *     abort the import
    */
   public LeftOut(Path file) {
     this.file = file;
   }
 
-  /** Whether an import goes on without lines and items that can't be imported. */
+  /** Returns whether the import skips records that cannot be imported, instead of aborting. */
   boolean isKept() {
     return file != null;
   }
@@ -27,12 +32,14 @@ public final class LeftOut {
     return count;
   }
 
-  /** Counts an entry that is no value. */
+  /** Counts a skipped archive entry that has no content, such as a symbolic link. */
   synchronized void add() {
     count++;
   }
 
-  /** Appends a line, which has its end, to the file. */
+  /**
+   * Counts a skipped line and appends it to the file. The line must include its line terminator.
+   */
   synchronized void keep(byte[] line) throws IOException {
     count++;
     Files.write(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);

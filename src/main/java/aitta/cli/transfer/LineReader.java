@@ -8,11 +8,11 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Reads JSON objects line by line, so that it can go on after a line that can't be read. */
+/** Reads NDJSON one line at a time, so that an import can skip a malformed line and continue. */
 final class LineReader implements ItemReader {
   private final InputStream in;
   private final LeftOut leftOut;
-  private final Deque<Item> items = new ArrayDeque<>(); // of the current line
+  private final Deque<Item> items = new ArrayDeque<>(); // The unread items of the current line.
 
   LineReader(InputStream in, LeftOut leftOut) {
     this.in = new BufferedInputStream(in);
@@ -39,7 +39,7 @@ final class LineReader implements ItemReader {
     return items.poll();
   }
 
-  /** Next line with an end; null after the last. */
+  /** Returns the next line, always terminated by a newline, or null at the end of the input. */
   private byte[] line() throws IOException {
     int b = in.read();
     if (b < 0) {

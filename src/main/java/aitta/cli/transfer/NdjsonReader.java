@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads JSON objects with a key and a value, as {@link NdjsonWriter}, exports and listings write
- * them. Their layout does not matter: lines, arrays, and objects over several lines are all fine.
+ * Reads JSON objects with a key and a value, as written by {@link NdjsonWriter} and by listings. It
+ * accepts one object per line, arrays of objects, and objects that span several lines.
  */
 final class NdjsonReader implements ItemReader {
-  /** The largest value in base64, with room to spare. */
+  /** The maximum length of a JSON string, which is enough for the largest value in base64. */
   private static final int LONGEST_TEXT = 32 * 1024 * 1024;
 
   private static final JsonFactory JSON =
@@ -47,7 +47,10 @@ final class NdjsonReader implements ItemReader {
   private static final List<PartKind> KINDS =
       List.of(PartKind.MAP, PartKind.SET, PartKind.RANKING, PartKind.LIST, PartKind.STREAM);
 
-  /** Fields of listings that have no meaning for another cluster. */
+  /**
+   * JSON fields that are accepted in addition to those that describe a value. Most are listing
+   * metadata that an import ignores.
+   */
   private static final Set<String> IGNORED =
       Set.of("key", "siblings", "etag", "lastModified", "size", "deleted");
 
@@ -55,7 +58,7 @@ final class NdjsonReader implements ItemReader {
   private static final Duration MOST_TTL = Duration.ofDays(3650);
 
   private final JsonParser parser;
-  private int line; // where the current object begins, from 1
+  private int line; // The 1-based line on which the current object begins.
 
   NdjsonReader(InputStream in) throws IOException {
     parser = JSON.createParser(in);
@@ -66,13 +69,14 @@ final class NdjsonReader implements ItemReader {
     try {
       JsonToken token = parser.nextToken();
       while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
-        token = parser.nextToken(); // the elements of an array are items
+        token = parser.nextToken(); // Skip array brackets, so that each element is read as an item.
       }
       line = parser.currentTokenLocation().getLineNr();
       return token == null ? null : item(OBJECTS.readTree(parser));
     } catch (JsonProcessingException e) {
       line = e.getLocation() == null ? line : e.getLocation().getLineNr();
-      String hint = line > 1 ? "" : "; JSON is expected, and --format tar, csv or tsv reads others";
+      String hint =
+          line > 1 ? "" : "; JSON is expected; for other input use --format tar, csv or tsv";
       throw new IOException("line " + line + " can't be read: " + e.getOriginalMessage() + hint, e);
     } catch (IOException | IllegalArgumentException | DateTimeException e) {
       throw new IOException("line " + line + " can't be read: " + e.getMessage(), e);
@@ -85,11 +89,12 @@ final class NdjsonReader implements ItemReader {
     }
     if (json.has("kind")) {
       throw new IllegalArgumentException(
-          "its fields are missing: a listing has none, an export has");
+          "the object's fields are missing, as in a listing; use the output of aitta export");
     }
     List<PartKind> kinds = KINDS.stream().filter(kind -> json.has(kind.label())).toList();
     if (kinds.size() > 1) {
-      throw new IllegalArgumentException("map, set, ranking, list and stream don't go together");
+      throw new IllegalArgumentException(
+          "a record may have only one of map, set, ranking, list and stream");
     }
     PartKind kind = kinds.isEmpty() ? null : kinds.get(0);
     refuseUnknown(json, kind);
@@ -116,7 +121,7 @@ final class NdjsonReader implements ItemReader {
         throw new IllegalArgumentException(
             "'"
                 + name
-                + "' is unknown; known are key, map, set, ranking, list, stream, siblings, "
+                + "' is unknown; the valid fields are key, map, set, ranking, list, stream, siblings, "
                 + String.join(", ", OF_VALUE));
       }
     }
@@ -133,7 +138,7 @@ final class NdjsonReader implements ItemReader {
       String number = json.path("number").asText();
       if (json.has("value") || !Item.Version.isNumber(number)) {
         throw new IllegalArgumentException(
-            "a number is decimal, such as 12, -3 or 0.25, and excludes a value");
+            "number must be a decimal such as 12, -3 or 0.25, and cannot be combined with value");
       }
       return Value.of(number.getBytes(StandardCharsets.US_ASCII), Item.Version.NUMBER);
     }
@@ -153,7 +158,7 @@ final class NdjsonReader implements ItemReader {
     Duration left = DurationText.parse(ttl, LEAST_TTL, MOST_TTL);
     if (left == null || at != null) {
       throw new IllegalArgumentException(
-          "ttl is a duration from 1s to 3650d, such as 30d, and excludes expires");
+          "ttl must be a duration from 1s to 3650d, such as 30d, and cannot be combined with expires");
     }
     return Instant.now().plus(left);
   }

@@ -7,7 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Writes one line of JSON per item, named as in the API's batches; keeps any bytes. */
+/**
+ * Writes one line of JSON per item, with the same field names as batch operations in the API.
+ * Binary keys and values are preserved.
+ */
 public final class NdjsonWriter implements ItemWriter {
   private final OutputStream out;
 
@@ -21,7 +24,7 @@ public final class NdjsonWriter implements ItemWriter {
     out.write('\n');
   }
 
-  /** Document of an item. */
+  /** Returns the JSON object that represents an item. */
   public static ObjectNode line(Item item) {
     ObjectNode line = Json.MAPPER.createObjectNode().put("key", KeyText.encode(item.key()));
     PartKind kind = item.kind();

@@ -16,15 +16,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Reads many keys at once. */
+/** Reads many keys with as few requests as possible. */
 final class Reading {
   private Reading() {}
 
   /**
-   * Values of the keys, in order. Keys whose values exceed one answer are read one by one.
+   * Reads the keys in one batch and returns the results in order. If the values are too large for
+   * one response, the keys are read individually.
    *
-   * @return fails with a {@link TransferException}, or an {@link AittaException} that concerns no
-   *     single key
+   * @return a stage that fails with a {@link TransferException} if one key fails, or with an {@link
+   *     AittaException} if a whole request fails
    */
   static CompletionStage<List<ReadResult>> of(AsyncAittaClient client, List<Key> keys) {
     if (keys.size() == 1) {
@@ -35,21 +36,24 @@ final class Reading {
         .batch(gets)
         .handle(
             (results, failure) -> {
-              boolean isTooMuch =
+              boolean isTooLarge =
                   failure == null
-                      ? results.stream().anyMatch(Reading::isTooMuch)
-                      : isTooMuch(failure);
-              if (failure == null && !isTooMuch) {
+                      ? results.stream().anyMatch(Reading::isTooLarge)
+                      : isTooLarge(failure);
+              if (failure == null && !isTooLarge) {
                 return CompletableFuture.completedFuture(results(keys, results));
               }
-              return isTooMuch
+              return isTooLarge
                   ? oneByOne(client, keys)
                   : CompletableFuture.<List<ReadResult>>failedFuture(failure);
             })
         .thenCompose(next -> next);
   }
 
-  /** Whether only a batch can name a key: a part of a list or stream, or a long field. */
+  /**
+   * Returns whether a key can be addressed only in a batch and not by URL. That applies to list
+   * elements, stream entries and fields with long names.
+   */
   static boolean needsBatch(Key key) {
     return key.isPart() && (!key.kind().isField() || FieldNames.isLong(key.part()));
   }
@@ -73,12 +77,12 @@ final class Reading {
     return found;
   }
 
-  /** Whether the answer had no room for the value. */
-  private static boolean isTooMuch(BatchResult result) {
-    return result instanceof BatchResult.Failed failed && isTooMuch(failed.problem());
+  /** Returns whether the read failed because the value did not fit into the batch response. */
+  private static boolean isTooLarge(BatchResult result) {
+    return result instanceof BatchResult.Failed failed && isTooLarge(failed.problem());
   }
 
-  private static boolean isTooMuch(Throwable failure) {
+  private static boolean isTooLarge(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof RefusedException refused
         && refused.type().orElse(null) == ProblemType.VALUE_TOO_LARGE;

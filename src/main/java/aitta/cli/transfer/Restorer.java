@@ -27,24 +27,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Sends a backup to a cluster, range by range. Used by one thread. */
+/** Restores a backup by sending it to a cluster range by range. Not thread-safe. */
 public final class Restorer {
-  private static final int MOST_UNDER_WAY = 4;
-  private static final int MOST_ENTRIES = 500;
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BATCHES_IN_FLIGHT = 4;
+  private static final int MAX_BATCH_ENTRIES = 500;
+  private static final int MAX_BATCH_BYTES = 1 << 20;
 
-  /** Called after each range. */
+  /** A progress listener that is called after each range has been restored. */
   public interface Watcher {
     /**
      * Reports progress.
      *
-     * @param range the finished range
-     * @param keys sent so far
+     * @param range the range that has just been restored
+     * @param keys the number of live keys sent so far
      */
     void done(int range, long keys);
   }
 
-  /** The response to a batch that had this many live keys. */
+  /** The response to a batch, with the number of live keys that the batch contained. */
   private record Acknowledged(long keys, RestoreReport report) {}
 
   private final AittaClient client;
@@ -67,6 +67,8 @@ public final class Restorer {
   private long bytes;
 
   /**
+   * Creates a restorer.
+   *
    * @param merge whether newer versions and tombstones in eventual buckets win over the backup
    * @param warnings receives a line for each part of the backup that is skipped
    */
@@ -84,38 +86,43 @@ public final class Restorer {
     this.warnings = warnings;
   }
 
-  /** Number of live keys sent. */
+  /** Returns the number of live keys sent so far. */
   public long keys() {
     return keys;
   }
 
-  /** Number of live keys that the cluster has acknowledged. */
+  /** Returns the number of live keys that the cluster has acknowledged. */
   public long written() {
     return written;
   }
 
-  /** Number of acknowledged keys whose values are hidden by newer versions or tombstones. */
+  /**
+   * Returns the number of acknowledged keys whose restored values are hidden by newer versions or
+   * tombstones.
+   */
   public long covered() {
     return covered;
   }
 
-  /** Size of the values sent. */
+  /** Returns the total size of the values sent so far, in bytes. */
   public long bytes() {
     return bytes;
   }
 
-  /** Number of buckets that objects were sent for, as a listing would show them. */
+  /** Returns the number of buckets for which at least one live key was sent. */
   public int buckets() {
     return buckets.size();
   }
 
   /**
-   * Restores properties of buckets. Must run first, since properties say how versions are treated.
+   * Restores the properties of the selected buckets. This must precede {@link #run}, because the
+   * properties determine how restored versions are treated.
    */
   public void properties(int replicas) throws IOException {
     Map<String, BucketProperties> all = new TreeMap<>(backup.buckets());
     if (selection.as() != null && BucketProperties.isOfRedis(selection.bucket())) {
-      all.putIfAbsent(selection.bucket(), BucketProperties.DEFAULT); // its copy is strong, too
+      // A Redis database is implicitly strong, so its renamed copy must be made strong too.
+      all.putIfAbsent(selection.bucket(), BucketProperties.DEFAULT);
     }
     all.forEach(
         (bucket, properties) -> {
@@ -127,7 +134,10 @@ public final class Restorer {
         });
   }
 
-  /** An eventual bucket that has keys cannot become strong, so it keeps its own properties. */
+  /**
+   * Sets the properties of a target bucket. A non-empty eventual bucket cannot become strong, so it
+   * keeps its own properties and a warning is reported.
+   */
   private void setProperties(String target, BucketChange change) {
     try {
       client.buckets().change(target, change);
@@ -145,7 +155,10 @@ public final class Restorer {
     }
   }
 
-  /** Drops quorums above the new cluster's number of replicas to that number. */
+  /**
+   * Converts saved properties into a change, capping quorums at the target cluster's replication
+   * factor.
+   */
   private static BucketChange change(BucketProperties properties, int replicas) {
     return new BucketChange(properties.json())
         .r(level(properties.r(), replicas))
@@ -161,15 +174,16 @@ public final class Restorer {
   /**
    * Restores all ranges, starting with {@code fromRange}.
    *
-   * @throws AittaException if the cluster refuses a batch, or at the first field, list or stream
-   *     for an eventual bucket; {@code watcher} knows the range to continue from
+   * @throws AittaException if the cluster rejects a batch, or at the first field, list or stream
+   *     for an eventual bucket. The restore can resume after the last range reported to {@code
+   *     watcher}.
    */
   public void run(int fromRange, Watcher watcher) throws IOException {
-    InOrder<Acknowledged> underWay = new InOrder<>(MOST_UNDER_WAY, this::count);
+    InOrder<Acknowledged> inFlight = new InOrder<>(MAX_BATCHES_IN_FLIGHT, this::count);
     for (int range = fromRange; range < backup.ranges(); range++) {
-      backup.visit(range, warnings, entry -> add(entry, underWay));
-      send(underWay);
-      underWay.drain();
+      backup.visit(range, warnings, entry -> add(entry, inFlight));
+      send(inFlight);
+      inFlight.drain();
       watcher.done(range, keys);
     }
   }
@@ -179,22 +193,23 @@ public final class Restorer {
     covered += batch.report().covered();
   }
 
-  private void add(RestoreBatch.Entry saved, InOrder<Acknowledged> underWay) throws IOException {
+  private void add(RestoreBatch.Entry saved, InOrder<Acknowledged> inFlight) throws IOException {
     Key key = selection.target(saved.key());
     if (key == null) {
       return;
     }
     if (key.isPart() && eventualTargets.contains(key.bucket())) {
       // The node would refuse it too, but only with its whole batch and after deleteLists().
-      send(underWay);
-      underWay.drain();
+      send(inFlight);
+      inFlight.drain();
       String detail = new Outcome.StrongBucketRequired(key.bucket()).detail();
       throw new RefusedException(Problem.of(ProblemType.STRONG_BUCKET_REQUIRED, detail), false);
     }
     RestoreBatch.Entry entry = new RestoreBatch.Entry(key, saved.siblings());
     int size = entry.sizeBound();
-    if (group.size() == MOST_ENTRIES || !group.isEmpty() && groupBytes + size > MOST_BYTES) {
-      send(underWay);
+    if (group.size() == MAX_BATCH_ENTRIES
+        || !group.isEmpty() && groupBytes + size > MAX_BATCH_BYTES) {
+      send(inFlight);
     }
     group.add(entry);
     if (entry.siblings().hasLive(nowMillis)) {
@@ -205,12 +220,12 @@ public final class Restorer {
     groupBytes += size;
   }
 
-  private void send(InOrder<Acknowledged> underWay) throws IOException {
+  private void send(InOrder<Acknowledged> inFlight) throws IOException {
     if (!group.isEmpty()) {
       deleteLists();
       long live = group.stream().filter(entry -> entry.siblings().hasLive(nowMillis)).count();
       byte[] piece = new RestoreBatch(secrets, group).encode();
-      underWay.add(
+      inFlight.add(
           client
               .cluster()
               .restore(piece, merge)
@@ -220,7 +235,10 @@ public final class Restorer {
     }
   }
 
-  /** Deletes the lists that begin in this group: else their ends would stay behind the restored. */
+  /**
+   * Deletes each existing list whose first element is in this batch. Otherwise the tail of a longer
+   * existing list would remain after the restored elements.
+   */
   private void deleteLists() {
     List<BatchOperation> deletes =
         group.stream()

@@ -4,23 +4,23 @@ import aitta.core.model.Key;
 import java.util.Arrays;
 
 /**
- * Part of a backup that is restored.
+ * Selects which part of a backup is restored, and into which bucket.
  *
- * @param bucket the only one; null for all
- * @param prefix of the keys; empty for all
- * @param as bucket that it goes into; null for the same
+ * @param bucket the only bucket to restore, or null to restore all buckets
+ * @param prefix the prefix of the keys to restore; empty for all keys
+ * @param as the name of the target bucket, or null to keep the original name
  */
 public record Selection(String bucket, byte[] prefix, String as) {
   boolean hasBucket(String name) {
     return bucket == null || bucket.equals(name);
   }
 
-  /** Bucket into which the objects of another one go. */
+  /** Returns the bucket into which the saved bucket {@code name} is restored. */
   public String target(String name) {
     return as == null ? name : as;
   }
 
-  /** Returns the key under which an object or field is restored; null if it is not. */
+  /** Returns the key under which an object or field is restored, or null if it is not selected. */
   public Key target(Key key) {
     byte[] name = key.name();
     boolean isIn =

@@ -25,17 +25,19 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
- * Reads the archives of {@link TarWriter}, and any others: there the file's name is the key. A hard
- * link has the value of the file before it that it names. Other links, pipes and the like are left
- * out.
+ * Reads tar archives. In an archive that {@link TarWriter} did not create, each file name becomes a
+ * key. A hard link gets the value of the earlier file that it points to. Symbolic links, pipes and
+ * other special files are skipped.
  */
 final class TarReader implements ItemReader {
-  private static final int LARGEST = 16 * 1024 * 1024;
-  private static final int MOST_SIBLINGS = 1000;
+  private static final int MAX_VALUE_BYTES = 16 * 1024 * 1024;
+  private static final int MAX_SIBLINGS = 1000;
   private static final int BUFFER = 64 * 1024;
 
-  /** Bytes of earlier files that are kept for hard links to them. */
-  private static final int KEPT = 32 * 1024 * 1024;
+  /**
+   * The maximum total size of the earlier files that are cached to resolve hard links, in bytes.
+   */
+  private static final int MAX_CACHED_BYTES = 32 * 1024 * 1024;
 
   private final LeftOut leftOut;
   private final Map<String, byte[]> earlier = new LinkedHashMap<>();
@@ -66,7 +68,7 @@ final class TarReader implements ItemReader {
         if (sibling == null
             || !Arrays.equals(key, key(sibling))
             || !Objects.equals(field, sibling.getExtraPaxHeader(TarWriter.FIELD))) {
-          throw new IllegalArgumentException("siblings of it are missing");
+          throw new IllegalArgumentException("some of its siblings are missing from the archive");
         }
         versions.add(version(sibling));
       }
@@ -81,7 +83,7 @@ final class TarReader implements ItemReader {
     }
   }
 
-  /** Next file or hard link. */
+  /** Returns the next regular file or hard link, or null at the end of the archive. */
   private TarArchiveEntry next() throws IOException {
     TarArchiveEntry entry = in.getNextEntry();
     while (entry != null && (entry.isDirectory() || !hasContent(entry))) {
@@ -91,7 +93,7 @@ final class TarReader implements ItemReader {
       entry = in.getNextEntry();
     }
     if (entry == null && !tail.isComplete()) {
-      throw new IOException("the archive has no end; it was cut off");
+      throw new IOException("the archive was cut off: its end-of-archive marker is missing");
     }
     return entry;
   }
@@ -114,8 +116,9 @@ final class TarReader implements ItemReader {
   }
 
   /**
-   * Bytes of a file's name. The library reads one character per byte, except from PAX headers,
-   * which are UTF-8. Names that are not UTF-8 are taken for Latin-1, which keeps them apart.
+   * Converts a file name to the bytes of a key. The tar library decodes names as one character per
+   * byte, except in PAX headers, which are UTF-8. A name that is not valid UTF-8 is treated as
+   * Latin-1, so that different names yield different keys.
    */
   private static byte[] bytes(String name) {
     if (name.indexOf('\uFFFD') >= 0) {
@@ -131,8 +134,8 @@ final class TarReader implements ItemReader {
   private static int siblings(TarArchiveEntry entry) {
     String count = entry.getExtraPaxHeader(TarWriter.SIBLINGS);
     int siblings = count == null ? 1 : Integer.parseInt(count);
-    if (siblings < 1 || siblings > MOST_SIBLINGS) {
-      throw new IllegalArgumentException("it cannot have " + siblings + " siblings");
+    if (siblings < 1 || siblings > MAX_SIBLINGS) {
+      throw new IllegalArgumentException("its sibling count must be 1 to 1000, but is " + siblings);
     }
     return siblings;
   }
@@ -143,7 +146,8 @@ final class TarReader implements ItemReader {
       throw new IllegalArgumentException(
           "it is a link to "
               + entry.getLinkName()
-              + ", which is not or too far before it; tar --hard-dereference makes files of links");
+              + ", which is missing or too far back in the archive; create the archive with"
+              + " tar --hard-dereference");
     }
     String type = entry.getExtraPaxHeader(TarWriter.TYPE);
     String expires = entry.getExtraPaxHeader(TarWriter.EXPIRES);
@@ -157,17 +161,19 @@ final class TarReader implements ItemReader {
 
   private byte[] content(TarArchiveEntry entry) throws IOException {
     long size = entry.isSparse() ? entry.getRealSize() : entry.getSize();
-    if (size > LARGEST) {
-      throw new IllegalArgumentException("it has " + size + " bytes; a value has at most 16 MiB");
+    if (size > MAX_VALUE_BYTES) {
+      throw new IllegalArgumentException(
+          "it has " + size + " bytes, but a value may have at most 16 MiB");
     }
     byte[] bytes = in.readNBytes((int) size);
     if (bytes.length < size) {
-      throw new IllegalArgumentException("the archive ends within it");
+      throw new IllegalArgumentException("the archive is truncated in the middle of this file");
     }
     if (entry.getExtraPaxHeader(TarWriter.KEY) == null) {
       byte[] replaced = earlier.put(entry.getName(), bytes);
       earlierBytes += bytes.length - (replaced == null ? 0 : replaced.length);
-      for (Iterator<byte[]> oldest = earlier.values().iterator(); earlierBytes > KEPT; ) {
+      for (Iterator<byte[]> oldest = earlier.values().iterator();
+          earlierBytes > MAX_CACHED_BYTES; ) {
         earlierBytes -= oldest.next().length;
         oldest.remove();
       }
@@ -211,11 +217,13 @@ final class TarReader implements ItemReader {
 
     @Override
     public boolean markSupported() {
-      return false; // else the library would read ahead of this count
+      // Otherwise the tar library would read ahead and reset, which would corrupt the count of
+      // zeros.
+      return false;
     }
 
     boolean isComplete() throws IOException {
-      transferTo(OutputStream.nullOutputStream()); // padding
+      transferTo(OutputStream.nullOutputStream()); // Consume the padding.
 
       return zeros >= EMPTY_RECORDS;
     }

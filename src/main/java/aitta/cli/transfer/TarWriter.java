@@ -8,13 +8,17 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
- * Writes one file per value, named by the percent-encoded key or {@code key/map/field}, so that any
- * tar program can unpack it and no key leads out of the folder. Metadata is in PAX headers.
+ * Writes a tar archive with one file per value, which any tar program can extract. A file is named
+ * by its percent-encoded key or {@code key/map/field}, so no key can escape the extraction
+ * directory. Metadata is stored in PAX headers.
  */
 final class TarWriter implements ItemWriter {
   static final String KEY = "AITTA.key";
 
-  /** Kind and name of a field, as in {@code map/apples}; missing for a key with a value. */
+  /**
+   * The PAX header with the kind and name of a field, as in {@code map/apples}. It is absent for a
+   * plain value.
+   */
   static final String FIELD = "AITTA.field";
 
   static final String TYPE = "AITTA.contentType";
@@ -22,7 +26,10 @@ final class TarWriter implements ItemWriter {
   static final String EXPIRES = "AITTA.expires";
   static final String SIBLINGS = "AITTA.siblings";
 
-  /** Separates a key from the number of a sibling; never part of a percent-encoded name. */
+  /**
+   * Separates the key from the sibling number in a file name. This character never occurs in a
+   * percent-encoded name.
+   */
   private static final char MARK = '#';
 
   private final OutputStream under;
@@ -43,7 +50,7 @@ final class TarWriter implements ItemWriter {
       TarArchiveEntry entry =
           new TarArchiveEntry(count == 1 ? item.name() : item.name() + MARK + (i + 1));
       entry.setSize(version.value().bytes().length);
-      entry.setModTime(0L); // keeps archives of the same content identical
+      entry.setModTime(0L); // A fixed time makes archives reproducible.
       entry.addPaxHeader(KEY, KeyText.encode(item.key()));
       if (item.kind() != null) {
         entry.addPaxHeader(FIELD, item.kind().label() + "/" + KeyText.encode(item.field()));
@@ -67,7 +74,7 @@ final class TarWriter implements ItemWriter {
   @Override
   public void flush() throws IOException {
     out.flush();
-    under.flush(); // the archive's own flush writes only whole blocks
+    under.flush(); // The tar stream's own flush writes only whole blocks.
   }
 
   @Override

@@ -2,7 +2,7 @@ package aitta.cli.transfer;
 
 import aitta.client.error.AittaException;
 
-/** A transfer failed at a key, which the message names. */
+/** Thrown if a transfer fails at a specific key. The message names the key. */
 public final class TransferException extends RuntimeException {
 
   TransferException(String key, AittaException cause) {
@@ -10,13 +10,14 @@ public final class TransferException extends RuntimeException {
   }
 
   /**
-   * @param progress tells the user how far the transfer got
+   * Creates an exception whose message also includes {@code progress}, a description of how far the
+   * transfer got.
    */
   TransferException(String key, AittaException cause, String progress) {
     super("key " + key + ": " + cause.getMessage() + " (" + progress + ")", cause);
   }
 
-  /** Reason of the failure. */
+  /** Returns the client exception that caused the failure. */
   public AittaException reason() {
     return (AittaException) getCause();
   }

@@ -7,16 +7,21 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Rules that verbs share which go on after a break. */
+/** File helpers for the subcommands that can resume from a checkpoint. */
 public final class Transfers {
   private Transfers() {}
 
-  /** Default path of a file's checkpoint. */
+  /**
+   * Returns the default checkpoint path for a data file: the same path with {@code .checkpoint}
+   * appended.
+   */
   public static Path beside(Path file) {
     return file.resolveSibling(file.getFileName() + ".checkpoint");
   }
 
-  /** Writes a file atomically: a crash leaves the old one or the new one. */
+  /**
+   * Replaces a file atomically, so that a crash leaves either the old content or the new content.
+   */
   public static void replace(Path file, byte[] content) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.write(fresh, content);

@@ -1,18 +1,20 @@
 /**
- * Export and import of buckets, as lines of JSON or as tar archives, and restore of backups.
+ * Exports and imports buckets as NDJSON or tar archives, imports CSV and TSV files, and restores
+ * backups.
  *
- * <p>An export lists keys with their sizes, fetches values in batches of bounded size, several at a
- * time, and writes them in order. An import reads items, writes them in such batches, and reads
- * them back to compare on request.
+ * <p>An export lists keys with their sizes, fetches the values in several concurrent batches of
+ * bounded size, and writes them in order. An import reads items, writes them in batches of the same
+ * size, and optionally reads them back for verification.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>Memory is bounded by the batches in flight, whatever the number of keys.
- *   <li>A {@link aitta.cli.transfer.Checkpoint} counts only items that are finished: acknowledged
- *       by the cluster, or on the disk. Continuing repeats about a second of work, which is
- *       harmless, and only where cluster, bucket and file are the same.
- *   <li>A transfer is complete, or fails with a message that names the key, and can be continued.
+ *   <li>Memory use is bounded by the batches in flight, regardless of the number of keys.
+ *   <li>A {@link aitta.cli.transfer.Checkpoint} counts only items that the cluster has acknowledged
+ *       or that are on disk. Resuming repeats about a second of work, which is harmless, and
+ *       requires the same cluster, bucket and file.
+ *   <li>A transfer either completes, or fails with a message that names the key and can then be
+ *       resumed.
  * </ul>
  */
 package aitta.cli.transfer;

@@ -1,6 +1,6 @@
 package aitta.client.error;
 
-/** Base class of all failures of a call. */
+/** The base class of the exceptions that a client call can fail with. */
 public abstract class AittaException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final boolean effective;
@@ -11,8 +11,8 @@ public abstract class AittaException extends RuntimeException {
   }
 
   /**
-   * Whether the call may have taken effect, or still may. False for reads, and if it certainly did
-   * not.
+   * Returns whether the failed call may have taken effect or may take effect later. Returns false
+   * for reads and for writes that were certainly not applied.
    */
   public boolean mayHaveTakenEffect() {
     return effective;

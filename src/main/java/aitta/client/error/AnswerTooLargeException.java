@@ -3,7 +3,7 @@ package aitta.client.error;
 import aitta.client.ClientBuilder;
 
 /**
- * Thrown if an answer is larger than the client accepts. Request less (a smaller page, fewer
+ * Thrown if a response is larger than the client accepts. Request less data (a smaller page, fewer
  * operations, one sibling), or raise {@link ClientBuilder#maxAnswerBytes}.
  */
 public final class AnswerTooLargeException extends AittaException {
@@ -13,15 +13,15 @@ public final class AnswerTooLargeException extends AittaException {
   public AnswerTooLargeException(String what, boolean maybeDone, int limit) {
     super(
         String.format(
-            "the answer to %s has more than %s bytes, which is all that this client takes into"
-                + " memory",
+            "the response to %s exceeds this client's limit of %s bytes; request less data or"
+                + " raise maxAnswerBytes",
             what, limit),
         maybeDone,
         null);
     this.limit = limit;
   }
 
-  /** Maximum size of an answer, in bytes. */
+  /** Returns the maximum response size that the client accepts, in bytes. */
   public int limit() {
     return limit;
   }

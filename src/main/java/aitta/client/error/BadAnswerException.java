@@ -1,8 +1,8 @@
 package aitta.client.error;
 
 /**
- * Thrown for an answer that is not of Aitta's API: from another server, a proxy, or a newer
- * version.
+ * Thrown if a response does not conform to Aitta's API, for example because it comes from a
+ * different server, a proxy or a newer version.
  */
 public final class BadAnswerException extends AittaException {
   private static final long serialVersionUID = 1L;

@@ -1,6 +1,6 @@
 package aitta.client.error;
 
-/** Thrown if no node gave a usable answer before the deadline. */
+/** Thrown if no node returned a usable response before the deadline. */
 public final class NoAnswerException extends AittaException {
   private static final long serialVersionUID = 1L;
 

@@ -3,8 +3,9 @@ package aitta.client.error;
 import aitta.api.Problem;
 
 /**
- * Thrown if the condition of a write does not hold. Nothing was done, unless {@link
- * #mayHaveTakenEffect}: a write that was repeated may have met its own first attempt.
+ * Thrown if the condition of a conditional write does not hold. The write was not applied, unless
+ * {@link #mayHaveTakenEffect} returns true: a retried write can fail its condition because its own
+ * first attempt succeeded.
  */
 public final class PreconditionFailedException extends RefusedException {
   private static final long serialVersionUID = 1L;
@@ -22,12 +23,15 @@ public final class PreconditionFailedException extends RefusedException {
     this.context = context;
   }
 
-  /** ETag of the present version, or of all siblings together; null if there is none. */
+  /**
+   * Returns the ETag of the current version or set of siblings, or null if the key has no live
+   * version.
+   */
   public String etag() {
     return etag;
   }
 
-  /** Context of the present versions; null if the cluster gave none. */
+  /** Returns the causal context of the current versions, or null if the response had none. */
   public String context() {
     return context;
   }

@@ -2,7 +2,10 @@ package aitta.client.error;
 
 import aitta.api.Problem;
 
-/** Thrown if too few replicas answered in time. A write may have taken effect, or may still. */
+/**
+ * Thrown if too few replicas responded in time. A write that fails with this exception may have
+ * taken effect or may take effect later.
+ */
 public final class QuorumNotMetException extends RefusedException {
   private static final long serialVersionUID = 1L;
 
@@ -10,12 +13,12 @@ public final class QuorumNotMetException extends RefusedException {
     super(problem, mayHaveTakenEffect);
   }
 
-  /** Number of replicas that had to answer. */
+  /** Returns the number of replicas that the quorum required. */
   public int required() {
     return problem().required() == null ? 0 : problem().required();
   }
 
-  /** Number of replicas that answered. */
+  /** Returns the number of replicas that responded. */
   public int received() {
     return problem().received() == null ? 0 : problem().received();
   }

@@ -5,8 +5,8 @@ import aitta.api.ProblemType;
 import java.util.Optional;
 
 /**
- * Thrown if the cluster refused a request, with its reason. Problems that a program handles apart
- * have subclasses.
+ * Thrown if the cluster rejected a request. {@link #problem} gives the reason. Problem types that
+ * programs commonly handle separately have their own subclasses.
  */
 public class RefusedException extends AittaException {
   private static final long serialVersionUID = 1L;
@@ -22,12 +22,15 @@ public class RefusedException extends AittaException {
     return problem.detail() == null ? name : name + ": " + problem.detail();
   }
 
-  /** Error response of the cluster. */
+  /** Returns the cluster's error response. */
   public Problem problem() {
     return problem;
   }
 
-  /** Type of the problem; empty if this client does not know it. */
+  /**
+   * Returns the type of the problem, or an empty result if this version of the client does not know
+   * the type.
+   */
   public Optional<ProblemType> type() {
     return ProblemType.of(problem.type());
   }

@@ -1,5 +1,5 @@
 /**
- * What a call of the client can fail with. {@link aitta.client.error.AittaException} is above all
- * of them and says whether the call may have taken effect all the same.
+ * The exceptions of the Java client. All extend {@link aitta.client.error.AittaException}, which
+ * reports whether the failed call may nevertheless have taken effect.
  */
 package aitta.client.error;

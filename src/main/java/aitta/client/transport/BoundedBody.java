@@ -11,7 +11,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 
-/** Reads the body of an answer into memory, up to a limit. Beyond it, the connection is closed. */
+/**
+ * Reads a response body into memory, up to a size limit. If the body exceeds the limit, the
+ * connection is closed and the request fails.
+ */
 final class BoundedBody implements BodySubscriber<byte[]> {
   private final CompletableFuture<byte[]> whole = new CompletableFuture<>();
   private final BodySubscriber<byte[]> body = BodySubscribers.ofByteArray();
@@ -22,7 +25,9 @@ final class BoundedBody implements BodySubscriber<byte[]> {
   private long taken;
 
   /**
-   * @param refusal creates the failure for more than {@code limit} bytes
+   * Creates a subscriber for one response body.
+   *
+   * @param refusal creates the exception for a body of more than {@code limit} bytes
    */
   BoundedBody(ResponseInfo info, int limit, Supplier<? extends RuntimeException> refusal) {
     this.announced = announced(info.headers());
@@ -43,7 +48,7 @@ final class BoundedBody implements BodySubscriber<byte[]> {
     try {
       return headers.firstValueAsLong("Content-Length").orElse(0);
     } catch (NumberFormatException e) {
-      return 0; // unknown: counted as it arrives
+      return 0; // The length is unknown, so the limit is checked as bytes arrive.
     }
   }
 

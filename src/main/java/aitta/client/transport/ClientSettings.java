@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Settings of a client, created by {@link ClientBuilder}.
+ * The settings of a client, created by {@link ClientBuilder}.
  *
- * @param nodes initial addresses, without a slash at the end
- * @param followsRing whether to learn the ring, and send each request to an owner
- * @param ringInterval maximum age of the known ring while the client is in use
- * @param deadline time limit of each call
+ * @param nodes the URLs of the seed nodes, without a trailing slash
+ * @param followsRing whether to discover the ring and send each request to an owner of its key
+ * @param ringInterval how often to refresh the ring while the client is in use
+ * @param deadline the time limit of each call, including retries
  */
 public record ClientSettings(
     List<URI> nodes, boolean followsRing, Duration ringInterval, Duration deadline) {
@@ -21,7 +21,7 @@ public record ClientSettings(
       throw new IllegalArgumentException("a client needs the address of at least one node");
     }
     if (deadline.isNegative() || deadline.isZero()) {
-      throw new IllegalArgumentException("a deadline must be above zero, not " + deadline);
+      throw new IllegalArgumentException("the deadline must be positive, but is " + deadline);
     }
   }
 }

@@ -9,7 +9,10 @@ import java.util.function.Function;
 public final class CompletionStages {
   private CompletionStages() {}
 
-  /** Continues after success or failure; the failure is passed without wrappers. */
+  /**
+   * Composes a stage with {@code done} if it succeeds, or with {@code failed} if it fails. The
+   * failure is unwrapped from its {@code CompletionException}.
+   */
   public static <T, U> CompletionStage<U> composed(
       CompletionStage<T> stage,
       Function<T, CompletionStage<U>> done,
@@ -24,7 +27,8 @@ public final class CompletionStages {
   }
 
   /**
-   * Waits for a stage that has its own deadline.
+   * Blocks until the stage completes. There is no timeout, so the stage must enforce its own
+   * deadline.
    *
    * @throws NoAnswerException if this thread is interrupted; its interrupt flag stays set
    */
@@ -33,7 +37,7 @@ public final class CompletionStages {
       return stage.toCompletableFuture().get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new NoAnswerException("interrupted while waiting for an answer", true, e);
+      throw new NoAnswerException("interrupted while waiting for a response", true, e);
     } catch (ExecutionException e) {
       Throwable failure = HttpTransport.unwrapped(e.getCause());
       if (failure instanceof RuntimeException known) {
@@ -48,7 +52,7 @@ public final class CompletionStages {
     }
   }
 
-  /** Stack trace of the waiting thread. */
+  /** Carries the stack trace of the thread that waited for a failed call. */
   private static final class CalledFrom extends Exception {
 
     CalledFrom() {

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends calls to the cluster: chooses nodes, retries, and keeps the deadline. */
+/**
+ * Sends calls to the cluster: chooses nodes, retries failed attempts and enforces the deadline.
+ * This class is thread-safe.
+ */
 public final class Dispatcher {
   private final HttpTransport transport;
   private final TopologyRefresher ring;
@@ -14,7 +17,7 @@ public final class Dispatcher {
   private final InFlightLimit slots;
   private final ClientSettings settings;
   private final int salt;
-  private volatile boolean answered; // by any node, ever
+  private volatile boolean answered; // True once any node has responded.
   private volatile boolean closed;
 
   public Dispatcher(
@@ -33,9 +36,10 @@ public final class Dispatcher {
   }
 
   /**
-   * Sends a call.
+   * Sends a call with the client's deadline.
    *
-   * @return an answer below 400, or a 404; fails with an {@link AittaException} otherwise
+   * @return a future of the response if its status is below 400 or is 404; otherwise the future
+   *     fails with an {@link AittaException}
    */
   public CompletableFuture<HttpReply> send(HttpCall call) {
     return send(call, settings.deadline());
@@ -70,12 +74,15 @@ public final class Dispatcher {
     return slots.take();
   }
 
-  /** Makes one attempt. The caller has taken a slot, which is released at the end. */
+  /**
+   * Sends one attempt to one node. The caller must hold an {@link InFlightLimit} slot, which is
+   * released when the attempt completes.
+   */
   CompletableFuture<HttpReply> attempt(URI node, HttpCall call, Duration limit) {
     CompletableFuture<HttpReply> reply;
     try {
       reply = transport.send(node, call, limit);
-    } catch (IllegalArgumentException | SecurityException e) { // an invalid header
+    } catch (IllegalArgumentException | SecurityException e) { // Thrown for an invalid header.
       reply = CompletableFuture.failedFuture(e);
     }
     return reply.whenComplete(
@@ -85,7 +92,10 @@ public final class Dispatcher {
         });
   }
 
-  /** Whether the addresses have proved right: what is away now will probably come back. */
+  /**
+   * Returns whether any node has ever responded. If so, the configured addresses are correct, and
+   * connection failures are probably temporary.
+   */
   boolean knowsNodes() {
     return answered;
   }

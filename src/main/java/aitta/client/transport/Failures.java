@@ -13,13 +13,16 @@ import aitta.client.error.StrongBucketRequiredException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** Conversion of error answers into exceptions. */
+/** Converts error responses into exceptions. */
 public final class Failures {
   private static final int SHOWN = 200;
 
   private Failures() {}
 
-  /** Type of the problem in an answer; null if there is none, or it is unknown. */
+  /**
+   * Returns the problem type of a response, or null if the response is not a problem document or
+   * the type is unknown.
+   */
   static ProblemType problemType(HttpReply reply) {
     Problem problem = problem(reply);
     return problem == null ? null : ProblemType.of(problem.type()).orElse(null);
@@ -37,7 +40,7 @@ public final class Failures {
   }
 
   /**
-   * Creates the exception for an answer of 400 or above.
+   * Creates the exception for a response with status 400 or above.
    *
    * @param unsure whether any attempt may have taken effect
    */
@@ -48,7 +51,8 @@ public final class Failures {
     }
     ProblemType type = ProblemType.of(problem.type()).orElse(null);
     if (type == ProblemType.PRECONDITION_FAILED) {
-      // With an id, it would have got the answer of an attempt that was done.
+      // With an idempotency key, a retry of a successful attempt would have received the original
+      // response, so the write was certainly not applied.
       boolean mayBeDone = unsure && !call.headers().containsKey("Idempotency-Key");
       return new PreconditionFailedException(
           problem, reply.etag(), reply.header("Aitta-Context"), mayBeDone);
@@ -69,9 +73,9 @@ public final class Failures {
     String start =
         new String(reply.body(), 0, Math.min(SHOWN, reply.body().length), StandardCharsets.UTF_8);
     return new BadAnswerException(
-        "the answer "
+        "the HTTP "
             + reply.status()
-            + " to "
+            + " response to "
             + call.what()
             + " "
             + what

@@ -7,16 +7,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * HTTP request that is not bound to a node yet.
+ * An HTTP request that can be sent to any node, with the information needed to route and retry it.
  *
- * @param target path and query of the request line
- * @param body null for none
- * @param key whose owners to ask first; null for any node
- * @param firstOwner whether to ask the first owner before the others
- * @param repeat whether it may be repeated after an uncertain attempt
- * @param patience time for the cluster to answer
- * @param isWanted whether the caller chose {@code patience}, which may then exceed the client's
- *     deadline
+ * @param target the path and query of the request
+ * @param body the request body, or null if there is none
+ * @param key the key whose owners are tried first, or null if no node is preferred
+ * @param firstOwner whether to try the first owner before the other owners
+ * @param repeat whether the request may be retried when the outcome of an attempt is unknown
+ * @param patience how long the cluster may take to respond
+ * @param isWanted whether the caller set the timeout explicitly, in which case it may exceed the
+ *     client's deadline
  */
 public record HttpCall(
     String method,
@@ -28,20 +28,22 @@ public record HttpCall(
     Repeat repeat,
     Duration patience,
     boolean isWanted) {
-  /** Whether a request may be repeated if it is unknown whether it took effect. */
+  /** Specifies whether a request may be retried when the outcome of an attempt is unknown. */
   public enum Repeat {
-    /** Changes nothing. */
+    /** The request changes nothing and can always be retried. */
     READ,
-    /** Idempotent enough: a second time does no harm. */
+    /** The request changes data, but applying it twice does no harm. */
     HARMLESS,
-    /** Must not be repeated. */
+    /**
+     * The request must not be applied twice, so it is retried only if it was certainly not applied.
+     */
     HARMFUL
   }
 
-  /** Media type of a listing that arrives line by line. */
+  /** The media type of a response that is streamed line by line. */
   public static final String LINES = "application/x-ndjson";
 
-  /** Default timeout of the API. */
+  /** The server's default request timeout. */
   public static final Duration USUAL_PATIENCE = Duration.ofSeconds(2);
 
   public static HttpCall read(String target) {
@@ -73,9 +75,9 @@ public record HttpCall(
   }
 
   /**
-   * Sets a timeout chosen by the caller.
+   * Sets a timeout that the caller chose explicitly.
    *
-   * @param limit null for the default
+   * @param limit the timeout, or null to keep the default
    */
   public HttpCall within(Duration limit) {
     return limit == null
@@ -83,12 +85,12 @@ public record HttpCall(
         : new HttpCall(method, target, headers, body, key, firstOwner, repeat, limit, true);
   }
 
-  /** Sets a timeout for requests that may take the cluster longer. */
+  /** Sets a longer default timeout for a slow operation. The client's deadline still applies. */
   public HttpCall patient(Duration limit) {
     return new HttpCall(method, target, headers, body, key, firstOwner, repeat, limit, false);
   }
 
-  /** Whether the answer is read line by line. */
+  /** Returns whether the request asks for a response that is streamed line by line. */
   boolean isScan() {
     return HttpCall.LINES.equals(headers.get("Accept"));
   }

@@ -4,10 +4,10 @@ import java.net.http.HttpHeaders;
 import java.util.Optional;
 
 /**
- * Answer of a node.
+ * An HTTP response from a node.
  *
- * @param body complete body
- * @param lines body still arriving, in place of {@code body}; null otherwise
+ * @param body the complete body; empty for a streamed response
+ * @param lines the body of a streamed response, or null if the response is not streamed
  * @param isRepeated whether an earlier attempt at the same call may have taken effect
  */
 public record HttpReply(
@@ -24,12 +24,12 @@ public record HttpReply(
     return new HttpReply(status, headers, body, lines, true);
   }
 
-  /** Value of a header; null if it is absent. */
+  /** Returns the value of a header, or null if the header is absent. */
   public String header(String name) {
     return headers.firstValue(name).orElse(null);
   }
 
-  /** ETag without quotes; null if there is none. */
+  /** Returns the ETag without quotes, or null if the response has none. */
   public String etag() {
     return Optional.ofNullable(header("ETag")).map(HttpReply::unquoted).orElse(null);
   }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Sends single requests to single nodes. Reuses connections. */
+/** Sends one HTTP request to one node, without retries. Connections are reused. */
 public final class HttpTransport {
   private static final byte[] NOTHING = {};
 
@@ -24,8 +24,10 @@ public final class HttpTransport {
   private final int maxBytes;
 
   /**
-   * @param token bearer token; null for none
-   * @param maxBytes maximum size of an answer
+   * Creates a transport.
+   *
+   * @param token the bearer token, or null to send none
+   * @param maxBytes the maximum size of a response body
    */
   public HttpTransport(HttpClient http, String token, int maxBytes) {
     this.http = http;
@@ -36,8 +38,8 @@ public final class HttpTransport {
   /**
    * Sends a request.
    *
-   * @param limit time for the whole exchange, its body included
-   * @return fails with the original exception, without wrappers
+   * @param limit the timeout for the whole exchange, including the response body
+   * @return a future of the response, which fails with the original, unwrapped exception
    */
   CompletableFuture<HttpReply> send(URI node, HttpCall call, Duration limit) {
     CompletableFuture<HttpReply> reply = new CompletableFuture<>();
@@ -48,7 +50,8 @@ public final class HttpTransport {
           if (failure == null) {
             reply.complete(answer.body());
           } else if (!reply.completeExceptionally(unwrapped(failure))) {
-            // Lines have begun, and the JDK may not tell them.
+            // Streaming has already started, and the JDK may not report the failure to the body
+            // subscriber.
             reply.thenAccept(begun -> begun.lines().onError(unwrapped(failure)));
           }
         });
@@ -63,10 +66,12 @@ public final class HttpTransport {
   }
 
   /**
-   * Reads the body into memory, or line by line if requested and available.
+   * Returns a subscriber that reads the body into memory, or streams it line by line if the call
+   * requested that and the node sent lines.
    *
-   * @param reply completed here if lines follow. Else a break right behind the head would fail the
-   *     request or the lines, by the order of the JDK's threads
+   * @param reply completed by this method for a streamed response. Otherwise a disconnect right
+   *     after the headers would fail either the request or the stream, depending on the timing of
+   *     the JDK's threads.
    */
   private BodySubscriber<HttpReply> body(
       HttpCall call, ResponseInfo info, CompletableFuture<HttpReply> reply) {
@@ -78,7 +83,7 @@ public final class HttpTransport {
       LineBody lines = new LineBody(maxBytes, refusal);
       HttpReply begun = new HttpReply(info.statusCode(), info.headers(), NOTHING, lines);
       if (!reply.complete(begun)) {
-        lines.close(); // too late
+        lines.close(); // The request has already timed out.
       }
       return BodySubscribers.mapping(lines, same -> begun);
     }

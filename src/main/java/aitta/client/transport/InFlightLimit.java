@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
-/** Limit of concurrent requests. Further ones queue without blocking a thread. */
+/**
+ * Limits the number of concurrent requests, like an asynchronous semaphore. Further requests wait
+ * in a bounded queue without blocking a thread.
+ */
 public final class InFlightLimit {
   private final int maxWaiting;
   private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
@@ -17,10 +20,11 @@ public final class InFlightLimit {
   }
 
   /**
-   * Requests a slot.
+   * Acquires a slot, which the caller must release with {@link #give}.
    *
-   * @return completes with a slot, which must be released; fails with {@link ClientBusyException}
-   *     if the queue is full. Completing it from outside leaves the queue.
+   * @return a future that completes once the slot is acquired, or fails with {@link
+   *     ClientBusyException} if the queue is full. A caller can leave the queue by completing the
+   *     future itself.
    */
   synchronized CompletableFuture<Void> take() {
     if (free > 0) {
@@ -28,17 +32,17 @@ public final class InFlightLimit {
       return CompletableFuture.completedFuture(null);
     }
     if (waiting.size() >= maxWaiting) {
-      waiting.removeIf(CompletableFuture::isDone); // those that have timed out
+      waiting.removeIf(CompletableFuture::isDone); // Drop waiters that have timed out.
     }
     if (waiting.size() >= maxWaiting) {
       return CompletableFuture.failedFuture(new ClientBusyException(waiting.size()));
     }
-    CompletableFuture<Void> place = new CompletableFuture<>();
-    waiting.add(place);
-    return place;
+    CompletableFuture<Void> waiter = new CompletableFuture<>();
+    waiting.add(waiter);
+    return waiter;
   }
 
-  /** Releases a slot to the next one in the queue. */
+  /** Releases a slot and passes it to the first waiter in the queue, if there is one. */
   void give() {
     while (true) {
       CompletableFuture<Void> next;
@@ -49,13 +53,14 @@ public final class InFlightLimit {
           return;
         }
       }
-      if (next.complete(null)) { // outside of the lock: dependent stages run here
+      // Complete the future outside the lock, because dependent stages run on this thread.
+      if (next.complete(null)) {
         return;
       }
     }
   }
 
-  /** Length of the queue, for tests. */
+  /** Returns the length of the queue, for tests. */
   synchronized int waiting() {
     return waiting.size();
   }

@@ -16,11 +16,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Body of an answer, read line by line with back pressure. Filled by the HTTP client, read by one
- * thread at a time, which waits or is told.
+ * A response body that is read line by line with backpressure. The HTTP client fills it, and one
+ * thread at a time reads it, either blocking in {@link #next} or calling {@link #poll} when
+ * notified.
  */
 public final class LineBody implements BodySubscriber<LineBody> {
-  /** One requested buffer, and the end. */
+  /** The queue holds at most one requested list of buffers and the end-of-body signal. */
   private static final int MAX_WAITING = 2;
 
   private static final Object END = new Object();
@@ -36,15 +37,20 @@ public final class LineBody implements BodySubscriber<LineBody> {
   private volatile boolean closed;
 
   /**
-   * @param longest maximum length of a line, in bytes
-   * @param refusal creates the failure for a longer one
+   * Creates a subscriber for one streamed response.
+   *
+   * @param longest the maximum length of a line, in bytes
+   * @param refusal creates the exception for a line that exceeds the limit
    */
   LineBody(int longest, Supplier<? extends RuntimeException> refusal) {
     this.longest = longest;
     this.refusal = refusal;
   }
 
-  /** Completes at once, so that reading starts with the head of the answer. */
+  /**
+   * Returns a completed stage, so that reading can start as soon as the response headers have
+   * arrived.
+   */
   @Override
   public CompletionStage<LineBody> getBody() {
     return CompletableFuture.completedFuture(this);
@@ -75,7 +81,10 @@ public final class LineBody implements BodySubscriber<LineBody> {
     end(END);
   }
 
-  /** A failure may be told twice: by the body, and by the exchange. */
+  /**
+   * Signals the end of the body at most once, because both the body subscription and the HTTP
+   * exchange may report the same failure.
+   */
   private void end(Object how) {
     if (!hasEnded.getAndSet(true)) {
       arrive(how);
@@ -87,24 +96,24 @@ public final class LineBody implements BodySubscriber<LineBody> {
     reader.run();
   }
 
-  /** Sets who is told that {@link #poll} may have more from now on. */
-  public void whenMore(Runnable told) {
-    reader = told;
+  /** Registers a callback that runs whenever {@link #poll} may have new data. */
+  public void whenMore(Runnable callback) {
+    reader = callback;
   }
 
   /**
-   * Returns the next line, without its line break.
+   * Blocks until the next line has arrived and returns it without its line break.
    *
-   * @param patience maximum time to wait
-   * @return null at the end of a complete answer
-   * @throws IOException if the answer broke off, or nothing arrived in time
+   * @param idleTimeout the maximum time to wait for more data
+   * @return the line, or null at the end of a complete response
+   * @throws IOException if the response was interrupted or the timeout expired
    */
-  public byte[] next(Duration patience) throws IOException, InterruptedException {
+  public byte[] next(Duration idleTimeout) throws IOException, InterruptedException {
     byte[] whole = taken();
     while (whole == null) {
-      Object next = arrived.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+      Object next = arrived.poll(idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
       if (next == null) {
-        throw new IOException("nothing arrived for " + patience.toSeconds() + " s");
+        throw new IOException("no data received for " + idleTimeout.toSeconds() + " s");
       }
       if (!take(next)) {
         return null;
@@ -115,10 +124,11 @@ public final class LineBody implements BodySubscriber<LineBody> {
   }
 
   /**
-   * Returns the next line if it is there, without its line break.
+   * Returns the next line without its line break, and does not block.
    *
-   * @return null if it is not, and at the end: {@link #isOver} tells them apart
-   * @throws IOException if the answer broke off
+   * @return null if no complete line is available yet or the response has ended; {@link #isOver}
+   *     distinguishes the two cases
+   * @throws IOException if the response was interrupted
    */
   public byte[] poll() throws IOException {
     byte[] whole = taken();
@@ -132,7 +142,7 @@ public final class LineBody implements BodySubscriber<LineBody> {
     return whole;
   }
 
-  /** Whether the answer was complete, and all of it is read. */
+  /** Returns whether the response completed normally and has been read to the end. */
   public boolean isOver() {
     return arrived.peek() == END;
   }
@@ -165,23 +175,24 @@ public final class LineBody implements BodySubscriber<LineBody> {
   private boolean take(Object next) throws IOException {
     if (next == END) {
       buffers = List.of();
-      arrived.add(END); // later calls get the same result
+      arrived.add(END); // Put the marker back so that later calls also see the end.
       if (line.size() > 0) {
-        throw new IOException("the last line has no end");
+        throw new IOException("the response ended in the middle of a line");
       }
       return false;
     }
     if (next instanceof Throwable failure) {
       throw failure instanceof IOException known ? known : new IOException(failure);
     }
-    @SuppressWarnings("unchecked") // onNext puts nothing else there
+    // The only other queue elements are the buffer lists from onNext.
+    @SuppressWarnings("unchecked")
     List<ByteBuffer> taken = (List<ByteBuffer>) next;
     buffers = taken;
     subscription.request(1);
     return true;
   }
 
-  /** Stops reading; closes the connection if the answer is not complete. */
+  /** Stops reading, and closes the connection if the response is incomplete. */
   public void close() {
     closed = true;
     Flow.Subscription given = subscription;

@@ -6,35 +6,36 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Recent failures of nodes. A failed node is asked last for a while, which doubles with each
- * failure in a row; an answer resets it. Safe for use by many threads.
+ * Tracks which nodes have failed recently. A failed node is tried last during a backoff period,
+ * which doubles with each consecutive failure and is reset by any response. This class is
+ * thread-safe.
  */
 public final class NodeHealth {
-  private static final Duration FIRST = Duration.ofMillis(500);
-  private static final int DOUBLINGS = 6; // up to half a minute
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
+  private static final int DOUBLINGS = 6; // Caps the backoff at 32 s.
 
-  private record Mark(int failures, long untilNanos) {}
+  private record Backoff(int failures, long untilNanos) {}
 
-  private final Map<URI, Mark> marks = new ConcurrentHashMap<>();
+  private final Map<URI, Backoff> backoffs = new ConcurrentHashMap<>();
 
   void failed(URI node, long nowNanos) {
-    marks.compute(
+    backoffs.compute(
         node,
-        (uri, mark) -> {
-          int failures = mark == null ? 1 : mark.failures() + 1;
-          long away = FIRST.toNanos() << Math.min(failures - 1, DOUBLINGS);
-          return new Mark(failures, nowNanos + away);
+        (uri, backoff) -> {
+          int failures = backoff == null ? 1 : backoff.failures() + 1;
+          long backoffNanos = INITIAL_BACKOFF.toNanos() << Math.min(failures - 1, DOUBLINGS);
+          return new Backoff(failures, nowNanos + backoffNanos);
         });
   }
 
   void answered(URI node) {
-    if (!marks.isEmpty()) {
-      marks.remove(node);
+    if (!backoffs.isEmpty()) {
+      backoffs.remove(node);
     }
   }
 
   boolean isHealthy(URI node, long nowNanos) {
-    Mark mark = marks.get(node);
-    return mark == null || mark.untilNanos() - nowNanos <= 0;
+    Backoff backoff = backoffs.get(node);
+    return backoff == null || backoff.untilNanos() - nowNanos <= 0;
   }
 }

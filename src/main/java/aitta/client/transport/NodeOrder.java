@@ -9,17 +9,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Order in which to ask nodes: owners, other nodes, then the initial addresses. */
+/**
+ * Determines the order in which a call tries nodes: owners of the key, then other nodes, then the
+ * seed addresses.
+ */
 final class NodeOrder {
   private NodeOrder() {}
 
   /**
-   * Orders all known nodes.
+   * Sorts all known nodes by preference for a call.
    *
-   * @param salt of this client. Clients prefer different owners, to spread the load; one client
-   *     prefers the same owner of a key, so that its reads do not go back in time
-   * @param isHealthy unhealthy nodes come last
-   * @return each node once; never empty
+   * @param salt a random number that is fixed for this client. Different clients prefer different
+   *     owners, which spreads the load, while one client always prefers the same owner of a key, so
+   *     that its reads do not go back in time.
+   * @param isHealthy identifies healthy nodes; the others come last
+   * @return each node exactly once; never empty
    */
   static List<URI> order(
       HttpCall call, Topology topology, List<URI> given, int salt, Predicate<URI> isHealthy) {

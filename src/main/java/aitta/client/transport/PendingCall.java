@@ -16,20 +16,26 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Call in progress: makes attempts until one gives a final answer or the deadline has passed. */
+/**
+ * A call in progress. It makes attempts until one returns a final response or the deadline passes.
+ */
 final class PendingCall {
-  /** Time for the network, in addition to that for the cluster. */
-  private static final Duration SLACK = Duration.ofSeconds(3);
+  /** The allowance for network latency, which is added to the timeout of each attempt. */
+  private static final Duration NETWORK_ALLOWANCE = Duration.ofSeconds(3);
 
-  /** Minimum transfer rate; a slower network counts as stuck. */
+  /** The minimum upload rate. Each attempt gets enough extra time to send its body at this rate. */
   private static final int MIN_BYTES_PER_MILLI = 500;
 
   /**
-   * Minimum time for an attempt. A shorter one would probably time out, and hide the known reason.
+   * A retry starts only if at least this much time remains. A shorter attempt would probably time
+   * out and hide the real cause of the failure.
    */
   private static final long MIN_ATTEMPT_MILLIS = 100;
 
-  /** Time for an answer to begin, where all addresses fail and none has ever answered. */
+  /**
+   * How long to keep retrying when every connection fails and no node has ever responded, which
+   * suggests that the addresses are wrong.
+   */
   private static final long FIRST_CONTACT_MILLIS = 200;
 
   private final Dispatcher dispatcher;
@@ -38,20 +44,24 @@ final class PendingCall {
   private final Duration budget;
   private final CompletableFuture<HttpReply> result = new CompletableFuture<>();
 
-  // Attempts run one after the other, so these fields need no lock.
+  // Attempts run serially, so the following fields need no lock.
   private List<URI> order = List.of();
   private int position;
   private int rounds;
   private int attempts;
-  private int defects;
-  private boolean unsure;
-  private boolean silent = true; // all attempts so far failed, none by its time limit
+  private int internalErrors;
+  private boolean mayHaveTakenEffect;
+  private boolean onlyConnectionErrors =
+      true; // Every attempt so far failed with an error other than a timeout.
   private Attempt last;
-  private Attempt best; // the most informative attempt so far
+  private Attempt best; // The most informative attempt so far, for the error message.
 
-  /** Result of an attempt: an answer or a failure. */
+  /** The outcome of one attempt: either a response or a failure. */
   private record Attempt(URI node, HttpReply reply, Throwable failure) {
-    /** Rank of information: an answer, then a failed connection, then a timeout. */
+    /**
+     * Ranks the attempt by how informative it is: a response ranks above a connection failure,
+     * which ranks above a timeout.
+     */
     int rank() {
       return reply != null ? 2 : failure instanceof TimeoutException ? 0 : 1;
     }
@@ -60,7 +70,7 @@ final class PendingCall {
   PendingCall(Dispatcher dispatcher, HttpCall call, Duration deadline) {
     this.dispatcher = dispatcher;
     this.call = call;
-    Duration least = call.patience().plus(SLACK.dividedBy(3));
+    Duration least = call.patience().plus(NETWORK_ALLOWANCE.dividedBy(3));
     this.budget = call.isWanted() && deadline.compareTo(least) < 0 ? least : deadline;
   }
 
@@ -70,11 +80,12 @@ final class PendingCall {
 
   void next() {
     long left = leftMillis();
-    if (result.isDone()) { // cancelled by the caller
+    if (result.isDone()) { // The caller has cancelled the call.
       return;
     }
-    boolean late = left <= 0 && attempts > 0; // at least one attempt, however short the deadline
-    if (late || attempts >= RetryPolicy.MAX_ATTEMPTS || defects >= RetryPolicy.MAX_DEFECTS) {
+    // Always make at least one attempt, however short the deadline is.
+    boolean late = left <= 0 && attempts > 0;
+    if (late || attempts >= RetryPolicy.MAX_ATTEMPTS || internalErrors >= RetryPolicy.MAX_DEFECTS) {
       giveUp();
       return;
     }
@@ -100,13 +111,13 @@ final class PendingCall {
     if (failure instanceof ClientBusyException) {
       result.completeExceptionally(failure);
     } else {
-      giveUp(); // timed out in the queue
+      giveUp(); // The call timed out while waiting for a slot.
     }
   }
 
   private void attempt(URI node) {
     attempts++;
-    long allowed = call.patience().plus(SLACK).toMillis();
+    long allowed = call.patience().plus(NETWORK_ALLOWANCE).toMillis();
     if (call.body() != null) {
       allowed += call.body().length / MIN_BYTES_PER_MILLI;
     }
@@ -120,13 +131,13 @@ final class PendingCall {
     Throwable failure = wrapped == null ? null : HttpTransport.unwrapped(wrapped);
     Verdict verdict = failure == null ? RetryPolicy.judge(reply) : RetryPolicy.judge(failure);
     dispatcher.tell(node, verdict);
-    silent &= failure != null && !(failure instanceof TimeoutException);
-    unsure |= verdict.isOpen() && !call.isRead();
-    defects += verdict == Verdict.DEFECT ? 1 : 0;
+    onlyConnectionErrors &= failure != null && !(failure instanceof TimeoutException);
+    mayHaveTakenEffect |= verdict.isOpen() && !call.isRead();
+    internalErrors += verdict == Verdict.INTERNAL_ERROR ? 1 : 0;
     last = new Attempt(node, reply, failure);
     best = best == null || last.rank() >= best.rank() ? last : best;
-    if (verdict == Verdict.OVER && failure == null && isAnswer(reply)) {
-      result.complete(unsure ? reply.repeated() : reply);
+    if (verdict == Verdict.FINAL && failure == null && isAnswer(reply)) {
+      result.complete(mayHaveTakenEffect ? reply.repeated() : reply);
     } else if (RetryPolicy.mayRetry(verdict, call)) {
       retry(verdict);
     } else {
@@ -144,17 +155,18 @@ final class PendingCall {
       next();
       return;
     }
-    String advice = last.reply() == null ? null : last.reply().header("Retry-After");
-    Duration pause = RetryPolicy.pause(rounds, all ? advice : null, ThreadLocalRandom.current());
+    String retryAfter = last.reply() == null ? null : last.reply().header("Retry-After");
+    Duration pause =
+        RetryPolicy.pause(rounds, all ? retryAfter : null, ThreadLocalRandom.current());
     rounds += all ? 1 : 0;
-    // Less for a short deadline, to leave room for retries.
+    // Reduce the minimum attempt time for a short deadline, to leave room for retries.
     long least = Math.min(MIN_ATTEMPT_MILLIS, budget.toMillis() / 10);
-    boolean nobody =
-        silent
+    boolean neverReachedCluster =
+        onlyConnectionErrors
             && !dispatcher.knowsNodes()
             && budget.toMillis() - leftMillis() + pause.toMillis() > FIRST_CONTACT_MILLIS;
-    if (nobody || pause.toMillis() + least >= leftMillis()) {
-      giveUp(); // waiting for the deadline would not help
+    if (neverReachedCluster || pause.toMillis() + least >= leftMillis()) {
+      giveUp(); // Fail now, because waiting for the deadline would not help.
       return;
     }
     CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS).execute(this::next);
@@ -162,15 +174,18 @@ final class PendingCall {
 
   private void giveUp() {
     if (last != null && last.reply() != null) {
-      result.completeExceptionally(Failures.failure(call, last.reply(), unsure));
-    } else if (last != null && RetryPolicy.judge(last.failure()) == Verdict.OVER) {
-      result.completeExceptionally(last.failure()); // a defect, or an invalid request
+      result.completeExceptionally(Failures.failure(call, last.reply(), mayHaveTakenEffect));
+    } else if (last != null && RetryPolicy.judge(last.failure()) == Verdict.FINAL) {
+      result.completeExceptionally(last.failure()); // The cause is a bug or an invalid request.
     } else {
       result.completeExceptionally(noAnswer());
     }
   }
 
-  /** Describes the last attempt, and a more informative earlier one. */
+  /**
+   * Creates the exception for a call without a usable response. Its message describes the last
+   * attempt and, if an earlier attempt was more informative, that attempt too.
+   */
   private NoAnswerException noAnswer() {
     StringBuilder text = new StringBuilder(call.what());
     boolean answered = best != null && best.reply() != null;
@@ -178,17 +193,19 @@ final class PendingCall {
     text.append(attempts == 1 ? " attempt in " : " attempts in ");
     text.append(Duration.ofNanos(System.nanoTime() - startNanos).toMillis()).append(" ms");
     if (last == null) {
-      return new NoAnswerException(text.toString(), unsure, null);
+      return new NoAnswerException(text.toString(), mayHaveTakenEffect, null);
     }
     text.append(", the last at ").append(last.node()).append(": ").append(describe(last));
     NoAnswerException none;
     if (best == last) {
-      none = new NoAnswerException(text.toString(), unsure, last.failure());
+      none = new NoAnswerException(text.toString(), mayHaveTakenEffect, last.failure());
     } else {
       text.append("; before that ").append(best.node()).append(": ").append(describe(best));
-      none = new NoAnswerException(text.toString(), unsure, last.failure());
+      none = new NoAnswerException(text.toString(), mayHaveTakenEffect, last.failure());
       none.addSuppressed(
-          best.reply() == null ? best.failure() : Failures.failure(call, best.reply(), unsure));
+          best.reply() == null
+              ? best.failure()
+              : Failures.failure(call, best.reply(), mayHaveTakenEffect));
     }
     return none;
   }
@@ -198,7 +215,7 @@ final class PendingCall {
         ? describe(attempt.failure(), attempt.node())
         : attempt.reply().status()
             + ", "
-            + Failures.failure(call, attempt.reply(), unsure).getMessage();
+            + Failures.failure(call, attempt.reply(), mayHaveTakenEffect).getMessage();
   }
 
   private static String describe(Throwable failure, URI node) {

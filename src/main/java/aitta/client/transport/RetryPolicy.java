@@ -11,68 +11,77 @@ import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Decides whether an attempt was final, and whether a request may be repeated. */
+/** Classifies the outcome of each attempt, and decides whether and when a request is retried. */
 public final class RetryPolicy {
-  /** Upper limit; a deadline of a minute allows fewer. */
+  /**
+   * The maximum number of attempts per call. A deadline of up to a minute normally expires first.
+   */
   static final int MAX_ATTEMPTS = 64;
 
-  /** Limit for one call: a defect shows on the other nodes as well, or not at all. */
+  /**
+   * The maximum number of internal server errors per call. The limit is low because a bug that
+   * affects several nodes will not go away with more retries.
+   */
   static final int MAX_DEFECTS = 3;
 
   private static final long FIRST_PAUSE_MILLIS = 40;
   private static final long MAX_PAUSE_MILLIS = 1_000;
   private static final int DOUBLINGS = 5;
-  private static final long MAX_ADVICE_SECONDS = 60;
+  private static final long MAX_RETRY_AFTER_SECONDS = 60;
 
   private RetryPolicy() {}
 
-  /** Result of an attempt. */
+  /** The classification of an attempt's outcome. */
   enum Verdict {
-    /** Final answer. */
-    OVER,
-    /** Not done; another node may do it, or this one later. */
-    NOT_DONE,
-    /** Not done, and the node should not be asked for a while. */
-    NODE_AWAY,
-    /** May have been done; the node is healthy, other replicas were not. */
-    OPEN,
-    /** May have been done; the node has a defect. */
-    DEFECT,
-    /** May have been done; no answer, and the node may be down. */
-    LOST;
+    /** The outcome is final, and the request is not retried. */
+    FINAL,
+    /** The request was not applied. It may succeed on another node, or on this node later. */
+    NOT_APPLIED,
+    /** The request was not applied, and the node should be avoided for a while. */
+    NODE_UNAVAILABLE,
+    /**
+     * The request may have been applied. The node is healthy, but too few replicas responded to it.
+     */
+    QUORUM_NOT_MET,
+    /** The request may have been applied, and the node reported an internal error. */
+    INTERNAL_ERROR,
+    /** The request may have been applied, but no response arrived and the node may be down. */
+    RESPONSE_LOST;
 
     boolean isOpen() {
-      return this == OPEN || this == DEFECT || this == LOST;
+      return this == QUORUM_NOT_MET || this == INTERNAL_ERROR || this == RESPONSE_LOST;
     }
 
     boolean blamesNode() {
-      return this == NODE_AWAY || this == LOST;
+      return this == NODE_UNAVAILABLE || this == RESPONSE_LOST;
     }
   }
 
   static Verdict judge(HttpReply reply) {
     return switch (reply.status()) {
-      case 408, 429 -> Verdict.NOT_DONE;
-      case 500 -> Verdict.DEFECT;
-      case 502, 504 -> Verdict.LOST; // from a proxy in front of the nodes
+      case 408, 429 -> Verdict.NOT_APPLIED;
+      case 500 -> Verdict.INTERNAL_ERROR;
+      case 502, 504 -> Verdict.RESPONSE_LOST; // Sent by a proxy in front of the nodes.
       case 503 -> judge503(reply);
-      default -> Verdict.OVER;
+      default -> Verdict.FINAL;
     };
   }
 
   private static Verdict judge503(HttpReply reply) {
     ProblemType type = Failures.problemType(reply);
     if (type == ProblemType.NOT_READY) {
-      return Verdict.NODE_AWAY;
+      return Verdict.NODE_UNAVAILABLE;
     }
     if (type == ProblemType.BUSY) {
-      return Verdict.NOT_DONE;
+      return Verdict.NOT_APPLIED;
     }
-    return type == ProblemType.QUORUM_NOT_MET ? Verdict.OPEN : Verdict.LOST;
+    return type == ProblemType.QUORUM_NOT_MET ? Verdict.QUORUM_NOT_MET : Verdict.RESPONSE_LOST;
   }
 
   /**
-   * @param failure from the HTTP client, without wrappers
+   * Classifies an attempt that failed without a response.
+   *
+   * @param failure the unwrapped exception from the HTTP client
    */
   static Verdict judge(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -81,14 +90,14 @@ public final class RetryPolicy {
           || cause instanceof UnresolvedAddressException
           || cause instanceof SSLHandshakeException
           || isWithoutTls(cause)) {
-        return Verdict.NODE_AWAY; // never connected
+        return Verdict.NODE_UNAVAILABLE; // No connection was made, so nothing was sent.
       }
     }
     boolean lost = failure instanceof IOException || failure instanceof TimeoutException;
-    return lost ? Verdict.LOST : Verdict.OVER;
+    return lost ? Verdict.RESPONSE_LOST : Verdict.FINAL;
   }
 
-  /** Whether a node that was asked by https answered in plain text. */
+  /** Returns whether the failure shows that a node responded to an https request in plain text. */
   static boolean isWithoutTls(Throwable failure) {
     return failure instanceof SSLException
         && String.valueOf(failure.getMessage()).contains("recognized SSL message");
@@ -96,27 +105,27 @@ public final class RetryPolicy {
 
   static boolean mayRetry(Verdict verdict, HttpCall call) {
     boolean forbidden = verdict.isOpen() && call.repeat() == HttpCall.Repeat.HARMFUL;
-    return verdict != Verdict.OVER && !forbidden;
+    return verdict != Verdict.FINAL && !forbidden;
   }
 
   /**
-   * Pause before the next attempt. Random within a range that doubles, so that clients that failed
-   * together do not return together.
+   * Returns the delay before the next attempt: exponential backoff with jitter, so that clients
+   * that failed together do not retry together.
    *
-   * @param round 0 after every node was tried once
-   * @param advice seconds, from the answer's {@code Retry-After}; null for none
+   * @param round the number of passes over all nodes, counted from 0
+   * @param retryAfter the response's {@code Retry-After} header in seconds, or null if it had none
    */
-  public static Duration pause(int round, String advice, RandomGenerator random) {
+  public static Duration pause(int round, String retryAfter, RandomGenerator random) {
     long bound = FIRST_PAUSE_MILLIS << Math.min(round, DOUBLINGS);
-    long least = advised(advice);
+    long least = retryAfterMillis(retryAfter);
     long millis = Math.min(MAX_PAUSE_MILLIS, bound / 2 + random.nextLong(bound / 2 + 1));
     return Duration.ofMillis(Math.max(least, millis));
   }
 
-  private static long advised(String advice) {
-    if (advice == null || !advice.matches("[0-9]{1,6}")) {
-      return 0; // a date, or invalid: use the normal pause
+  private static long retryAfterMillis(String retryAfter) {
+    if (retryAfter == null || !retryAfter.matches("[0-9]{1,6}")) {
+      return 0; // The header is missing, a date or invalid, so the normal backoff applies.
     }
-    return Math.min(MAX_ADVICE_SECONDS, Long.parseLong(advice)) * 1_000;
+    return Math.min(MAX_RETRY_AFTER_SECONDS, Long.parseLong(retryAfter)) * 1_000;
   }
 }

@@ -4,7 +4,7 @@ import aitta.api.KeyText;
 import aitta.core.model.Key;
 import java.nio.charset.StandardCharsets;
 
-/** Builder of a request target: a path, then parameters. */
+/** Builds the target of an HTTP request: a path followed by query parameters. */
 public final class TargetBuilder {
   private final StringBuilder text;
   private boolean hasQuery;
@@ -28,8 +28,8 @@ public final class TargetBuilder {
   }
 
   /**
-   * Path of a key or field. The names {@code .} and {@code ..} are encoded, since proxies would
-   * resolve them.
+   * Starts a target with the path of a key or field. The names {@code .} and {@code ..} are
+   * percent-encoded, because proxies would otherwise resolve them as relative path segments.
    */
   public static TargetBuilder key(Key key) {
     TargetBuilder object = bucket(key.bucket()).then("/keys/" + segment(key.encodedName()));
@@ -48,20 +48,12 @@ public final class TargetBuilder {
     return this;
   }
 
-  /**
-   * Adds a parameter.
-   *
-   * @param value omitted if null
-   */
+  /** Adds a query parameter, unless the value is null. */
   public TargetBuilder with(String name, Object value) {
     return value == null ? this : with(name, value.toString().getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Adds a parameter of bytes.
-   *
-   * @param bytes omitted if null
-   */
+  /** Adds a query parameter with a percent-encoded binary value, unless the value is null. */
   public TargetBuilder with(String name, byte[] bytes) {
     if (bytes != null) {
       text.append(hasQuery ? '&' : '?').append(name).append('=').append(KeyText.encode(bytes));

@@ -12,22 +12,22 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Nodes and ring as this client knows them.
+ * The client's view of the cluster's nodes and ring.
  *
- * @param version of the ring; 0 for none
- * @param nodes addresses by node id
- * @param unreachable ids of nodes that the others could not reach
- * @param owners of each range, in preference order; empty without a ring
+ * @param version the version of the ring, or 0 if the ring is not known yet
+ * @param nodes the addresses by node id
+ * @param unreachable the ids of the nodes that the cluster reported as unreachable or removed
+ * @param owners the owners of each range, in preference order; empty if the ring is not known yet
  */
 record Topology(
     long version, Map<String, URI> nodes, Set<String> unreachable, List<List<String>> owners) {
-  /** Initial state. */
+  /** The topology of a client that has not contacted the cluster yet. */
   static final Topology UNKNOWN = new Topology(0, Map.of(), Set.of(), List.of());
 
   /**
-   * Updates the nodes; the ring stays.
+   * Returns a copy with the nodes from {@code report} and the same ring.
    *
-   * @param scheme of all addresses, that of the reporting node
+   * @param scheme the URI scheme of the reporting node, which is assumed for all nodes
    */
   Topology with(ClusterReport report, String scheme) {
     Map<String, URI> found = new LinkedHashMap<>();
@@ -45,7 +45,10 @@ record Topology(
     return found.isEmpty() ? this : new Topology(version, found, away, owners);
   }
 
-  /** Updates the ring, unless it is older than the known one, or invalid. */
+  /**
+   * Returns a copy with the given ring, or this topology if that ring is invalid or older than the
+   * current one.
+   */
   Topology with(RingReport ring) {
     int ranges = ring.ranges().size();
     if (ring.version() < version || ranges == 0 || Integer.bitCount(ranges) != 1) {
@@ -61,7 +64,7 @@ record Topology(
     return new Topology(ring.version(), nodes, unreachable, List.copyOf(byRange));
   }
 
-  /** Parses an address; null if it is invalid. */
+  /** Parses a node address, or returns null if it is invalid. */
   private static URI address(String scheme, String hostAndPort) {
     try {
       URI uri = URI.create(scheme + "://" + hostAndPort);
@@ -71,7 +74,10 @@ record Topology(
     }
   }
 
-  /** Addresses of the reachable owners of a key, in preference order; empty if unknown. */
+  /**
+   * Returns the addresses of the reachable owners of a key in preference order, or an empty list if
+   * the ring is not known yet.
+   */
   List<URI> owners(Key key) {
     if (owners.isEmpty()) {
       return List.of();
@@ -86,7 +92,10 @@ record Topology(
     return found;
   }
 
-  /** Range of a key. Tests use rings of a single range, which has no bits to shift by. */
+  /**
+   * Returns the range of a key. Tests use rings with a single range, which {@code Key.range} does
+   * not support.
+   */
   private static int rangeOf(Key key, int ranges) {
     return ranges == 1 ? 0 : key.range(ranges);
   }

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Refreshes the topology in the background: when it is old and the client is in use, or after a
- * node has failed. The small cluster report has the ring's version; the ring is fetched only if
- * that has grown. No call waits for this, or fails because of it.
+ * Refreshes the topology in the background when a call finds it stale, or after a node has failed.
+ * The refresher first fetches the small cluster report, and fetches the ring only if the report
+ * shows a newer ring version. Calls never wait for a refresh or fail because of one.
  */
 public final class TopologyRefresher {
   private static final Duration MIN_PAUSE = Duration.ofMillis(500);
@@ -43,7 +43,7 @@ public final class TopologyRefresher {
     return known.get();
   }
 
-  /** Reports a failed node: the topology may be outdated. */
+  /** Records that a node has failed, so that the topology is refreshed early. */
   void suspect() {
     suspected = true;
   }
@@ -90,7 +90,8 @@ public final class TopologyRefresher {
             (done, failure) -> {
               if (failure != null
                   && RetryPolicy.judge(HttpTransport.unwrapped(failure)).blamesNode()) {
-                health.failed(node, System.nanoTime()); // the next refresh uses another node
+                // Marking the node as failed makes the next refresh use another node.
+                health.failed(node, System.nanoTime());
                 suspected = true;
               }
             });
@@ -112,7 +113,8 @@ public final class TopologyRefresher {
     try {
       return Json.MAPPER.readValue(reply.body(), type);
     } catch (IOException e) {
-      throw new BadAnswerException(type.getSimpleName() + " can't be read", false, e);
+      throw new BadAnswerException(
+          "cannot parse the response as a " + type.getSimpleName(), false, e);
     }
   }
 }

@@ -1,8 +1,9 @@
 /**
- * The way of a call to the cluster: which node is asked first, what is sent again, and when the
- * client gives up. Internal to the client; programs use {@link aitta.client}.
+ * Delivers calls to the cluster: decides which node is tried first, which requests are retried, and
+ * when the client gives up. This package is internal to the client; programs use {@link
+ * aitta.client}.
  *
- * <p>Invariants: every call ends by its deadline; what may have been done and does harm when done
- * twice is not sent again; requests in flight and the size of an answer are bounded.
+ * <p>Invariants: every call completes by its deadline; a non-idempotent request that may have been
+ * applied is never resent; the number of requests in flight and the size of a response are bounded.
  */
 package aitta.client.transport;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of tables as spreadsheets write them. */
+/** Tests reading CSV and TSV files as spreadsheets write them. */
 class CsvReaderTest {
   @TempDir Path folder;
 
@@ -50,7 +50,7 @@ class CsvReaderTest {
         "\ufeff\"Key\"\t Value \nrye\t\"a,b;\nc \"\"d\"\"\"\noats",
         "value;key;\n\"a,b;\nc \"\"d\"\"\";rye;\n;oats;"
       })
-  void valuesAreReadWhateverTheDelimiter(String table) throws IOException {
+  void detectsCommaSemicolonAndTabDelimiters(String table) throws IOException {
     assertThat(read(table)).containsExactly("rye=a,b;\nc \"d\"", "oats=");
   }
 
@@ -77,7 +77,7 @@ class CsvReaderTest {
   }
 
   @Test
-  void utf16IsReadWhereAMarkSaysSo() throws IOException {
+  void utf16IsDetectedByItsByteOrderMark() throws IOException {
     byte[] table = "\ufeffkey\tvalue\njyvä\tä".getBytes(StandardCharsets.UTF_16LE);
     assertThat(read(new ByteArrayInputStream(table), Format.TSV, new LeftOut(null)))
         .containsExactly("jyv%C3%A4=ä");
@@ -92,21 +92,21 @@ class CsvReaderTest {
         "key,value;a,\"b;c\";d,e,f        | line 4 can't be read: line 1 names no column for its"
             + " cell 3",
         "key,name,price;a,b,c;d,,         | line 3 can't be read: key 'd' has no field",
-        "key,value;a,b;c,\"d;e,f;g,h      | line 3 can't be read: a quote opens there",
-        "key,value;a,b;c,\"d\"e           | line 3 can't be read: a quote stands within a cell",
+        "key,value;a,b;c,\"d;e,f;g,h      | line 3 can't be read: a quoted cell is never closed",
+        "key,value;a,b;c,\"d\"e           | line 3 can't be read: a cell contains an unescaped quote",
         "key,name,name;a,b,c              | line 1 names two columns 'name'",
         "sku,price;a,b                    | line 1 must name the columns: key and value, or",
         "key;a                            | line 1 must name the columns",
         "''                               | line 1 must name the columns"
       })
-  void whatCannotBeRightIsNamedWithItsLine(String lines, String problem) {
+  void invalidInputIsReportedWithItsLineNumber(String lines, String problem) {
     assertThatThrownBy(() -> read(lines.replace(';', '\n')))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(problem);
   }
 
   @Test
-  void anotherEncodingIsNamedWithItsLine() {
+  void invalidUtf8IsReportedWithItsLineNumber() {
     byte[] table = "key,value\na,b\nc,\u00e4\n".getBytes(Charset.forName("windows-1252"));
     assertThatThrownBy(() -> read(table))
         .hasMessageContaining("line 3")
@@ -114,7 +114,7 @@ class CsvReaderTest {
   }
 
   @Test
-  void badRowsAreKeptIfAsked() throws IOException {
+  void badRowsAreSkippedAndSavedIfRequested() throws IOException {
     Path bad = folder.resolve("bad");
     byte[] table = "key;value\n;\"x;y\"\nb;c\n".getBytes(StandardCharsets.UTF_8);
     assertThat(read(new ByteArrayInputStream(table), Format.CSV, new LeftOut(bad)))
@@ -122,9 +122,9 @@ class CsvReaderTest {
     assertThat(bad).hasContent("\"\";\"x;y\"");
   }
 
-  /** Its quote is never closed, so the row would fill the memory. */
+  /** The quote in the input is never closed, so without a limit the row would exhaust memory. */
   @Test
-  void aRowHasABound() {
+  void rowLongerThanTheLimitIsRejected() {
     byte[] start = "key,value\na,\"".getBytes(StandardCharsets.UTF_8);
     InputStream endless =
         new InputStream() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of what an import makes of files, with and without {@code --skip-bad}. */
+/** Tests how an import parses NDJSON and tar files, with and without {@code --skip-bad}. */
 class ItemReaderTest {
   @TempDir Path folder;
 
@@ -56,13 +56,13 @@ class ItemReaderTest {
             + "\"siblings\":[{\"etag\":\"2\",\"value\":\"\"},{\"etag\":\"3\",\"deleted\":true}]}"
             + "{\"key\":\"b\",\"value\":\"\",\"contentEncoding\":null}"
       })
-  void objectsAreReadWhateverTheirLayout(String json) throws IOException {
+  void jsonObjectsAreReadRegardlessOfLayout(String json) throws IOException {
     assertThat(keys(read(json, StandardCharsets.UTF_8))).containsExactly("a", "b");
     assertThat(keys(read(json, StandardCharsets.UTF_16LE))).containsExactly("a", "b");
   }
 
   @Test
-  void timeToLiveIsMeant() throws IOException {
+  void ttlFieldSetsTheExpiryTime() throws IOException {
     Item item =
         read("{\"key\":\"a\",\"value\":\"\",\"ttl\":\"7d\"}", StandardCharsets.UTF_8).get(0);
     assertThat(item.versions().get(0).expires())
@@ -88,7 +88,7 @@ class ItemReaderTest {
         "{\"key\":\"k\",\"value\":\"\",\"ttl\":\"soon\"}",
         "{\"key\":\"k\",\"value\":\"\",\"expires\":\"soon\"}"
       })
-  void badLineIsNamedOrLeftOut(String line) throws IOException {
+  void badLineIsReportedOrSkipped(String line) throws IOException {
     String all =
         "{\"key\":\"a\",\"value\":\"\"}\n%s\n{\"key\":\"b\",\"value\":\"\"}".formatted(line);
     assertThatThrownBy(() -> read(all, StandardCharsets.UTF_8))
@@ -103,8 +103,8 @@ class ItemReaderTest {
   }
 
   @Test
-  @Tag("external") // It needs GNU tar, and file names that are not UTF-8.
-  void archiveGivesEachFileItsOwnKeyAndAllOfItsContent() throws Exception {
+  @Tag("external") // Needs GNU tar and support for non-UTF-8 file names.
+  void eachFileInATarArchiveBecomesAKeyWithItsFullContent() throws Exception {
     Installed.requireProgram("bash", "bash");
     Installed.requireProgram("tar", "tar");
     String script =
@@ -131,7 +131,7 @@ class ItemReaderTest {
         .hasMessageContaining("not UTF-8");
   }
 
-  /** Contents of the archive that a script has made, by key. */
+  /** Runs a script that creates {@code a.tar} and returns the values of the archive by key. */
   private Map<String, String> archived(String script, LeftOut leftOut) throws Exception {
     Path here = Files.createTempDirectory(folder, "tar");
     ProcessBuilder shell = new ProcessBuilder("bash", "-c", script).directory(here.toFile());

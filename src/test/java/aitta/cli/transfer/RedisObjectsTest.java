@@ -33,7 +33,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists and streams, which programs made for Redis write, travel as other objects do. */
+/**
+ * Tests that lists, streams and sorted sets written through the Redis protocol survive export and
+ * import.
+ */
 class RedisObjectsTest {
   @RegisterExtension
   static final RunningEdge edge =

@@ -71,7 +71,10 @@ class TransferTest {
     cluster.close();
   }
 
-  /** Writes odd keys, values of every kind and size, siblings, and a time to live. */
+  /**
+   * Writes random values plus edge cases: unusual keys, an empty value, siblings and a time to
+   * live.
+   */
   private void fill(String bucket, int keys) {
     Random random = new Random(3);
     List<BatchOperation> puts = new ArrayList<>();
@@ -124,19 +127,19 @@ class TransferTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NDJSON", "TAR"})
-  void bucketSurvivesTheWayOutAndIn(Format format) throws IOException {
+  void bucketIsIdenticalAfterExportAndImport(Format format) throws IOException {
     fill("from", 1500);
     Path file = folder.resolve("file");
-    Path note = Transfers.beside(file);
+    Path checkpointFile = Transfers.beside(file);
     Export export = export("from", format);
-    assertThat(export.to(file, note, false)).isNull();
+    assertThat(export.to(file, checkpointFile, false)).isNull();
     assertThat(export.items()).isEqualTo(1505);
-    assertThat(note).doesNotExist();
-    Import way = importing("to", format, true);
-    assertThat(way.from(file, NOTHING, note, false)).isNull();
-    assertThat(way.items()).isEqualTo(1505);
-    assertThat(way.different()).isZero();
-    assertThat(note).doesNotExist();
+    assertThat(checkpointFile).doesNotExist();
+    Import importRun = importing("to", format, true);
+    assertThat(importRun.from(file, NOTHING, checkpointFile, false)).isNull();
+    assertThat(importRun.items()).isEqualTo(1505);
+    assertThat(importRun.different()).isZero();
+    assertThat(checkpointFile).doesNotExist();
     assertThat(contents("to")).isEqualTo(contents("from"));
     assertThat(cluster.asked("POST /v1/batch").size()).isLessThan(50);
 
@@ -148,7 +151,10 @@ class TransferTest {
     assertThat(comparing.shown()).containsExactlyInAnyOrder("key-0007", "key-0008");
   }
 
-  /** Writes objects of all kinds, with names of any bytes, and more than a batch. */
+  /**
+   * Writes a map, a set and a sorted set, with binary field names and more fields than fit into one
+   * batch.
+   */
   private void fillFields(String bucket) {
     cluster.createStrong(bucket, "to");
     Key cart = Key.of(bucket, "cart");
@@ -184,16 +190,16 @@ class TransferTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NDJSON", "TAR"})
-  void fieldsSurviveTheWayOutAndInAndReplaceWhatWasThere(Format format) throws IOException {
+  void exportedFieldsReplaceExistingObjectsOnImport(Format format) throws IOException {
     fillFields("from");
     Path file = folder.resolve("file");
     export("from", format).to(file, Transfers.beside(file), false);
     client.put(Key.of("to", "cart").inMap("old"), Value.text("gone"));
     client.put(Key.of("to", "tags"), Value.text("no set"));
-    Import way = importing("to", format, true);
-    assertThat(way.from(file, NOTHING, null, false)).isNull();
-    assertThat(way.items()).isEqualTo(505);
-    assertThat(way.different()).isZero();
+    Import importRun = importing("to", format, true);
+    assertThat(importRun.from(file, NOTHING, null, false)).isNull();
+    assertThat(importRun.items()).isEqualTo(505);
+    assertThat(importRun.different()).isZero();
     assertThat(fields("to")).hasSize(505).isEqualTo(fields("from"));
 
     client.put(Key.of("to", "cart").inMap("two"), Value.text("1"));
@@ -205,19 +211,20 @@ class TransferTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NDJSON", "TAR"})
-  void importThatBrokeOffWithinAnObjectKeepsItsFirstFields(Format format) throws IOException {
+  void importResumedInsideAnObjectKeepsItsEarlierFields(Format format) throws IOException {
     fillFields("from");
     Path file = folder.resolve("file");
-    Path note = Transfers.beside(file);
-    export("from", format).to(file, note, false);
+    Path checkpointFile = Transfers.beside(file);
+    export("from", format).to(file, checkpointFile, false);
     cluster.first(
         asked ->
             asked.text().contains("member-450") ? Answer.problem(400, "invalid-request") : null);
-    assertThatThrownBy(() -> importing("to", format, false).from(file, NOTHING, note, false))
+    assertThatThrownBy(
+            () -> importing("to", format, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("T: D");
-    assertThat(Checkpoint.read(note).last()).isEqualTo("scores");
+    assertThat(Checkpoint.read(checkpointFile).last()).isEqualTo("scores");
     cluster.first(asked -> null);
-    assertThat(importing("to", format, false).from(file, NOTHING, note, false)).isNull();
+    assertThat(importing("to", format, false).from(file, NOTHING, checkpointFile, false)).isNull();
     assertThat(fields("to")).isEqualTo(fields("from"));
   }
 
@@ -247,7 +254,7 @@ class TransferTest {
   }
 
   @Test
-  void theEndOfAnExportIsEstimatedFromTheSizeOfItsBucket() throws IOException {
+  void exportProgressIsEstimatedFromTheBucketSize() throws IOException {
     fill("from", 15);
     ByteArrayOutputStream shown = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(shown, true, StandardCharsets.UTF_8);
@@ -263,107 +270,113 @@ class TransferTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NDJSON", "TAR"})
-  void exportThatBrokeOffGoesOnAndEndsTheSame(Format format) throws IOException {
+  void interruptedExportResumesAndProducesTheSameFile(Format format) throws IOException {
     fill("from", 1500);
     Path whole = folder.resolve("whole");
     export("from", format).to(whole, Transfers.beside(whole), false);
     Path file = folder.resolve("file");
-    Path note = Transfers.beside(file);
+    Path checkpointFile = Transfers.beside(file);
     AtomicInteger batches = new AtomicInteger();
     cluster.first(
         asked ->
             asked.path().equals("/v1/batch") && batches.incrementAndGet() > 5
                 ? Answer.problem(400, "invalid-request")
                 : null);
-    assertThatThrownBy(() -> export("from", format).to(file, note, false))
+    assertThatThrownBy(() -> export("from", format).to(file, checkpointFile, false))
         .hasMessageContaining("T: D");
-    assertThat(note).exists();
-    Checkpoint checkpoint = Checkpoint.read(note);
+    assertThat(checkpointFile).exists();
+    Checkpoint checkpoint = Checkpoint.read(checkpointFile);
     assertThat(checkpoint.items()).isBetween(200L, 1200L);
     Files.write(file, "torn".getBytes(StandardCharsets.UTF_8), StandardOpenOption.APPEND);
     cluster.first(asked -> null);
     int before = cluster.asked("POST").size();
-    assertThat(export("from", format).to(file, note, false)).isNull();
+    assertThat(export("from", format).to(file, checkpointFile, false)).isNull();
     assertThat(file).hasSameBinaryContentAs(whole);
-    assertThat(note).doesNotExist();
+    assertThat(checkpointFile).doesNotExist();
     assertThat(cluster.asked("POST").size() - before).isLessThan(8);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"NDJSON", "TAR"})
-  void importThatBrokeOffGoesOn(Format format) throws IOException {
+  void interruptedImportResumesFromItsCheckpoint(Format format) throws IOException {
     fill("from", 1500);
     Path file = folder.resolve("file");
-    Path note = Transfers.beside(file);
-    export("from", format).to(file, note, false);
+    Path checkpointFile = Transfers.beside(file);
+    export("from", format).to(file, checkpointFile, false);
     cluster.first(
         asked ->
             asked.method().equals("PUT") && asked.target().contains("key-1100")
                 ? Answer.problem(413, "value-too-large")
                 : null);
-    assertThatThrownBy(() -> importing("to", format, false).from(file, NOTHING, note, false))
+    assertThatThrownBy(
+            () -> importing("to", format, false).from(file, NOTHING, checkpointFile, false))
         .isInstanceOf(TransferException.class)
         .hasMessageContaining("key key-1100");
-    long done = Checkpoint.read(note).items();
+    long done = Checkpoint.read(checkpointFile).items();
     assertThat(done).isBetween(200L, 1100L);
     cluster.first(asked -> null);
     int before = cluster.asked("POST").size();
     Import again = importing("to", format, false);
-    assertThat(again.from(file, NOTHING, note, false)).isNull();
+    assertThat(again.from(file, NOTHING, checkpointFile, false)).isNull();
     assertThat(again.items()).isEqualTo(1505);
     assertThat(cluster.asked("POST").size() - before).isLessThan(8);
     assertThat(contents("to")).isEqualTo(contents("from"));
   }
 
   @Test
-  void checkpointOfSomethingElseIsNotUsed() throws IOException {
+  void checkpointFromADifferentTransferIsRejected() throws IOException {
     fill("from", 3);
     Path file = folder.resolve("file");
-    Path note = Transfers.beside(file);
-    export("from", Format.NDJSON).to(file, note, false);
-    assertThat(export("from", Format.NDJSON).to(file, note, false)).contains("exists already");
+    Path checkpointFile = Transfers.beside(file);
+    export("from", Format.NDJSON).to(file, checkpointFile, false);
+    assertThat(export("from", Format.NDJSON).to(file, checkpointFile, false))
+        .contains("exists already");
     String ring = client.cluster().ring().id();
     for (List<String> other : List.of(List.of(ring, "other"), List.of("other", "to"))) {
       new Checkpoint("import", other.get(0), other.get(1), Format.NDJSON, null, 1, 1, "a")
-          .write(note);
-      assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, note, false))
+          .write(checkpointFile);
+      assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
           .contains("another import");
     }
     client.put(Key.of("to", "a"), Value.text("from another file"));
-    new Checkpoint("import", ring, "to", Format.NDJSON, null, 1, 1, "a").write(note);
-    assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, note, false))
+    new Checkpoint("import", ring, "to", Format.NDJSON, null, 1, 1, "a").write(checkpointFile);
+    assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
         .contains("has changed");
     client.delete(Key.of("to", "a"));
-    assertThat(export("from", Format.NDJSON).to(file, note, false)).contains("another export");
-    assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, note, true)).isNull();
+    assertThat(export("from", Format.NDJSON).to(file, checkpointFile, false))
+        .contains("another export");
+    assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, true))
+        .isNull();
     assertThat(contents("to")).isEqualTo(contents("from"));
-    Files.writeString(note, "nonsense");
-    assertThatThrownBy(() -> export("from", Format.NDJSON).to(file, note, false))
+    Files.writeString(checkpointFile, "nonsense");
+    assertThatThrownBy(() -> export("from", Format.NDJSON).to(file, checkpointFile, false))
         .hasMessageContaining("--restart");
-    assertThat(export("from", Format.NDJSON).to(file, note, true)).isNull();
+    assertThat(export("from", Format.NDJSON).to(file, checkpointFile, true)).isNull();
   }
 
   @Test
-  void importThatBrokeOffLeavesOutNothingThatHasGoneSince() throws IOException {
+  void resumedImportDetectsKeysDeletedSinceTheInterruption() throws IOException {
     fill("from", 1500);
     Path file = folder.resolve("file");
-    Path note = Transfers.beside(file);
-    export("from", Format.NDJSON).to(file, note, false);
+    Path checkpointFile = Transfers.beside(file);
+    export("from", Format.NDJSON).to(file, checkpointFile, false);
     String good = Files.readString(file);
     Files.writeString(file, good.replace("\"key\":\"key-1100\"", "\"kez\":\"key-1100\""));
-    assertThatThrownBy(() -> importing("to", Format.NDJSON, false).from(file, NOTHING, note, false))
+    assertThatThrownBy(
+            () -> importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("can't be read");
-    Checkpoint noted = Checkpoint.read(note);
+    Checkpoint noted = Checkpoint.read(checkpointFile);
     Files.writeString(file, good);
 
     client.delete(Key.of("to", "key-0007"));
     Import verifying = importing("to", Format.NDJSON, true);
-    assertThat(verifying.from(file, NOTHING, note, false)).isNull();
+    assertThat(verifying.from(file, NOTHING, checkpointFile, false)).isNull();
     assertThat(verifying.shown()).containsExactly("key-0007");
 
-    noted.write(note);
+    noted.write(checkpointFile);
     client.buckets().keys("to", ListOptions.DEFAULT).toList().forEach(k -> client.delete(k.key()));
-    assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, note, false)).isNull();
+    assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
+        .isNull();
     assertThat(contents("to")).isEqualTo(contents("from"));
   }
 
@@ -379,9 +392,12 @@ class TransferTest {
     importing("to", Format.NDJSON, false).from(null, new ByteArrayInputStream(bytes), null, false);
   }
 
-  /** All first fields come before all second ones, and the import breaks off among these. */
+  /**
+   * The input lists the first field of every key before any second field, and the import is
+   * interrupted among the second fields.
+   */
   @Test
-  void fieldsOfOneKeyNeedNotFollowEachOther() throws IOException {
+  void fieldsOfOneKeyNeedNotBeConsecutiveInTheInput() throws IOException {
     cluster.createStrong("to");
     StringBuilder lines = new StringBuilder();
     for (String field : List.of("first", "second")) {
@@ -390,21 +406,23 @@ class TransferTest {
       }
     }
     Path file = Files.writeString(folder.resolve("file"), lines);
-    Path note = Transfers.beside(file);
+    Path checkpointFile = Transfers.beside(file);
     client.put(Key.of("to", "k7").inMap("old"), Value.text("gone"));
     cluster.first(
         asked ->
             asked.text().contains("second-250") ? Answer.problem(400, "invalid-request") : null);
-    assertThatThrownBy(() -> importing("to", Format.NDJSON, false).from(file, NOTHING, note, false))
+    assertThatThrownBy(
+            () -> importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("T: D");
-    assertThat(Checkpoint.read(note).items()).isGreaterThan(300);
+    assertThat(Checkpoint.read(checkpointFile).items()).isGreaterThan(300);
     cluster.first(asked -> null);
-    assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, note, false)).isNull();
+    assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
+        .isNull();
     assertThat(fields("to")).hasSize(600).noneMatch(field -> field.contains("old"));
   }
 
   @Test
-  void onlyTheLastOfVeryManyObjectsInByteOrderAreRemembered() throws IOException {
+  void objectTrackerForgetsTheSmallestKeysWhenFull() throws IOException {
     BegunObjects begun = new BegunObjects(2, false);
     for (String key : List.of("a", "b", "c")) {
       assertThat(begun.begins(Key.of("b", key).inMap("1"))).isTrue();
@@ -412,7 +430,8 @@ class TransferTest {
     }
     assertThat(begun.begins(Key.of("b", "b").inMap("3"))).isFalse();
     assertThat(begun.begins(Key.of("b", "b"))).isFalse();
-    assertThat(begun.begins(Key.of("b", "b").inMap("4"))).isTrue(); // replaces the value
+    // The field replaces the plain value.
+    assertThat(begun.begins(Key.of("b", "b").inMap("4"))).isTrue();
     assertThatThrownBy(() -> begun.begins(Key.of("b", "a").inMap("3")))
         .hasMessageContaining("key a is out of order");
     BegunObjects rows = new BegunObjects(2, true);
@@ -423,7 +442,7 @@ class TransferTest {
   }
 
   @Test
-  void largeValueIsWrittenAlone() throws IOException {
+  void largeValueIsImportedInItsOwnRequest() throws IOException {
     client.put(Key.of("from", "large"), Value.of(new byte[3 << 20]));
     client.put(Key.of("from", "small"), Value.text("x"));
     Path file = folder.resolve("file");
@@ -434,17 +453,20 @@ class TransferTest {
   }
 
   @Test
-  void importTakesTheSourceInItsOrder() throws IOException {
+  void lastOccurrenceOfADuplicateKeyWins() throws IOException {
     importLines(1000, i -> "k" + i % 10);
     for (int i = 0; i < 10; i++) {
       assertThat(client.get(Key.of("to", "k" + i)).single().map(Value::asText)).contains("99" + i);
     }
   }
 
-  /** Holds each batch up until the next one arrives, if it arrives at the same time. */
+  /**
+   * The fake node delays each batch, so that batches sent concurrently overlap and a race on a key
+   * is detected.
+   */
   @Test
-  void keyThatComesAgainAfterManyOthersIsNotWrittenBesideItself() throws IOException {
-    Set<String> underWay = ConcurrentHashMap.newKeySet();
+  void duplicateKeyIsNeverWrittenByConcurrentBatches() throws IOException {
+    Set<String> inFlight = ConcurrentHashMap.newKeySet();
     Set<String> raced = ConcurrentHashMap.newKeySet();
     cluster.first(
         asked -> {
@@ -454,9 +476,9 @@ class TransferTest {
             while (matcher.find()) {
               keys.add(matcher.group(1));
             }
-            keys.stream().filter(key -> !underWay.add(key)).forEach(raced::add);
+            keys.stream().filter(key -> !inFlight.add(key)).forEach(raced::add);
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            keys.forEach(underWay::remove);
+            keys.forEach(inFlight::remove);
           }
           return null;
         });
@@ -473,17 +495,18 @@ class TransferTest {
             + "{\"key\":\"b\",\"value\":\"\",\"expires\":\""
             + soon
             + "\"}";
-    Import way = importing("to", Format.NDJSON, true);
-    way.from(null, new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)), null, false);
-    assertThat(way.expired()).isEqualTo(1);
-    assertThat(way.items()).isEqualTo(2);
-    assertThat(way.different()).isZero();
+    Import importRun = importing("to", Format.NDJSON, true);
+    importRun.from(
+        null, new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)), null, false);
+    assertThat(importRun.expired()).isEqualTo(1);
+    assertThat(importRun.items()).isEqualTo(2);
+    assertThat(importRun.different()).isZero();
     assertThat(client.get(Key.of("to", "a"))).isInstanceOf(ReadResult.Missing.class);
     assertThat(cluster.asked("POST /v1/batch").get(0).text()).containsPattern("\"ttl\":\"(99|100)");
   }
 
   @Test
-  void namesInAnArchiveLeadNowhereElse() throws IOException {
+  void tarEntryNamesCannotEscapeTheExtractionDirectory() throws IOException {
     fill("from", 1);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     export("from", Format.TAR).to(bytes);
@@ -500,7 +523,7 @@ class TransferTest {
   }
 
   @Test
-  void keysThatAreTooMuchTogetherAreFetchedAlone() throws IOException {
+  void exportFetchesKeysIndividuallyIfTheBatchIsTooLarge() throws IOException {
     fill("from", 20);
     cluster.first(
         asked -> asked.path().equals("/v1/batch") ? Answer.problem(413, "value-too-large") : null);
@@ -510,9 +533,12 @@ class TransferTest {
     assertThat(export.items()).isEqualTo(25);
   }
 
-  /** The fake node answers each key only while there is room. */
+  /**
+   * The fake node rejects ten operations of a batch as too large, as a real node does once the
+   * response is full.
+   */
   @Test
-  void keysThatTheAnswerHasNoRoomForAreFetchedAlone() throws IOException {
+  void exportFetchesKeysIndividuallyIfTheBatchResponseIsFull() throws IOException {
     fill("from", 20);
     AtomicInteger refused = new AtomicInteger();
     cluster.first(
@@ -530,7 +556,7 @@ class TransferTest {
   }
 
   @Test
-  void siblingsThatMayHaveBeenWrittenAreWrittenAnew() throws IOException {
+  void importRewritesAllSiblingsAfterAWriteWithUnknownOutcome() throws IOException {
     fill("from", 0);
     Path file = folder.resolve("file");
     export("from", Format.NDJSON).to(file, Transfers.beside(file), false);

@@ -22,69 +22,69 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RetryPolicyTest {
   @ParameterizedTest
   @CsvSource({
-    "200, , OVER",
-    "204, , OVER",
-    "300, , OVER",
-    "400, invalid-request, OVER",
-    "403, forbidden, OVER",
-    "404, not-found, OVER",
-    "408, request-timeout, NOT_DONE",
-    "409, too-many-siblings, OVER",
-    "412, precondition-failed, OVER",
-    "429, overloaded, NOT_DONE",
-    "500, internal-error, DEFECT",
-    "502, , LOST",
-    "503, busy, NOT_DONE",
-    "503, not-ready, NODE_AWAY",
-    "503, quorum-not-met, OPEN",
-    "503, , LOST",
-    "504, , LOST"
+    "200, , FINAL",
+    "204, , FINAL",
+    "300, , FINAL",
+    "400, invalid-request, FINAL",
+    "403, forbidden, FINAL",
+    "404, not-found, FINAL",
+    "408, request-timeout, NOT_APPLIED",
+    "409, too-many-siblings, FINAL",
+    "412, precondition-failed, FINAL",
+    "429, overloaded, NOT_APPLIED",
+    "500, internal-error, INTERNAL_ERROR",
+    "502, , RESPONSE_LOST",
+    "503, busy, NOT_APPLIED",
+    "503, not-ready, NODE_UNAVAILABLE",
+    "503, quorum-not-met, QUORUM_NOT_MET",
+    "503, , RESPONSE_LOST",
+    "504, , RESPONSE_LOST"
   })
-  void answersAreClassified(int status, String problem, Verdict verdict) {
+  void responsesAreClassifiedByStatusAndProblemType(int status, String problem, Verdict verdict) {
     assertThat(RetryPolicy.judge(reply(status, problem))).isEqualTo(verdict);
   }
 
   @Test
-  void requestsThatNeverReachedANodeWereNotDone() {
-    assertThat(RetryPolicy.judge(new ConnectException())).isEqualTo(Verdict.NODE_AWAY);
+  void connectFailuresMeanTheRequestWasNotApplied() {
+    assertThat(RetryPolicy.judge(new ConnectException())).isEqualTo(Verdict.NODE_UNAVAILABLE);
     assertThat(RetryPolicy.judge(new HttpConnectTimeoutException("x")))
-        .isEqualTo(Verdict.NODE_AWAY);
+        .isEqualTo(Verdict.NODE_UNAVAILABLE);
     assertThat(RetryPolicy.judge(new IOException(new ConnectException())))
-        .isEqualTo(Verdict.NODE_AWAY);
+        .isEqualTo(Verdict.NODE_UNAVAILABLE);
   }
 
   @Test
-  void requestsThatWereCutMayHaveBeenDone() {
-    assertThat(RetryPolicy.judge(new IOException("reset"))).isEqualTo(Verdict.LOST);
-    assertThat(RetryPolicy.judge(new HttpTimeoutException("x"))).isEqualTo(Verdict.LOST);
-    assertThat(RetryPolicy.judge(new TimeoutException())).isEqualTo(Verdict.LOST);
+  void resetsAndTimeoutsMeanTheRequestMayHaveBeenApplied() {
+    assertThat(RetryPolicy.judge(new IOException("reset"))).isEqualTo(Verdict.RESPONSE_LOST);
+    assertThat(RetryPolicy.judge(new HttpTimeoutException("x"))).isEqualTo(Verdict.RESPONSE_LOST);
+    assertThat(RetryPolicy.judge(new TimeoutException())).isEqualTo(Verdict.RESPONSE_LOST);
   }
 
   @Test
-  void defectsOfTheClientAreNotRetried() {
-    assertThat(RetryPolicy.judge(new IllegalStateException())).isEqualTo(Verdict.OVER);
+  void clientBugsAreNotRetried() {
+    assertThat(RetryPolicy.judge(new IllegalStateException())).isEqualTo(Verdict.FINAL);
   }
 
   @Test
-  void harmfulRequestsAreRepeatedOnlyIfNothingWasDone() {
+  void nonIdempotentRequestsAreRetriedOnlyIfCertainlyNotApplied() {
     HttpCall call = HttpCall.change("PUT", "/", Repeat.HARMFUL);
     assertThat(Verdict.values())
         .filteredOn(verdict -> RetryPolicy.mayRetry(verdict, call))
-        .containsExactly(Verdict.NOT_DONE, Verdict.NODE_AWAY);
+        .containsExactly(Verdict.NOT_APPLIED, Verdict.NODE_UNAVAILABLE);
   }
 
   @Test
-  void harmlessRequestsAreRepeatedUntilAFinalAnswer() {
+  void idempotentRequestsAreRetriedUntilAFinalResponse() {
     for (Repeat repeat : List.of(Repeat.READ, Repeat.HARMLESS)) {
       HttpCall call = HttpCall.change("PUT", "/", repeat);
       assertThat(Verdict.values())
           .filteredOn(verdict -> !RetryPolicy.mayRetry(verdict, call))
-          .containsExactly(Verdict.OVER);
+          .containsExactly(Verdict.FINAL);
     }
   }
 
   @Test
-  void pausesGrow_areBounded_andFollowRetryAfter() {
+  void backoffGrowsUpToALimitAndHonorsRetryAfter() {
     Random random = new Random(7);
     for (int round = 0; round < 40; round++) {
       assertThat(RetryPolicy.pause(round, null, random))

@@ -25,7 +25,7 @@ class TopologyTest {
   }
 
   @Test
-  void unreachableNodesAreNotAskedAsOwners() {
+  void unreachableOwnersAreSkipped() {
     Topology topology =
         known()
             .with(
@@ -92,14 +92,14 @@ class TopologyTest {
   }
 
   @Test
-  void withoutATopologyTheInitialAddressesAreAsked() {
+  void seedNodesAreUsedUntilTheTopologyIsKnown() {
     HttpCall call = HttpCall.read("/").on(KEY, false);
     assertThat(NodeOrder.order(call, Topology.UNKNOWN, List.of(uri("seed:9")), 5, n -> true))
         .containsExactly(uri("seed:9"));
   }
 
   @Test
-  void aFailedNodeIsAvoidedForLongerEachTimeUntilItAnswers() {
+  void backoffOfAFailedNodeGrowsUntilTheNodeResponds() {
     NodeHealth health = new NodeHealth();
     URI node = uri("h1:1");
     assertThat(health.isHealthy(node, 0)).isTrue();
