@@ -3,8 +3,8 @@ package aitta.server.persistence;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limit for the bytes that one kind of work of a node may have in memory: writes that wait for the
- * disk, or reads. Safe for use by many threads.
+ * Limits the memory, in bytes, that one kind of work may use on a node, such as reads or writes
+ * that are waiting for the disk. This class is thread-safe.
  */
 public final class ByteBudget {
   private final long limit;
@@ -19,17 +19,19 @@ public final class ByteBudget {
   }
 
   /**
-   * Takes bytes, or returns them if negative. May exceed the limit by the siblings of one key,
-   * whose size is not known before.
+   * Adds bytes to the usage without checking the limit, or releases them if {@code bytes} is
+   * negative. The usage may exceed the limit by the siblings of one key, whose size is not known in
+   * advance.
    */
   public void use(long bytes) {
     used.addAndGet(bytes);
   }
 
   /**
-   * Takes bytes if they fit. If nobody else has any, more than the limit fits, too.
+   * Reserves bytes if they fit within the limit. If the budget is unused, a reservation of any size
+   * succeeds.
    *
-   * @return whether it did
+   * @return whether the bytes were reserved
    */
   public boolean reserve(long bytes) {
     long before = used.getAndUpdate(now -> fits(now, bytes) ? now + bytes : now);

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the journal short. When it exceeds its limit, the tables are flushed to disk, and events
- * that they contain are deleted from the journal. Writes go on meanwhile.
+ * Keeps the event journal below a size limit. When the journal exceeds the limit, the checkpointer
+ * flushes all tables to disk and then deletes the flushed events from the journal. Writes continue
+ * during a checkpoint.
  */
 public final class Checkpointer {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
@@ -24,7 +25,9 @@ public final class Checkpointer {
   private final AtomicInteger pending = new AtomicInteger();
 
   /**
-   * @param maxBytes size above which the journal is shortened
+   * Creates a checkpointer.
+   *
+   * @param maxBytes journal size above which a checkpoint is taken
    */
   public Checkpointer(StateStore store, JournalMonitor journal, long maxBytes) {
     this.store = store;
@@ -33,8 +36,8 @@ public final class Checkpointer {
   }
 
   /**
-   * Shortens the journal if needed. To be called every few seconds, never by two threads at once;
-   * blocks on the disk.
+   * Takes a checkpoint if the journal exceeds its limit. Call this every few seconds, from one
+   * thread at a time. It blocks on disk I/O.
    */
   public void look() {
     long bytes = journal.bytesInUse();
@@ -44,7 +47,10 @@ public final class Checkpointer {
     try {
       store.flush();
     } catch (StorageException e) {
-      LOG.error("Cannot shorten the journal of {} bytes: {}", bytes, e.getMessage());
+      LOG.error(
+          "Checkpoint failed and will be retried; the journal has grown to {} bytes: {}",
+          bytes,
+          e.getMessage());
       return;
     }
     deletedTo.keySet().retainAll(store.tables());
@@ -59,7 +65,7 @@ public final class Checkpointer {
             .whenComplete((done, failure) -> deleted(table, flushed, failure));
       }
     }
-    LOG.info("Flushed {} tables; the journal had {} bytes", tables, bytes);
+    LOG.info("Checkpoint flushed {} tables; the event journal had {} bytes", tables, bytes);
   }
 
   private void deleted(TableId table, long seqNr, Throwable failure) {
@@ -67,7 +73,7 @@ public final class Checkpointer {
       deletedTo.put(table, seqNr);
     } else {
       LOG.error(
-          "Cannot delete events of {} up to {} from the journal, trying again: {}",
+          "Cannot delete events of {} up to {} from the journal; will retry: {}",
           table,
           seqNr,
           failure.getMessage());

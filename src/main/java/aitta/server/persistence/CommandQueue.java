@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Commands that a parent actor holds back while its event-sourced child persists. They would
+ * Buffers commands in a parent actor while its event-sourced child persists. The commands would
  * otherwise wait in the child's stash, where Pekko drops them silently if the stash overflows or
- * the child stops. Here the parent can refuse them instead. Only the parent uses this object.
+ * the child stops. With this queue, the parent can reject them instead. Not thread-safe.
  */
 public final class CommandQueue<C> {
-  /** The most commands that wait for one actor. */
+  /** The maximum number of queued commands per actor. */
   public static final int CAPACITY = 4096;
 
   private record Entry<C>(C command, long bytes) {}
@@ -19,7 +19,9 @@ public final class CommandQueue<C> {
   private final List<Entry<C>> entries = new ArrayList<>();
 
   /**
-   * @param budget is charged for the commands while they wait
+   * Creates an empty queue.
+   *
+   * @param budget the memory budget that is charged for commands while they are queued
    */
   public CommandQueue(ByteBudget budget) {
     this.budget = budget;

@@ -5,18 +5,20 @@ import aitta.server.persistence.journal.segment.JournalCorruptException;
 import aitta.server.persistence.state.table.CorruptionException;
 import org.jspecify.annotations.Nullable;
 
-/** Tells damaged data, which must be replaced, from failures that a retry may overcome. */
+/** Distinguishes corrupt data, which must be replaced, from failures that a retry may overcome. */
 public final class Damage {
   private Damage() {}
 
-  /** Returns whether a table or its events are damaged or malformed. */
+  /**
+   * Returns whether the failure means that a table or its journal events are corrupt or malformed.
+   */
   public static boolean isDamage(@Nullable Throwable failure) {
     return isDamage(failure, true);
   }
 
   /**
-   * Returns whether this node's disk has damaged a table or its events. Malformed data does not
-   * count, because a bug may have caused it on all nodes.
+   * Returns whether the failure means that this node's disk has corrupted a table or its journal
+   * events. Malformed data does not count, because a bug may have caused it on all nodes.
    */
   public static boolean isDamageOfDisk(@Nullable Throwable failure) {
     return isDamage(failure, false);

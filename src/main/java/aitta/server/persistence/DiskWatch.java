@@ -8,13 +8,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Knows whether the disk is too full for new data. A timer updates it, each write asks it. */
+/**
+ * Tracks whether the disk is too full to accept new data. A timer updates the flag, and every write
+ * checks it.
+ */
 public final class DiskWatch implements BooleanSupplier {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
 
   /**
-   * Failed flushes after which the storage is opened again, as RocksDB may not notice that the disk
-   * has recovered. It looks for room every 5 s itself.
+   * The number of consecutive failed flushes after which the store is reopened, because RocksDB may
+   * not notice that the disk has recovered. RocksDB itself checks for free space every 5 seconds.
    */
   static final int MOST_FAILURES = 10;
 
@@ -22,12 +25,14 @@ public final class DiskWatch implements BooleanSupplier {
   private final Supplier<Optional<StorageException>> failure;
   private final Runnable flush;
   private volatile boolean full;
-  private int failures; // used by the timer's thread alone
+  private int failures; // accessed only by the timer thread
 
   /**
-   * @param space supplies the free space
+   * Creates a monitor for one store.
+   *
+   * @param space supplies the free disk space
    * @param failure supplies the reason why the last write or flush failed
-   * @param flush writes everything to disk; may throw a {@link StorageException}
+   * @param flush flushes the store to disk; may throw a {@link StorageException}
    */
   public DiskWatch(
       Supplier<DiskSpace> space, Supplier<Optional<StorageException>> failure, Runnable flush) {
@@ -36,7 +41,7 @@ public final class DiskWatch implements BooleanSupplier {
     this.flush = flush;
   }
 
-  /** Checks the free space. */
+  /** Reads the free disk space and updates the disk-full flag. */
   public void look() {
     try {
       DiskSpace now = space.get();
@@ -55,8 +60,9 @@ public final class DiskWatch implements BooleanSupplier {
   }
 
   /**
-   * Whether the storage has to be opened again, as it still fails after several attempts. Each call
-   * is one attempt. Never while the disk is full: it could not be opened then.
+   * Retries the flush if the store is failing, and returns true once enough retries have failed
+   * that the store must be reopened. Returns false while the disk is full, because reopening would
+   * fail too.
    */
   public boolean isStuck() {
     if (full || failure.get().isEmpty()) {
@@ -68,7 +74,10 @@ public final class DiskWatch implements BooleanSupplier {
       failures = 0;
     } catch (StorageException e) {
       failures++;
-      LOG.error("The storage accepts no writes after {} attempts: {}", failures, e.getMessage());
+      LOG.error(
+          "The storage accepts no writes after {} flush attempts; check the disk: {}",
+          failures,
+          e.getMessage());
     }
     return failures == MOST_FAILURES;
   }

@@ -16,16 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops tables, and then their events in the journal. A table must be gone from the disk before its
- * events are, or it could be found again without them. Safe for use by many threads; blocks on the
- * disk.
+ * Drops tables and then deletes their events from the journal. The drop must be on disk first;
+ * otherwise the table could reappear after a crash without its events. This class is thread-safe,
+ * and its methods block on disk I/O.
  */
 public final class DroppedTables {
   private static final Logger LOG = LoggerFactory.getLogger(DroppedTables.class);
 
   private final StateStore store;
   private final Queue<TableId> dropped = new ConcurrentLinkedQueue<>();
-  private final Queue<TableId> refused = new ConcurrentLinkedQueue<>(); // by a full disk
+  // Drops that failed, typically because the disk was full, and must be retried.
+  private final Queue<TableId> failedDrops = new ConcurrentLinkedQueue<>();
 
   public DroppedTables(StateStore store) {
     this.store = store;
@@ -36,18 +37,19 @@ public final class DroppedTables {
       store.drop(table);
       dropped.add(table);
     } catch (StorageException e) {
-      LOG.error("Cannot drop the unused table {} yet: {}", table, e.getMessage());
-      refused.add(table);
+      LOG.error("Cannot drop the unused table {}; will retry: {}", table, e.getMessage());
+      failedDrops.add(table);
     }
   }
 
   /**
-   * Finds events without a table, as damage or a crash between the two steps leaves them, and has
-   * them deleted. To be called once all replicas have been recovered.
+   * Schedules the deletion of journal events whose table no longer exists. Corruption, or a crash
+   * between dropping a table and deleting its events, leaves such events behind. Call this after
+   * all replicas have recovered.
    *
-   * @param found persistence ids with events at the start, each with the number up to which earlier
-   *     events were deleted. Those exist only in the table, so without it the later ones are
-   *     useless.
+   * @param found the persistence ids that had events at startup, each with the sequence number up
+   *     to which its events were deleted. Deleted events exist only in the table, so the later
+   *     events are useless without the table.
    */
   public void takeUp(Map<String, Long> found) {
     NavigableSet<TableId> kept = new TreeSet<>(store.tables());
@@ -64,15 +66,17 @@ public final class DroppedTables {
         });
   }
 
-  /** Unused tables that are still there, or have events in the journal. */
+  /**
+   * Returns the unused tables that have not been dropped yet or still have events in the journal.
+   */
   List<TableId> waiting() {
-    return Stream.concat(refused.stream(), dropped.stream()).toList();
+    return Stream.concat(failedDrops.stream(), dropped.stream()).toList();
   }
 
-  /** Deletes the events of all dropped tables, with one flush for all. */
+  /** Retries failed drops, flushes the store once, and deletes the events of all dropped tables. */
   public void forget(JournalMonitor journal) {
-    for (int left = refused.size(); left > 0; left--) {
-      drop(refused.poll());
+    for (int left = failedDrops.size(); left > 0; left--) {
+      drop(failedDrops.poll());
     }
     List<TableId> gone = new ArrayList<>();
     for (TableId table = dropped.poll(); table != null; table = dropped.poll()) {
@@ -84,7 +88,7 @@ public final class DroppedTables {
     try {
       store.flush();
     } catch (StorageException e) {
-      LOG.error("Tables {} are not dropped from the disk yet: {}", gone, e.getMessage());
+      LOG.error("Cannot flush the deletion of tables {}; will retry: {}", gone, e.getMessage());
       dropped.addAll(gone);
       return;
     }
@@ -97,7 +101,8 @@ public final class DroppedTables {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                LOG.error("Cannot delete the events of {} yet: {}", table, failure.getMessage());
+                LOG.error(
+                    "Cannot delete the events of {}; will retry: {}", table, failure.getMessage());
                 dropped.add(table);
               }
             });

@@ -55,7 +55,9 @@ public final class EventSourcedTable<S> {
   private @Nullable RuntimeException failure;
 
   /**
-   * @param encode serializes the in-memory state, to at most {@link TableMark#MAX_NOTE_BYTES}
+   * Creates the table of one actor.
+   *
+   * @param encode serializes the in-memory state to at most {@link TableMark#MAX_NOTE_BYTES} bytes
    */
   public EventSourcedTable(TableId id, RowStore store, Function<S, byte[]> encode) {
     this.id = id;

@@ -10,7 +10,7 @@ class ByteBudgetTest {
     ByteBudget budget = new ByteBudget(100);
     budget.use(99);
     assertThat(budget.isExhausted()).isFalse();
-    budget.use(500); // the siblings of one key may exceed it
+    budget.use(500); // The siblings of one key may exceed the limit.
     assertThat(budget.isExhausted()).isTrue();
     budget.use(-500);
     assertThat(budget.isExhausted()).isFalse();

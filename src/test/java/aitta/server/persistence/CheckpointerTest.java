@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CheckpointerTest {
   private static final TableId TABLE = TableId.inEpoch(3, 1);
   private static final int EVENTS = 60;
-  private static final long MAX_BYTES = 600_000; // events take twice as much
+  private static final long MAX_BYTES = 600_000; // half the total size of the events
 
   @TempDir Path dir;
   private TestSystem system;
@@ -47,7 +47,7 @@ class CheckpointerTest {
   }
 
   @Test
-  void aJournalAboveItsLimitIsShortenedWithoutLoss() throws Exception {
+  void checkpointShrinksOversizedJournalWithoutLosingRows() throws Exception {
     RowWriter log = start();
     append(log, 0);
     assertThat(system.journal().bytesInUse()).isGreaterThan(MAX_BYTES);

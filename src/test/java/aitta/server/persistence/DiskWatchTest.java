@@ -22,7 +22,7 @@ class DiskWatchTest {
             }
           });
 
-  private int looksUntilStuck() {
+  private int checksUntilReopen() {
     for (int looks = 1; looks <= 100; looks++) {
       disk.look();
       if (disk.isStuck()) {
@@ -33,17 +33,17 @@ class DiskWatchTest {
   }
 
   @Test
-  void storageThatGoesOnFailingOnceThereIsRoomIsOpenedAgain() {
+  void requestsReopenIfFlushesKeepFailingAfterSpaceIsFreed() {
     free = 50;
-    assertThat(looksUntilStuck()).as("while the disk is full").isZero();
+    assertThat(checksUntilReopen()).as("while the disk is full").isZero();
     free = 200;
-    assertThat(looksUntilStuck()).isEqualTo(DiskWatch.MOST_FAILURES);
+    assertThat(checksUntilReopen()).isEqualTo(DiskWatch.MOST_FAILURES);
   }
 
   @Test
-  void storageThatWorksAgainStaysOpen() {
+  void doesNotRequestReopenAfterStoreRecovers() {
     disk.isStuck();
     fails = false;
-    assertThat(looksUntilStuck()).isZero();
+    assertThat(checksUntilReopen()).isZero();
   }
 }

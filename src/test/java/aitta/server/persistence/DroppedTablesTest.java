@@ -19,7 +19,7 @@ class DroppedTablesTest {
   @TempDir Path directory;
 
   @Test
-  void onlyEventsWithoutTheirTableAreDeleted() {
+  void schedulesDeletionOnlyForEventsWhoseTableIsGone() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       List<RowChange> changes = List.of(RowChange.put(new byte[] {1}, new byte[9]));
       store.apply(FIRST.next(), 1, changes, new byte[0]);
@@ -27,22 +27,24 @@ class DroppedTablesTest {
       DroppedTables dropped = new DroppedTables(store);
       dropped.takeUp(
           Map.of(
-              FIRST.persistenceId(), 0L, // replaced
-              FIRST.next().persistenceId(), 7L, // exists
-              FIRST.next().next().persistenceId(), 0L, // may never have been dropped
-              ELSEWHERE.persistenceId(), 7L, // its first events were in the table
+              FIRST.persistenceId(), 0L, // replaced by a newer table
+              FIRST.next().persistenceId(), 7L, // The table exists.
+              FIRST.next().next().persistenceId(), 0L, // The table may never have been dropped.
+              // Its earlier events existed only in the missing table.
+              ELSEWHERE.persistenceId(), 7L,
               ELSEWHERE.next().persistenceId(), 0L,
               TableId.hints(0).persistenceId(), 0L,
-              TableId.hints(2).persistenceId(), 7L)); // may be about to be recovered
+              // The hint store may be about to recover these events.
+              TableId.hints(2).persistenceId(), 7L));
       assertThat(dropped.waiting()).containsExactlyInAnyOrder(FIRST, ELSEWHERE, TableId.hints(0));
     }
   }
 
   @Test
-  void aTableThatCannotBeDroppedNowIsTriedAgain() {
+  void failedDropIsKeptForRetry() {
     StateStore store = StateStore.open(directory, StateSettings.defaults());
     DroppedTables dropped = new DroppedTables(store);
-    store.close(); // refuses, as with a full disk
+    store.close(); // A closed store rejects the drop, as it would on a full disk.
     dropped.drop(FIRST);
     assertThat(dropped.waiting()).containsExactly(FIRST);
   }

@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a table follows its journal, also when the two differ at a start. */
+/**
+ * Tests that a table stays consistent with its event journal, including when they differ at
+ * startup.
+ */
 class EventSourcedTableTest {
   private static final TableId TABLE = TableId.range(3, 1);
 
@@ -40,7 +43,7 @@ class EventSourcedTableTest {
   }
 
   @Test
-  void eventsThatTheTableLacksAreReplayed() {
+  void eventsMissingFromTableAreReplayedAtStartup() {
     writeThreeEventsAndLoseTheTable();
 
     try (TestSystem system = TestSystem.with(journal, dir)) {
@@ -50,7 +53,7 @@ class EventSourcedTableTest {
   }
 
   @Test
-  void aReplayThatFoundTheDiskFullIsRepeatedOnceTheJournalHasFinishedIt() {
+  void replayThatHitsFullDiskIsRetriedAfterJournalFinishesSendingEvents() {
     writeThreeEventsAndLoseTheTable();
     journal.pauseReplayAfter(2);
 
@@ -66,7 +69,9 @@ class EventSourcedTableTest {
     }
   }
 
-  /** Rows changed by the missing event would be served with old values. */
+  /**
+   * If the actor started, it would serve stale values for the rows that the missing event changed.
+   */
   @Test
   void anActorDoesNotStartIfEventsAreMissing() {
     writeThreeEventsAndLoseTheTable();

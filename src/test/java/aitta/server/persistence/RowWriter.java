@@ -20,7 +20,10 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
-/** Drives the smallest actor with a table: its n-th event is the value of row n. */
+/**
+ * Drives a minimal event-sourced actor with a table. The actor stores its n-th event as the value
+ * of row n.
+ */
 final class RowWriter {
   private static final String READY = "ready";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

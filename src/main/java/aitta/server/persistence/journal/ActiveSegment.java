@@ -16,10 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Segment that the writer appends to, and the step to the next one. There is none before the first
- * write, so a start needs no disk space, and none between a failure and the next segment.
+ * Manages the segment file that the journal appends to, and rolls over to the next segment. No
+ * segment is active before the first write, so startup needs no disk space. After a failure, no
+ * segment is active until the next one has been opened.
  *
- * <p>For the writer's thread only. After an {@link IOException}, call {@link #abandon}.
+ * <p>Only the writer thread may use this class. After an {@link IOException}, call {@link
+ * #abandon}.
  */
 final class ActiveSegment {
   private static final Logger log = LoggerFactory.getLogger(ActiveSegment.class);
@@ -35,9 +37,9 @@ final class ActiveSegment {
   private final WriterCounters counters;
 
   private SegmentWriter writer;
-  // Records wait for the next periodic fsync.
+  // True while records are waiting for the next periodic fsync.
   private boolean dirty;
-  // Something was forced that neither a later record nor the durable mark says yet.
+  // True if neither a later record nor the durable mark has recorded the last fsync yet.
   private boolean markDue;
   private long lastForce = System.nanoTime();
   private JournalException failure;
@@ -70,7 +72,10 @@ final class ActiveSegment {
     return writer.durable();
   }
 
-  /** Makes the group as durable as the settings ask, then visible to replays. */
+  /**
+   * Writes the group's records, fsyncs them if durability is {@code sync}, and makes them visible
+   * to replays.
+   */
   void commit(CommitGroup group) throws IOException {
     if (settings.isSync()) {
       force();
@@ -94,7 +99,9 @@ final class ActiveSegment {
     markDue = true;
   }
 
-  /** Time that the writer may wait for work before it calls {@link #rest} again. */
+  /**
+   * Returns how long the writer may wait for submissions before it must call {@link #rest} again.
+   */
   long maxWaitNanos() {
     if (dirty) {
       return settings.periodicInterval().toNanos() - (System.nanoTime() - lastForce);
@@ -103,9 +110,9 @@ final class ActiveSegment {
   }
 
   /**
-   * Does the work between groups: periodic fsyncs and the durable mark.
+   * Runs the periodic fsync or writes the durable mark, if either is due.
    *
-   * @param idle whether nothing was written in the last round
+   * @param idle whether the writer's last iteration wrote no records
    */
   void rest(boolean idle) throws IOException {
     if (dirty && maxWaitNanos() <= 0) {
@@ -116,7 +123,7 @@ final class ActiveSegment {
     }
   }
 
-  /** Forces what waits for a periodic fsync. To be called before {@link #next}. */
+  /** Fsyncs the records that are waiting for the periodic fsync. Call this before {@link #next}. */
   void finishPeriod() throws IOException {
     if (dirty) {
       force();
@@ -124,21 +131,23 @@ final class ActiveSegment {
   }
 
   /**
-   * Begins the next segment. Call it with nothing staged. Where there is no room for one, the
-   * current segment stays, for deletions that still fit.
+   * Rolls over to a new segment. No records may be staged. If the disk has no space for a new
+   * segment, the current one stays active so that deletion records can still be written.
    *
-   * @throws JournalException if it cannot be done
+   * @throws JournalException if the new segment cannot be created
    */
   void next(boolean forDeletion) {
     if (failure != null && System.nanoTime() - failedAt < RETRY_AFTER_NANOS) {
       throw failure;
     }
-    List<Long> gone = segments.droppable();
-    List<Segments.Extent> alive =
-        segments.extents().stream().filter(each -> !gone.contains(each.generation())).toList();
+    List<Long> droppable = segments.droppable();
+    List<Segments.Extent> inUse =
+        segments.extents().stream().filter(each -> !droppable.contains(each.generation())).toList();
     try {
-      SegmentOpener.Prepared next = opener.prepare(alive, forDeletion || !gone.isEmpty());
-      end(); // what it took from here on would be cut by the next start
+      SegmentOpener.Prepared next = opener.prepare(inUse, forDeletion || !droppable.isEmpty());
+      // The new segment's head fixes where the old one ends, so recovery would discard later
+      // appends.
+      sealActive();
       begin(opener.name(next));
     } catch (IOException e) {
       throw failed(JournalException.ofWrite(files.dir(), settings.segmentBytes(), e));
@@ -146,20 +155,20 @@ final class ActiveSegment {
       throw failed(e);
     }
     failure = null;
-    segments.drop(gone);
-    spares.recycle(gone);
-    trimNewest(alive);
+    segments.drop(droppable);
+    spares.recycle(droppable);
+    trimNewest(inUse);
   }
 
-  private JournalException failed(JournalException why) {
-    log.error("no new segment: {}", why.getMessage());
+  private JournalException failed(JournalException cause) {
+    log.error("Cannot create a new journal segment: {}", cause.getMessage());
     counters.failure();
-    failure = why;
+    failure = cause;
     failedAt = System.nanoTime();
-    return why;
+    return cause;
   }
 
-  private void end() {
+  private void sealActive() {
     if (writer != null) {
       segments.seal(writer.generation());
       closeQuietly();
@@ -175,7 +184,7 @@ final class ActiveSegment {
     segments.grow(next.generation(), next.position());
   }
 
-  /** Gives back the unused space of a segment that ended early, by a failure or a stop. */
+  /** Frees the unused space of the previous segment if a failure or a shutdown sealed it early. */
   private void trimNewest(List<Segments.Extent> old) {
     if (!old.isEmpty()) {
       Segments.Extent newest = old.get(old.size() - 1);
@@ -187,25 +196,31 @@ final class ActiveSegment {
 
   /** Drops segments whose events are all deleted. */
   void dropEmpty() throws IOException {
-    List<Long> gone = segments.droppable();
-    byte[] body = SegmentHead.dropped(gone);
-    if (gone.isEmpty() || !hasRoom(RecordHeader.FIXED_BYTES + body.length)) {
-      return; // the next segment's head leaves them out
+    List<Long> droppable = segments.droppable();
+    byte[] body = SegmentHead.dropped(droppable);
+    if (droppable.isEmpty() || !hasRoom(RecordHeader.FIXED_BYTES + body.length)) {
+      return; // The next segment's head will omit these segments instead.
     }
     writer.append(RecordHeader.control(RecordType.DROPPED, body, writer.durable()), body);
     force();
-    segments.drop(gone);
-    spares.recycle(gone);
+    segments.drop(droppable);
+    spares.recycle(droppable);
   }
 
-  /** Ends the segment after a failure, behind the last record visible to replays. */
-  void abandon(JournalException why) {
-    log.error("{} ends here: {}", files.segment(writer.generation()), why.getMessage());
+  /**
+   * Seals the segment after an I/O failure. It ends after the last record that is visible to
+   * replays.
+   */
+  void abandon(JournalException cause) {
+    log.error(
+        "Closing journal segment {} after an I/O error: {}",
+        files.segment(writer.generation()),
+        cause.getMessage());
     counters.failure();
-    end();
+    sealActive();
   }
 
-  /** Forces what is left and writes the durable mark. */
+  /** Fsyncs the remaining records, writes the durable mark and closes the segment. */
   void close() {
     if (writer != null) {
       try {
@@ -213,7 +228,10 @@ final class ActiveSegment {
         writer.writeDurableMark();
         writer.force();
       } catch (IOException e) {
-        log.error("the last records may not be on disk in {}", files.dir(), e);
+        log.error(
+            "The final fsync of the journal in {} failed; its last records may be lost",
+            files.dir(),
+            e);
       }
       closeQuietly();
     }
@@ -223,7 +241,7 @@ final class ActiveSegment {
     try {
       writer.close();
     } catch (IOException e) {
-      log.warn("closing a segment failed: {}", e.toString());
+      log.warn("Cannot close a journal segment: {}", e.toString());
     }
   }
 }

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
-/** Read-only access to a journal that no process writes. For one thread. */
+/** Provides read-only access to a journal that no process is writing to. Not thread-safe. */
 public final class ClosedJournal {
-  /** Receives the events of an id in order. */
+  /** Receives the events of one persistence id in order. */
   public interface Sink {
-    /** Returns false to end the replay. */
+    /** Handles one event, and returns false to stop the replay. */
     boolean event(long seqNr, Object event);
   }
 
@@ -50,15 +50,16 @@ public final class ClosedJournal {
     }
   }
 
-  /** Persistence ids that have or had events, sorted. */
+  /** Returns all persistence ids that have ever had events, in sorted order. */
   public List<String> ids() {
     return records.index().all().stream().map(IdIndex::id).sorted().toList();
   }
 
   /**
-   * Replays the undeleted events of an id from a sequence number on.
+   * Replays the undeleted events of a persistence id, starting at {@code fromSeqNr}.
    *
-   * @throws JournalException if one cannot be read, possibly after some were given to {@code sink}
+   * @throws JournalException if an event cannot be read; {@code sink} may already have received
+   *     earlier events
    */
   public void replay(String id, long fromSeqNr, Sink sink) throws InterruptedException {
     try {
@@ -69,7 +70,7 @@ public final class ClosedJournal {
               codec.decode(
                   header, body, fromSeqNr, repr -> sink.event(repr.sequenceNr(), repr.payload())));
     } catch (TimeoutException e) {
-      throw new IllegalStateException(e); // replays without a throttle never wait
+      throw new IllegalStateException(e); // Cannot happen: only a throttled replay can time out.
     }
   }
 }

@@ -6,7 +6,10 @@ import aitta.server.persistence.journal.segment.RecordHeader;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records appended but not yet answered. They become visible, or are dropped, together. */
+/**
+ * The records of one group commit that have been appended but not yet acknowledged. They all become
+ * visible, or are all discarded.
+ */
 final class CommitGroup {
   private record Appended(IdIndex id, long lastSeqNr, int offset, int bytes) {}
 
@@ -44,7 +47,7 @@ final class CommitGroup {
     return appended.size();
   }
 
-  /** Size of the appended events, with headers. */
+  /** Returns the size of the appended event records, including their headers. */
   long bytes() {
     return bytes;
   }
@@ -57,7 +60,7 @@ final class CommitGroup {
     clear();
   }
 
-  /** Drops the group after a failed write. */
+  /** Discards the group's records after a failed write. */
   void forget() {
     appended.forEach(each -> each.id.unstage());
     deleted.forEach(each -> each.id.unstage());
@@ -70,7 +73,7 @@ final class CommitGroup {
     bytes = 0;
   }
 
-  /** Removes and returns the outcomes that wait for an answer. */
+  /** Removes and returns the callbacks that are waiting for the result of this group. */
   List<Submission.Outcome> takeOutcomes() {
     List<Submission.Outcome> taken = outcomes;
     outcomes = new ArrayList<>(Math.max(16, taken.size()));

@@ -15,8 +15,8 @@ import org.apache.pekko.serialization.SerializationExtension;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Converts Pekko's atomic writes to record bodies and back. A body has for each event its length as
- * an int, and the event as Pekko Persistence serializes it.
+ * Converts Pekko's atomic writes to record bodies and back. For each event, a body contains the
+ * length as an int, followed by the event as serialized by Pekko Persistence.
  */
 final class EventCodec {
   private final Serialization serialization;
@@ -31,7 +31,10 @@ final class EventCodec {
     int idBytes = id.getBytes(StandardCharsets.UTF_8).length;
     if (idBytes > RecordHeader.MAX_ID_BYTES) {
       throw new IllegalArgumentException(
-          "the persistence id has " + idBytes + " bytes, more than " + RecordHeader.MAX_ID_BYTES);
+          "the persistence id has "
+              + idBytes
+              + " bytes; the maximum is "
+              + RecordHeader.MAX_ID_BYTES);
     }
     List<byte[]> events = new ArrayList<>(write.size());
     long size = 0;
@@ -54,11 +57,11 @@ final class EventCodec {
   }
 
   /**
-   * Gives the events of a record to {@code sink} until it returns false. Throws whatever an event's
-   * serializer throws.
+   * Passes the events of a record to {@code sink} until the sink returns false. Exceptions from an
+   * event's serializer are propagated.
    *
-   * @param fromSeqNr earlier events are skipped
-   * @return false if the sink did
+   * @param fromSeqNr events below this sequence number are skipped
+   * @return false if the sink returned false
    */
   boolean decode(
       RecordHeader header, byte[] bytes, long fromSeqNr, Predicate<PersistentRepr> sink) {

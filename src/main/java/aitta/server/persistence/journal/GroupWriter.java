@@ -16,14 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the journal, on its only writing thread. Everything queued during the last fsync forms the
- * next group: one write, one fsync, then the answers. A group never waits to grow.
+ * Implements group commit on the journal's only writer thread. Everything that was queued during
+ * the previous fsync forms the next group, which is written, fsynced once and then acknowledged.
+ * The writer never delays a group to let it grow.
  *
- * <p>After a failed write or fsync the content of the disk is unknown, and a second fsync could
- * report a false success. So the segment ends at its last successful fsync, later writes are
- * answered as failed, and the head of a new segment records where the old one ends: failed writes
- * cannot come back. If even that head cannot be written, they can be found again after a crash of
- * the process, and only then.
+ * <p>After a failed write or fsync, the file's contents are unknown, and a second fsync could
+ * falsely report success. The writer therefore seals the segment at its last successful fsync and
+ * fails the later writes. The head of a new segment records where the old one ends, so the failed
+ * writes cannot reappear. They can reappear only if that head cannot be written either and the
+ * process then crashes.
  */
 final class GroupWriter implements Runnable {
   private static final Logger log = LoggerFactory.getLogger(GroupWriter.class);
@@ -60,8 +61,9 @@ final class GroupWriter implements Runnable {
         step();
       }
     } catch (InterruptedException | RuntimeException | Error e) {
-      why = "its writer stopped: " + e;
-      log.error("the journal in {} stops", settings.dir(), e);
+      why = "its writer thread failed: " + e;
+      log.error(
+          "The writer thread of the journal in {} failed; writes are rejected", settings.dir(), e);
     } finally {
       stop(why);
     }
@@ -76,7 +78,7 @@ final class GroupWriter implements Runnable {
     try {
       active.rest(idle);
     } catch (IOException e) {
-      breakOff(e);
+      failStagedRecords(e);
     }
   }
 
@@ -94,18 +96,19 @@ final class GroupWriter implements Runnable {
       answer(List.of(submission.outcome()), refused);
     } catch (IOException e) {
       group.answer(submission.outcome());
-      breakOff(e);
+      failStagedRecords(e);
     }
   }
 
   private void append(Submission.Events events) throws IOException {
     IdIndex id = index.of(events.id());
     int bytes = RecordHeader.FIXED_BYTES + id.idBytes().length + events.body().length;
-    makeRoom(RecordHeader.align(bytes) + settings.reservedBytes(), false);
+    ensureCapacity(RecordHeader.align(bytes) + settings.reservedBytes(), false);
     if (events.firstSeqNr() <= id.stagedHighest()) {
       throw new JournalException(
           String.format(
-              "event %s of %s comes after event %s: two actors write under one persistence id",
+              "event %s of %s comes after event %s: sequence numbers must increase; two actors"
+                  + " may be using the same persistence id",
               events.firstSeqNr(), id.id(), id.stagedHighest()));
     }
     RecordHeader header =
@@ -128,7 +131,7 @@ final class GroupWriter implements Runnable {
     if (id == null) {
       return;
     }
-    makeRoom(RecordHeader.FIXED_BYTES + RecordHeader.align(id.idBytes().length), true);
+    ensureCapacity(RecordHeader.FIXED_BYTES + RecordHeader.align(id.idBytes().length), true);
     long highest = id.stagedHighest();
     long to = Math.max(Math.min(delete.toSeqNr(), highest), id.stagedDeletedTo());
     if (to == id.stagedDeletedTo()) {
@@ -151,12 +154,12 @@ final class GroupWriter implements Runnable {
   }
 
   /**
-   * Begins a new segment if the active one has less room than {@code bytes}.
+   * Rolls over to a new segment if the active one has fewer than {@code bytes} bytes free.
    *
-   * @throws JournalException if there is no room, or if records staged before were lost: a write of
-   *     several records must not continue after a lost one
+   * @throws JournalException if the disk is full, or if previously staged records were lost,
+   *     because a multi-record write must not continue after a lost record
    */
-  private void makeRoom(int bytes, boolean forDeletion) {
+  private void ensureCapacity(int bytes, boolean forDeletion) {
     if (active.hasRoom(bytes)) {
       return;
     }
@@ -164,7 +167,7 @@ final class GroupWriter implements Runnable {
     try {
       active.finishPeriod();
     } catch (IOException e) {
-      throw breakOff(e);
+      throw failStagedRecords(e);
     }
     active.next(forDeletion);
   }
@@ -173,7 +176,7 @@ final class GroupWriter implements Runnable {
     throw why;
   }
 
-  /** Commits and answers the group; returns the reason if that failed. */
+  /** Commits the group and completes its callbacks. Returns the failure, if there was one. */
   private Optional<JournalException> commit() {
     boolean deletions = group.hasDeletions();
     if (group.hasRecords()) {
@@ -181,7 +184,7 @@ final class GroupWriter implements Runnable {
       try {
         active.commit(group);
       } catch (IOException e) {
-        return Optional.of(breakOff(e));
+        return Optional.of(failStagedRecords(e));
       }
     }
     List<Submission.Outcome> outcomes = group.takeOutcomes();
@@ -189,22 +192,28 @@ final class GroupWriter implements Runnable {
       try {
         active.dropEmpty();
       } catch (IOException e) {
-        breakOff(e); // nothing is staged: the group itself is on disk
+        failStagedRecords(e); // The group is already committed, so no record is lost.
       }
     }
     answer(outcomes, null);
     return Optional.empty();
   }
 
-  /** Fails everything staged. The end of the segment is recorded on disk first, if possible. */
-  private JournalException breakOff(IOException e) {
+  /**
+   * Fails all staged records after an I/O error. It first tries to record on disk where the segment
+   * ends, so that the failed records cannot reappear.
+   */
+  private JournalException failStagedRecords(IOException e) {
     JournalException why = JournalException.ofWrite(settings.dir(), settings.segmentBytes(), e);
     active.abandon(why);
     group.forget();
     try {
       active.next(false);
     } catch (JournalException again) {
-      log.warn("the end of the segment is not on disk yet: {}", again.getMessage());
+      log.warn(
+          "Cannot record where the failed journal segment ends; failed writes may reappear"
+              + " after a crash: {}",
+          again.getMessage());
     }
     answer(group.takeOutcomes(), why);
     return why;
@@ -214,8 +223,9 @@ final class GroupWriter implements Runnable {
     if (outcomes.isEmpty()) {
       return;
     }
-    // One task for the whole group: waking a thread per answer would cost more than the write.
-    Runnable answers =
+    // One task completes the whole group, because waking a thread for each callback would cost more
+    // than the write.
+    Runnable completeAll =
         () -> {
           for (Submission.Outcome outcome : outcomes) {
             if (failure == null) {
@@ -226,9 +236,9 @@ final class GroupWriter implements Runnable {
           }
         };
     try {
-      completions.execute(answers);
-    } catch (RejectedExecutionException theSystemStops) {
-      answers.run();
+      completions.execute(completeAll);
+    } catch (RejectedExecutionException shuttingDown) {
+      completeAll.run();
     }
   }
 

@@ -13,12 +13,13 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
 /**
- * Gives other parts of a node access to the journal: statistics, damage, deletions. Empty until the
- * first persistent actor or {@code pekko.persistence.journal.auto-start-journals} has started the
- * journal. For any thread.
+ * A Pekko extension through which the rest of the node reads the journal's statistics and health,
+ * and deletes events. It has no data until the first persistent actor or {@code
+ * pekko.persistence.journal.auto-start-journals} has started the journal. This class is
+ * thread-safe.
  */
 public final class JournalMonitor implements Extension {
-  /** Path of the plugin in the configuration. */
+  /** The configuration path of the journal plugin. */
   public static final String PLUGIN_ID = "aitta.journal";
 
   private static final Id ID = new Id();
@@ -57,62 +58,71 @@ public final class JournalMonitor implements Extension {
     open.remove(pluginId);
   }
 
-  /** Statistics of the journal; empty while it is not open. */
+  /** Returns the journal's statistics, or empty if the journal is not open. */
   public Optional<JournalStatistics> statistics() {
     return journal().map(JournalStore::statistics);
   }
 
   /**
-   * Bytes of records in segments with undeleted events; 0 while the journal is not open. Cheap:
-   * checkpoints are triggered by it.
+   * Returns the total size of the segments that still contain undeleted events, or 0 if the journal
+   * is not open. The call is cheap, so the checkpointer can poll it.
    */
   public long bytesInUse() {
     return journal().map(JournalStore::bytesInUse).orElse(0L);
   }
 
   /**
-   * Ids that had events when the journal was opened, each with the last sequence number deleted
-   * before them; 0 for none.
+   * Returns the persistence ids that had events when the journal was opened. Each maps to the
+   * sequence number up to which its events were deleted, or 0 if none were.
    */
   public Map<String, Long> found() {
     return found;
   }
 
-  /** Whether the journal is open, so that {@link #found} and {@link #isEndLost} are known. */
+  /**
+   * Returns whether the journal is open. {@link #found} and {@link #isEndLost} are valid only then.
+   */
   public boolean isOpen() {
     return journal().isPresent();
   }
 
-  /** Whether the newest events were lost when the journal was opened; it answers no actor then. */
+  /**
+   * Returns whether the journal's newest events were missing when it was opened. In that case, the
+   * journal does not respond to any actor.
+   */
   public boolean isEndLost() {
     return isEndLost;
   }
 
-  /** Reason why the journal could not be opened, if so. */
+  /** Returns the reason why the journal could not be opened, or empty if opening has not failed. */
   public Optional<JournalException> failure() {
     return Optional.ofNullable(failed.get(PLUGIN_ID));
   }
 
-  /** Whether the journal takes no events until it is opened again, after a defect. */
+  /**
+   * Returns whether the writer thread has died of an unexpected error. The journal then rejects all
+   * events until it is reopened.
+   */
   public boolean hasStopped() {
     return journal().map(JournalStore::hasStopped).orElse(false);
   }
 
   /**
-   * Deletes all events of an id, damaged or not; its sequence numbers continue. For a replica that
-   * is rebuilt from its peers: an id with damaged events cannot recover, so it cannot delete them
-   * itself. Fails with a {@link JournalException}.
+   * Deletes all events of a persistence id, even corrupt ones, without resetting its sequence
+   * numbers. This is needed to rebuild a replica from its peers: an actor with corrupt events
+   * cannot recover, so it cannot delete them itself. On failure, the result completes with a {@link
+   * JournalException}.
    */
   public CompletionStage<Done> discard(String persistenceId) {
     return delete(persistenceId, Long.MAX_VALUE);
   }
 
   /**
-   * Deletes the events of an id up to a sequence number, once the state on disk includes them.
-   * Pekko itself would need a recovered actor for that, or a snapshot. Fails with a {@link
-   * JournalException}.
+   * Deletes the events of a persistence id up to a sequence number. Call this only after their rows
+   * have been flushed to disk. Pekko's own deletion API would need a recovered actor or a snapshot.
+   * On failure, the result completes with a {@link JournalException}.
    *
-   * @param toSeqNr inclusive
+   * @param toSeqNr the last sequence number to delete
    */
   public CompletionStage<Done> delete(String persistenceId, long toSeqNr) {
     CompletableFuture<Done> done = new CompletableFuture<>();

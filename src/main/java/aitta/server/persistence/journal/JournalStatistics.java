@@ -3,19 +3,19 @@ package aitta.server.persistence.journal;
 import java.util.Arrays;
 
 /**
- * Statistics of the journal at one moment.
+ * A snapshot of the journal's statistics. Counters start at 0 when the journal is opened.
  *
- * @param segments in use
- * @param spares preallocated files for later segments
- * @param bytesOnDisk size of all files of the journal
- * @param bytesInUse records in segments with at least one undeleted event; falls when a checkpoint
- *     deletes events
- * @param queued submissions waiting for the writer
- * @param groups written since the start
- * @param records written since the start, one for each atomic write
- * @param recordBytes written since the start
- * @param lastGroupRecords size of the newest group
- * @param failures of the disk since the start
+ * @param segments number of segments in use
+ * @param spares number of preallocated files for future segments
+ * @param bytesOnDisk size of all journal files
+ * @param bytesInUse size of the segments with at least one undeleted event; it falls when a
+ *     checkpoint deletes events
+ * @param queued number of submissions waiting for the writer
+ * @param groups number of group commits
+ * @param records number of records written, one per atomic write
+ * @param recordBytes total size of the records written
+ * @param lastGroupRecords number of records in the latest group commit
+ * @param failures number of disk failures
  */
 public record JournalStatistics(
     int segments,
@@ -31,10 +31,11 @@ public record JournalStatistics(
     Fsyncs fsyncs) {
 
   /**
-   * Histogram of fsync durations.
+   * A histogram of fsync durations.
    *
    * @param boundsNanos upper bounds of the buckets
-   * @param counts per bucket, not cumulative; one more than bounds, for everything slower
+   * @param counts count per bucket, not cumulative; the extra last element counts durations above
+   *     the highest bound
    */
   public record Fsyncs(long[] boundsNanos, long[] counts, long sumNanos) {
     public long count() {

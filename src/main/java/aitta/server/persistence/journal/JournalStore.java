@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Journal in one directory, independent of Pekko: appends, replays and deletes events. Open from
- * {@link #open} to {@link #close}; for any number of threads.
+ * Appends, replays and deletes the events in one journal directory, independently of Pekko. This
+ * class is thread-safe.
  */
 final class JournalStore implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(JournalStore.class);
@@ -67,7 +67,7 @@ final class JournalStore implements AutoCloseable {
   }
 
   /**
-   * Opens the journal, ready for writes when this returns.
+   * Opens and recovers the journal. It accepts writes as soon as this method returns.
    *
    * @param completions runs the callbacks of submissions
    * @throws JournalException if the directory is in use, was written by a newer version, or cannot
@@ -83,12 +83,12 @@ final class JournalStore implements AutoCloseable {
               holder ->
                   new JournalException(
                       String.format(
-                          "the journal in %s is in use by %s: stop that one first, or give this"
+                          "the journal in %s is in use by %s: stop that process, or give this"
                               + " node another directory",
                           settings.dir(), holder)));
       JournalStore store = new JournalStore(settings, disk, lock, completions);
       store.writer.start();
-      store.damages().forEach(damage -> log.error("the journal is damaged: {}", damage));
+      store.damages().forEach(damage -> log.error("The event journal is damaged: {}", damage));
       return store;
     } catch (IOException e) {
       release(lock);
@@ -111,21 +111,24 @@ final class JournalStore implements AutoCloseable {
       try {
         lock.close();
       } catch (IOException e) {
-        log.warn("the journal's lock is freed when the process ends: {}", e.toString());
+        log.warn("Cannot release the journal's lock before this process exits: {}", e.toString());
       }
     }
   }
 
   /**
-   * Queues a submission for the writer.
+   * Queues a submission for the writer thread.
    *
-   * @throws JournalException if too much waits, or the journal is closed
+   * @throws JournalException if the queue is full or the journal is closed
    */
   void submit(Submission submission) {
     queue.put(submission);
   }
 
-  /** Highest sequence number that the id ever had, 0 if none. Writes in progress do not count. */
+  /**
+   * Returns the highest sequence number ever committed for a persistence id, or 0 if there is none.
+   * Writes in progress do not count.
+   */
   long highest(String id) {
     return recovered.index().find(id).map(IdIndex::highest).orElse(0L);
   }
@@ -135,26 +138,29 @@ final class JournalStore implements AutoCloseable {
   }
 
   /**
-   * Whether the newest events are lost: some that are expected are missing, or bytes at the end
-   * cannot be read.
+   * Returns whether the newest events may be lost, because expected events are missing or the
+   * newest segment has unreadable bytes.
    */
   boolean isEndLost(JournalExpectation expectation) {
     return recovered.isEndLost() || !expectation.isMetBy(recovered.index());
   }
 
   /**
-   * Reads the undeleted events of an id from a sequence number on. See {@link
+   * Replays the undeleted events of a persistence id, starting at {@code fromSeqNr}. See {@link
    * JournalRecords#replay}.
    *
-   * @throws aitta.server.persistence.journal.segment.JournalCorruptException if some are missing,
-   *     possibly after some were given to {@code sink}
+   * @throws aitta.server.persistence.journal.segment.JournalCorruptException if events are missing;
+   *     {@code sink} may already have received earlier ones
    */
   void replay(String id, long fromSeqNr, JournalRecords.Sink sink)
       throws TimeoutException, InterruptedException {
     new JournalRecords(files, disk, recovered.index()).replay(id, fromSeqNr, sink);
   }
 
-  /** Whether the writer has ended, though the journal was not closed. */
+  /**
+   * Returns whether the writer thread has exited. Before {@link #close}, this means that it
+   * crashed.
+   */
   boolean hasStopped() {
     return !writer.isAlive();
   }
@@ -163,7 +169,9 @@ final class JournalStore implements AutoCloseable {
     return settings.maxRecordBytes();
   }
 
-  /** Places that could not be read at the start. */
+  /**
+   * Returns a description of each corrupt or missing part of the journal that was found at startup.
+   */
   List<String> damages() {
     return recovered.damages();
   }
@@ -193,13 +201,16 @@ final class JournalStore implements AutoCloseable {
     }
   }
 
-  /** Bytes of records in segments with undeleted events. Cheap. */
+  /**
+   * Returns the total size of the segments that still contain undeleted events, without disk I/O.
+   */
   long bytesInUse() {
     return recovered.segments().bytesInUse();
   }
 
   /**
-   * Closes the journal once everything submitted before is written and answered, or after a minute.
+   * Closes the journal after all earlier submissions have completed, waiting at most one minute for
+   * them.
    */
   @Override
   public void close() {
@@ -211,8 +222,8 @@ final class JournalStore implements AutoCloseable {
     }
     spares.close();
     if (writer.isAlive()) {
-      // The lock stays: the writer may still write.
-      log.error("the journal in {} hangs on its disk and was not closed", settings.dir());
+      // Keep the directory locked, because the writer thread may still write.
+      log.error("The journal in {} did not finish writing in time; check the disk", settings.dir());
     } else {
       release(lock);
     }

@@ -5,7 +5,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.apache.pekko.persistence.PersistentRepr;
 
-/** Replays the events {@code from} to {@code to}, at most {@code max} of them, in order. */
+/**
+ * Replays the events with sequence numbers {@code from} to {@code to} in order, stopping after
+ * {@code max} events.
+ */
 final class Replay {
   private final EventCodec codec;
   private final ReplayThrottle throttle;

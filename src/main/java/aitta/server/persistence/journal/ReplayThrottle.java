@@ -12,18 +12,21 @@ import org.apache.pekko.pattern.Patterns;
  * Slows a replay down to the speed of the recovering actor. Pekko's replays have no backpressure,
  * and a journal can be larger than the heap.
  *
- * <p>After each window of bytes the actor is asked to identify itself, and answers only once it has
- * taken the events before that question. Pekko's replay filter may hold back a few events, so the
- * bound is soft.
+ * <p>After each window of bytes, the throttle sends the actor an {@code Identify} message and waits
+ * for the reply, which comes only after the actor has processed the preceding events. Pekko's
+ * replay filter may buffer a few events, so the bound is approximate.
  */
 final class ReplayThrottle {
   private final ActorRef recovering;
   private final int windowBytes;
   private final Duration timeout;
-  private long sinceAskedBytes;
+  private long bytesInWindow;
 
   /**
-   * @param recovering null if unknown: then the replay runs at full speed
+   * Creates a throttle for one replay.
+   *
+   * @param recovering the recovering actor, or null if it is unknown, in which case the replay is
+   *     not throttled
    */
   ReplayThrottle(ActorRef recovering, int windowBytes, Duration timeout) {
     this.recovering = recovering;
@@ -32,22 +35,24 @@ final class ReplayThrottle {
   }
 
   /**
-   * Blocks while the actor lags behind. To be called before each record is sent.
+   * Blocks while the recovering actor is more than one window behind. Call this before sending each
+   * record.
    *
-   * @throws TimeoutException if the actor lags behind for too long
+   * @throws TimeoutException if the actor does not catch up within the timeout
    */
   void sending(int bytes) throws TimeoutException, InterruptedException {
-    sinceAskedBytes += bytes;
-    if (recovering == null || sinceAskedBytes <= windowBytes) {
+    bytesInWindow += bytes;
+    if (recovering == null || bytesInWindow <= windowBytes) {
       return;
     }
-    sinceAskedBytes = bytes;
+    bytesInWindow = bytes;
     try {
       Patterns.ask(recovering, new Identify("replay"), timeout)
           .toCompletableFuture()
           .get(timeout.toMillis() + 1000, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      TimeoutException slow = new TimeoutException(recovering + " does not take replayed events");
+      TimeoutException slow =
+          new TimeoutException(recovering + " did not process the replayed events in time");
       slow.initCause(e);
       throw slow;
     }

@@ -27,15 +27,16 @@ import scala.concurrent.Promise;
 import scala.concurrent.package$;
 
 /**
- * Pekko Persistence plugin for the journal, chosen by {@code pekko.persistence.journal.plugin =
+ * The Pekko Persistence journal plugin, selected by {@code pekko.persistence.journal.plugin =
  * "aitta.journal"}.
  *
  * <p>If the directory cannot be opened, the actor still runs and fails each request with the
  * reason, so that callers need not wait for a timeout.
  *
- * <p>If it is given a {@link JournalExpectation} and has lost its newest events, it answers nothing
- * until it is opened without one. So nobody acts as if nothing were lost, and no write hides the
- * loss from the next start, before the node has recorded it.
+ * <p>If the plugin is given a {@link JournalExpectation} and finds that its newest events are lost,
+ * it responds to no request until it is reopened without an expectation. This gives the node time
+ * to record the loss: no actor proceeds with incomplete state, and no new write hides the loss from
+ * the next startup.
  */
 public final class SegmentJournal extends AsyncWriteJournal {
   private static final Logger log = LoggerFactory.getLogger(SegmentJournal.class);
@@ -45,7 +46,8 @@ public final class SegmentJournal extends AsyncWriteJournal {
   private final EventCodec codec;
   private final JournalMonitor monitor;
   private final Executor replays;
-  // Recovering actor by persistence id, from its request until its replay begins.
+  // Maps each persistence id to its recovering actor, from the recovery request until the replay
+  // begins.
   private final Map<String, ActorRef> recovering = new ConcurrentHashMap<>();
   private JournalStore store;
   private JournalException unavailable;
@@ -75,7 +77,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
               .orElse(false);
       monitor.opened(pluginId, store, isEndLost);
     } catch (JournalException e) {
-      log.error("the journal is not available: {}", e.getMessage());
+      log.error("Cannot open the event journal: {}", e.getMessage());
       unavailable = e;
       monitor.failed(pluginId, e);
     }
@@ -147,13 +149,17 @@ public final class SegmentJournal extends AsyncWriteJournal {
       if (events.body().length > limit) {
         throw new JournalException(
             String.format(
-                "an atomic write of %s takes %s bytes, and a segment of the journal has room for %s",
+                "an atomic write of %s has %s bytes, but a journal segment holds at most %s;"
+                    + " raise segment-size",
                 events.id(), events.body().length, limit));
       }
       records.add(events);
       return Optional.empty();
-    } catch (Exception e) { // serializers are foreign code: whatever they throw is a rejection
-      log.error("an event of {} cannot be stored", write.persistenceId(), e);
+    } catch (Exception e) { // Serializers are third-party code, so any exception rejects the write.
+      log.error(
+          "Rejected an event of {} that cannot be serialized or is too large",
+          write.persistenceId(),
+          e);
       return Optional.of(e);
     }
   }
@@ -173,8 +179,8 @@ public final class SegmentJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Waits for writes in progress first. Otherwise an actor that restarted during its own write
-   * could use a sequence number twice.
+   * Reads the highest sequence number after all writes in progress have completed. Otherwise, an
+   * actor that restarted during its own write could use a sequence number twice.
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
@@ -182,7 +188,8 @@ public final class SegmentJournal extends AsyncWriteJournal {
       return noResponse();
     }
     JournalStore journal = store();
-    // Every recovery starts with this call, while the journal actor handles the request.
+    // Every recovery starts with this call, and the sender of the current message is the recovering
+    // actor.
     recovering.put(persistenceId, context().sender());
     Promise<Long> promise = Futures.promise();
     journal.submit(
@@ -228,7 +235,8 @@ public final class SegmentJournal extends AsyncWriteJournal {
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             promise.failure(e);
-          } catch (Exception | LinkageError e) { // deserializers are foreign code
+            // Deserializers are third-party code and may throw anything.
+          } catch (Exception | LinkageError e) {
             promise.failure(e);
           }
         });

@@ -20,8 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Begins new segments. A file is named as a segment only once its head is on disk, so a crash never
- * leaves half a head.
+ * Creates new segments. A segment starts with its head: records that list the older segments in use
+ * and the sequence numbers of all persistence ids. The file is renamed to its segment name only
+ * after the head is on disk, so a crash never leaves a segment with a partial head.
  */
 final class SegmentOpener {
   private static final int BUFFER_BYTES = 1 << 20;
@@ -51,15 +52,18 @@ final class SegmentOpener {
     this.buffer = ByteBuffer.allocateDirect(Math.min(BUFFER_BYTES, settings.segmentBytes()));
   }
 
-  /** Segment whose head is on disk, under a name that no start takes for a segment. */
+  /**
+   * A new segment whose head is on disk, but whose file still has a temporary name that recovery
+   * ignores.
+   */
   record Prepared(Path path, SegmentWriter writer) {}
 
   /**
-   * Writes the head of the next segment.
+   * Writes the header and the initial records of the next segment to a preallocated file.
    *
-   * @param alive older segments still in use
-   * @param lastResort whether the reserved spare file may be used
-   * @throws JournalException if there is no room for it
+   * @param alive the older segments that are still in use
+   * @param lastResort whether the spare file reserved for deletions may be used
+   * @throws JournalException if the disk is full or the initial records are too large
    */
   Prepared prepare(List<Segments.Extent> alive, boolean lastResort) throws IOException {
     List<byte[]> marks = SegmentHead.marks(index.all());
@@ -67,18 +71,18 @@ final class SegmentOpener {
     if (headBytes > settings.maxHeadBytes()) {
       throw new JournalException(
           String.format(
-              "the marks of %s persistence ids in %s take %s bytes at the head of a segment, more"
-                  + " than %s: raise segment-size",
+              "the sequence numbers of %s persistence ids in %s need %s bytes per segment, but"
+                  + " the limit is %s: raise segment-size",
               index.count(), files.dir(), headBytes, settings.maxHeadBytes()));
     }
-    long generation = nextGeneration++; // not used again, even if this attempt fails
+    long generation = nextGeneration++; // never reused, even if this attempt fails
     Path path = spares.take(lastResort);
     Disk.Handle file = null;
     try {
       file = disk.write(path);
       return new Prepared(path, writeHead(generation, file, SegmentHead.segments(alive), marks));
     } catch (IOException e) {
-      buffer.clear(); // the segment in use goes on with it
+      buffer.clear(); // The active segment shares this buffer and continues to use it.
       if (file != null) {
         file.close();
       }
@@ -88,8 +92,8 @@ final class SegmentOpener {
   }
 
   /**
-   * Names a prepared segment as one. Whether this succeeds or not, the next start may find the new
-   * head and cut older segments where it says that they end.
+   * Renames a prepared file to its segment name. Even if this call fails, the next startup may find
+   * the new segment and truncate older segments at the end offsets that it lists.
    */
   SegmentWriter name(Prepared prepared) throws IOException {
     Path segment = files.segment(prepared.writer().generation());

@@ -3,9 +3,11 @@ package aitta.server.persistence.journal;
 import aitta.server.persistence.journal.segment.JournalException;
 import java.util.List;
 
-/** Request to the writer thread. */
+/** A request to the journal's writer thread. */
 sealed interface Submission {
-  /** Callback for the result. Called once, on the executor for completions. */
+  /**
+   * Receives the result of a submission. Exactly one method is called, on the completion executor.
+   */
   interface Outcome {
     void done();
 
@@ -14,7 +16,7 @@ sealed interface Submission {
 
   Outcome outcome();
 
-  /** Memory used, counted against the limit of the queue. */
+  /** Returns the memory that this submission counts against the queue's size limit. */
   default int bytes() {
     return 0;
   }
@@ -22,7 +24,10 @@ sealed interface Submission {
   /** Events of one atomic write, encoded as the body of a record. */
   record Events(String id, int count, long firstSeqNr, long lastSeqNr, byte[] body, int bodyCrc) {}
 
-  /** Atomic writes that are answered together. Each one is all or nothing. */
+  /**
+   * A batch of atomic writes that share one acknowledgement. Each write is stored entirely or not
+   * at all.
+   */
   record Write(List<Events> records, Outcome outcome) implements Submission {
     @Override
     public int bytes() {

@@ -8,7 +8,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Queue of submissions for the writer, bounded in number and bytes. The writer takes all at once.
+ * The queue of submissions for the writer thread, bounded by count and by size. The writer drains
+ * the whole queue at once. This class is thread-safe.
  */
 final class SubmissionQueue {
   private final Path dir;
@@ -26,7 +27,10 @@ final class SubmissionQueue {
     this.maxBytes = maxBytes;
   }
 
-  /** Exception for what is not carried out because the journal was closed or its writer ended. */
+  /**
+   * Returns the exception for a submission that is rejected because the journal was closed or its
+   * writer thread died.
+   */
   static JournalException closed(Path dir, String why) {
     return new JournalException("the journal in " + dir + " is closed: " + why);
   }
@@ -34,15 +38,14 @@ final class SubmissionQueue {
   private static JournalException full(String bound, long limit) {
     return new JournalException(
         String.format(
-            "the journal's queue is full: %s = %s is reached, the disk is slower than the writers",
+            "the journal's write queue is full (%s = %s) because the disk cannot keep up; retry later",
             bound, limit));
   }
 
   /**
-   * Adds a submission. One that alone exceeds the limit in bytes is accepted when nothing else
-   * waits.
+   * Adds a submission. An empty queue accepts a submission even if it exceeds the size limit.
    *
-   * @throws JournalException if a limit would be exceeded, and after {@link #close}
+   * @throws JournalException if a limit would be exceeded or the queue is closed
    */
   void put(Submission submission) {
     int bytes = submission.bytes();
@@ -68,8 +71,8 @@ final class SubmissionQueue {
   }
 
   /**
-   * Removes and returns all submissions, waiting up to {@code maxWaitNanos} for the first; empty if
-   * none came or the queue is closed.
+   * Removes and returns all submissions, waiting up to {@code maxWaitNanos} for the first one.
+   * Returns an empty list on timeout, or if the queue is closed and drained.
    */
   List<Submission> takeAll(long maxWaitNanos) throws InterruptedException {
     lock.lock();

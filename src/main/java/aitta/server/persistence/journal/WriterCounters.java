@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Counters of the writer since the start. One writer, any number of readers. */
+/**
+ * Counts the journal's group commits, fsyncs and failures since startup. Only the writer thread
+ * updates the counters; any thread may read them.
+ */
 final class WriterCounters {
   private final FsyncTimes fsyncs = new FsyncTimes();
   private volatile Totals totals = new Totals(0, 0, 0, 0, 0);
@@ -34,7 +37,7 @@ final class WriterCounters {
     return fsyncs.snapshot();
   }
 
-  /** Histogram of fsync durations. One writer, any number of readers. */
+  /** A histogram of fsync durations. One thread updates it; any thread may read it. */
   private static final class FsyncTimes {
     /** Upper bounds of the buckets in ns; one more bucket holds everything slower. */
     private static final long[] BOUNDS = {

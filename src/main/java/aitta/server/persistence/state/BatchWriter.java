@@ -12,10 +12,10 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Writes rows and their table's mark in one batch, without RocksDB's log. The caller keeps the
- * database open and holds the table's lock.
+ * Writes rows and their table's {@link TableMark} in one atomic batch, without RocksDB's
+ * write-ahead log. The caller keeps the database open and holds the table's lock.
  *
- * @param heldWeight of the rows that all tables hold
+ * @param heldWeight total weight of the rows that all tables buffer in memory
  */
 record BatchWriter(
     RocksDB rocks,
@@ -26,13 +26,16 @@ record BatchWriter(
   private static final int BATCH_OVERHEAD_BYTES = 256;
   private static final int ROW_OVERHEAD_BYTES = 32;
 
-  /** Applies an event: holds its rows, or writes them if they are many. All or nothing. */
+  /**
+   * Applies an event's row changes atomically. They are buffered in memory, or written to RocksDB
+   * if they exceed the buffer's limit.
+   */
   void apply(TableId table, TableState state, List<RowChange> changes, TableMark mark, int tables)
       throws RocksDBException {
     HeldRows all = state.held().with(changes);
     if (!mayHold(table, state, all, tables)) {
-      // Not in one batch with the event: until that returns, a reader would find new values of
-      // some of its rows in RocksDB, and old ones of others among those that are held.
+      // Write the buffered rows first, in a separate batch. During a combined write, a reader could
+      // see some of the event's rows in RocksDB and older values of its other rows in the buffer.
       writeHeld(table, state);
       all = HeldRows.NONE.with(changes);
     }
@@ -53,7 +56,7 @@ record BatchWriter(
     state.applied(mark, rows);
   }
 
-  /** Writes the rows that a table holds, if any. */
+  /** Writes the table's buffered rows to RocksDB, if there are any. */
   void writeHeld(TableId table, TableState state) throws RocksDBException {
     if (state.held() != HeldRows.NONE) {
       write(table, state, state.held().sorted(), state.mark().orElseThrow());

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a checkpoint on another disk than the state's. RocksDB would copy all files in one call
- * that may take an hour and cannot be interrupted. So RocksDB only makes hard links in a folder
- * beside the state, and the files are copied from there.
+ * Creates a RocksDB checkpoint on a different disk from the store. RocksDB would copy all files in
+ * one call, which can take an hour and cannot be interrupted. Instead, RocksDB only creates hard
+ * links in a subdirectory of the store, and this class copies the files from there.
  */
 final class CopiedCheckpoint {
   private static final Logger LOG = LoggerFactory.getLogger(CopiedCheckpoint.class);
@@ -30,26 +30,29 @@ final class CopiedCheckpoint {
 
   private CopiedCheckpoint() {}
 
-  /** Whether {@code target}, a folder to be made, is on another disk than the state. */
+  /**
+   * Returns whether the directory {@code target}, which does not exist yet, would be on a different
+   * disk from the store.
+   */
   static boolean isNeeded(Path state, Path target) {
     try {
       Path parent = target.toAbsolutePath().getParent();
       return !Files.getFileStore(state).equals(Files.getFileStore(parent));
     } catch (IOException e) {
-      throw new StorageException("asking for the disk of " + target + ": " + e, e);
+      throw new StorageException("cannot determine the file system of " + target + ": " + e, e);
     }
   }
 
-  /** Names a new folder for links, to be made by the caller. */
+  /** Returns a fresh path for a directory of hard links. The caller creates the directory. */
   static Path links(Path state) {
     return state.resolve(PREFIX + System.nanoTime());
   }
 
   /**
-   * Makes a checkpoint.
+   * Creates a checkpoint in {@code target}.
    *
-   * @param link makes a folder with links to the state's files
-   * @param beforeEachPiece called for each MiB that is copied; ends the copy by throwing
+   * @param link creates a directory with hard links to the store's files
+   * @param beforeEachPiece called before each MiB is copied; it may throw to abort the copy
    */
   static void make(Path state, Path target, Consumer<Path> link, Runnable beforeEachPiece) {
     Path links = links(state);
@@ -92,24 +95,30 @@ final class CopiedCheckpoint {
     }
   }
 
-  /** Exception for a failed copy. The JDK tells a full disk from a broken one by message only. */
+  /**
+   * Returns the exception for a failed copy. The JDK distinguishes a full disk from a broken one
+   * only by the message text.
+   */
   static StorageException failure(Path target, IOException e) {
-    String message = "copying a checkpoint to " + target + ": " + e;
+    String message = "cannot copy a checkpoint to " + target + ": " + e;
     return message.contains("No space left") || message.contains("quota exceeded")
         ? new DiskFullException(message, e)
         : new StorageException(message, e);
   }
 
-  /** Deletes links left over from a crash. Nobody else may have the store open. */
+  /**
+   * Deletes the hard links that a crash left behind. The caller must have exclusive access to the
+   * store.
+   */
   static void deleteLeftoverLinks(Path state) {
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(state, PREFIX + "*")) {
       folders.forEach(CopiedCheckpoint::delete);
     } catch (IOException | DirectoryIteratorException e) {
-      LOG.warn("cannot look for left-over links in {}: {}", state, e.toString());
+      LOG.warn("Cannot list leftover checkpoint directories in {}: {}", state, e.toString());
     }
   }
 
-  /** Deletes links, not the state's files that they point to. */
+  /** Deletes a directory of hard links. The store's own files are unaffected. */
   private static void delete(Path links) {
     try {
       for (Path file : filesIn(links)) {
@@ -117,9 +126,10 @@ final class CopiedCheckpoint {
       }
       Files.deleteIfExists(links);
     } catch (NoSuchFileException e) {
-      LOG.debug("{} was never made, or was deleted by a later start", links);
+      LOG.debug("Temporary directory {} was never created or is already deleted", links);
     } catch (IOException e) {
-      LOG.warn("{} takes up space until the node starts again: {}", links, e.toString());
+      LOG.warn(
+          "Cannot delete {}; it uses disk space until the node restarts: {}", links, e.toString());
     }
   }
 

@@ -17,7 +17,10 @@ import java.util.List;
 final class EmptyRanges {
   static final EmptyRanges NONE = new EmptyRanges(List.of(), 0);
 
-  /** Maximum number of inner pieces, and maximum number of other ranges. */
+  /**
+   * The maximum number of ranges of each kind: those with a written row on both sides, and all
+   * others.
+   */
   static final int MAX_OF_EACH = 128;
 
   /** The range from {@code from}, inclusive, to {@code to}, exclusive. */
@@ -27,7 +30,7 @@ final class EmptyRanges {
     }
   }
 
-  private final List<Range> ranges; // sorted; they neither overlap nor touch
+  private final List<Range> ranges; // sorted; ranges neither overlap nor touch
   private final long version;
 
   private EmptyRanges(List<Range> ranges, long version) {

@@ -7,26 +7,33 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Rows of a table's last events, held in memory so that RocksDB gets them together. Readers see
- * them in front of RocksDB's own. A crash loses them as it loses RocksDB's memtable: the journal
- * has them. Immutable.
+ * An immutable write buffer with the row changes of a table's latest events, which are later
+ * written to RocksDB in one batch. Readers check this buffer before RocksDB. A crash loses the
+ * buffer just like RocksDB's memtable, and the journal replay restores it.
  *
- * <p>Writes are spread over all ranges, so most events have one key. A dozen of them in one sorted
- * batch share the call, the table's mark, and the way to their place in the memtable.
+ * <p>Writes are spread over all ranges, so most events change a single key. A sorted batch of a
+ * dozen events shares one native call, one update of the table's mark, and the search for the
+ * insert position in the memtable.
  */
 final class HeldRows {
   static final HeldRows NONE = new HeldRows(List.of(), null, 0);
 
-  /** Weight of a row beside its bytes. Far more than its heap, as each read passes all rows. */
+  /**
+   * The weight of a row in addition to its bytes. It is far more than the row's heap overhead,
+   * because every read searches all buffered rows.
+   */
   private static final int ROW_WEIGHT = 256;
 
-  /** Most for one table: 128 small rows, or those of 15 writes of 1 KiB. */
+  /** The maximum weight per table: 128 small rows, or the rows of 15 writes of 1 KiB. */
   private static final int MAX_WEIGHT = 32 << 10;
 
-  /** About the most for all tables together; logs may take as much again. */
+  /**
+   * The approximate maximum weight of all tables together. Raft log tables may use the same amount
+   * again.
+   */
   private static final int MAX_STORE_WEIGHT = 16 << 20;
 
-  /** Most for a table of a log, see {@link #fitsLog}. */
+  /** The maximum weight for a Raft log table. See {@link #fitsLog}. */
   private static final int MAX_LOG_WEIGHT = 1 << 20;
 
   private static final int MAX_LOG_ROWS = 512;
@@ -35,7 +42,7 @@ final class HeldRows {
       (one, other) -> Arrays.compareUnsigned(one.row(), other.row());
 
   private final List<RowChange> newest;
-  private final int[] hashes; // of the names of the newest rows
+  private final int[] hashes; // hash codes of the row keys in newest
   private final HeldRows earlier;
   private final int rows;
   private final long weight;
@@ -49,7 +56,7 @@ final class HeldRows {
     this.weight = weight;
   }
 
-  /** Returns these rows with those of the next event, however many that are. */
+  /** Returns a buffer that also contains the next event's changes. No size limit is checked. */
   HeldRows with(List<RowChange> changes) {
     long more = changes.isEmpty() ? ROW_WEIGHT : 0;
     for (RowChange change : changes) {
@@ -58,17 +65,21 @@ final class HeldRows {
     return new HeldRows(List.copyOf(changes), this, weight + more);
   }
 
-  /** Whether that is more than a table may hold in a store with so many. */
+  /**
+   * Returns whether this buffer exceeds one table's share in a store with the given number of
+   * tables.
+   */
   boolean isTooMuch(int tables) {
     return weight > Math.min(MAX_WEIGHT, MAX_STORE_WEIGHT / tables);
   }
 
   /**
-   * Whether a log's table may hold these although they are too much. A busy log deletes an entry a
-   * few events after it has written it, and RocksDB then never gets the entry. Not for small rows:
-   * their entries cost little, and each scan passes all that is held.
+   * Returns whether a Raft log table may keep this buffer even though it exceeds the normal limit.
+   * A busy Raft log deletes an entry a few events after writing it, so a buffered entry never has
+   * to reach RocksDB. Small rows do not qualify: they are cheap to write, and every scan has to
+   * search the whole buffer.
    *
-   * @param others weight of the rows that all other tables hold
+   * @param others total weight of the rows that all other tables buffer
    */
   boolean fitsLog(long others) {
     return rows <= MAX_LOG_ROWS
@@ -80,7 +91,7 @@ final class HeldRows {
     return weight;
   }
 
-  /** Last change of a row; null if there is none. */
+  /** Returns the latest buffered change of a row, or null if there is none. */
   RowChange find(byte[] row) {
     int hash = this == NONE ? 0 : Arrays.hashCode(row);
     for (HeldRows event = this; event != NONE; event = event.earlier) {
@@ -93,15 +104,15 @@ final class HeldRows {
     return null;
   }
 
-  /** Last change of each row, in the order of the rows. */
+  /** Returns the latest change of each row, sorted by row key. */
   List<RowChange> sorted() {
     return sorted(new byte[0], null);
   }
 
   /**
-   * Last change of each row within bounds, in the order of the rows.
+   * Returns the latest change of each row within the bounds, sorted by row key.
    *
-   * @param toExclusive null for no bound
+   * @param toExclusive the upper bound, or null if there is none
    */
   List<RowChange> sorted(byte[] fromInclusive, byte[] toExclusive) {
     List<RowChange> all = new ArrayList<>();
@@ -114,7 +125,7 @@ final class HeldRows {
         }
       }
     }
-    all.sort(BY_ROW); // stable: the last change of a row stays in front of its others
+    all.sort(BY_ROW); // The sort is stable, so the latest change of each row stays first.
     List<RowChange> last = new ArrayList<>(all.size());
     for (RowChange change : all) {
       if (last.isEmpty() || !Arrays.equals(last.get(last.size() - 1).row(), change.row())) {

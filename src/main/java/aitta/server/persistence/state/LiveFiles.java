@@ -7,11 +7,11 @@ import java.util.TreeSet;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 
-/** Finds the tables with rows in a file. */
+/** Determines which tables have rows in RocksDB's live SST files. */
 final class LiveFiles {
   private LiveFiles() {}
 
-  /** Tables with which a file begins. */
+  /** Returns the tables that contain the smallest key of some SST file. */
   static Set<TableId> firstTables(RocksDB rocks) {
     Set<TableId> found = new TreeSet<>();
     rocks.getLiveFilesMetaData().forEach(live -> found.add(RowKeys.table(live.smallestKey())));
@@ -19,14 +19,16 @@ final class LiveFiles {
   }
 
   /**
-   * Tables that may have rows in {@code file}: those of its first and last key, and those of {@code
-   * known} between. Empty if it is not a table file in use; blob files are not.
+   * Returns the tables that may have rows in {@code file}: the tables of its first and last key,
+   * and the {@code known} tables between them. Returns an empty set if the file is not a live SST
+   * file, for example if it is a blob file.
    */
   static Set<TableId> tablesIn(RocksDB rocks, String file, Collection<TableId> known) {
     Set<TableId> found = new TreeSet<>();
     for (LiveFileMetaData live : rocks.getLiveFilesMetaData()) {
       if (file != null && live.fileName().endsWith(file)) {
-        // A table with a damaged mark is not in `known`, but in the manifest.
+        // A table with a corrupt mark is missing from `known`, so take the first and last table
+        // from RocksDB's file metadata.
         TableId first = RowKeys.table(live.smallestKey());
         TableId last = RowKeys.table(live.largestKey());
         found.add(first);

@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Checks that RocksDB's list of files, the manifest, is complete. RocksDB takes a record of wrong
- * length for an interrupted write and silently opens an earlier state, with missing or older
- * tables. All other records have checksums, which RocksDB checks itself.
+ * Checks that RocksDB's manifest, its list of files, is complete. RocksDB treats a record with a
+ * corrupt length as a torn write and silently opens an earlier state, with missing or older tables.
+ * RocksDB detects other corruption itself, through checksums.
  */
 final class ManifestCheck {
   private static final int BLOCK = 32 * 1024;
@@ -16,13 +16,15 @@ final class ManifestCheck {
   private ManifestCheck() {}
 
   /**
-   * Whether the manifest is complete; also true if it cannot be read, which RocksDB reports itself.
+   * Returns whether the manifest is complete. Also returns true if it cannot be read, because
+   * RocksDB reports that failure itself.
    */
   static boolean isWhole(Path directory) {
     try {
       String name = Files.readString(directory.resolve("CURRENT")).strip();
       return isWhole(Files.readAllBytes(directory.resolve(name)));
-    } catch (IOException | RuntimeException e) { // any bytes may stand there
+      // A corrupt CURRENT file may contain arbitrary bytes.
+    } catch (IOException | RuntimeException e) {
       return true;
     }
   }

@@ -13,16 +13,16 @@ import org.rocksdb.RocksIterator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the tables of a store and their marks, with one seek per table. */
+/** Finds the tables of a store and loads the {@link TableMark} of each, with one seek per table. */
 final class MarkLoader {
   private static final Logger LOG = LoggerFactory.getLogger(MarkLoader.class);
-  private static final int MOST_RANGES = 65_536;
+  private static final int MAX_RANGES = 65_536;
 
   private MarkLoader() {}
 
   /**
-   * Loads all readable marks. Damaged ones are left out; reading such a mark by its table's name
-   * throws.
+   * Loads all readable table marks. Unreadable marks are omitted; a later attempt to read one of
+   * them directly throws an exception.
    */
   static NavigableMap<TableId, TableMark> load(RocksDB rocks) {
     NavigableMap<TableId, TableMark> marks = new TreeMap<>();
@@ -34,15 +34,18 @@ final class MarkLoader {
         try {
           from = next(keys, marks);
         } catch (RocksDBException e) {
-          LOG.warn("tables from {} on cannot be read: {}", from, e.getMessage());
-          from = behindDamage(keys, from);
+          LOG.warn("Skipping unreadable tables, starting at {}: {}", from, e.getMessage());
+          from = skipCorruption(keys, from);
         }
       }
     }
     return marks;
   }
 
-  /** Takes the mark at the iterator and goes to the next table; null behind the last one. */
+  /**
+   * Reads the table mark at the iterator's position and seeks to the next table. Returns the table
+   * that was read, or null if there are no more tables.
+   */
   private static TableId next(RocksIterator keys, NavigableMap<TableId, TableMark> marks)
       throws RocksDBException {
     if (!keys.isValid()) {
@@ -54,7 +57,7 @@ final class MarkLoader {
     if (RowKeys.isMark(key)) {
       marks.put(table, parse(table, keys.value()));
     } else {
-      LOG.warn("{} has rows but no mark: left over from a dropped table", table);
+      LOG.warn("Ignoring leftover rows of the dropped table {}", table);
     }
     keys.seek(RowKeys.end(table));
     return table;
@@ -65,15 +68,18 @@ final class MarkLoader {
       return TableMark.decode(stored);
     } catch (IllegalArgumentException e) {
       throw new CorruptionException(
-          "the mark of " + table + ": " + e.getMessage(), null, Set.of(table), e);
+          "cannot decode the metadata of table " + table + ": " + e.getMessage(),
+          null,
+          Set.of(table),
+          e);
     }
   }
 
   /**
-   * Finds the next readable table behind damage by trying every range, and moves the iterator
-   * there; null if there is none.
+   * Moves the iterator to the first readable table after a corrupt region, by trying each range in
+   * order. Returns null if there is none.
    */
-  private static TableId behindDamage(RocksIterator keys, TableId from) {
+  private static TableId skipCorruption(RocksIterator keys, TableId from) {
     TableId next = from;
     while (true) {
       next = after(next);
@@ -88,7 +94,7 @@ final class MarkLoader {
   }
 
   private static TableId after(TableId table) {
-    if (table.range() + 1 < MOST_RANGES) {
+    if (table.range() + 1 < MAX_RANGES) {
       return new TableId(table.kind(), table.range() + 1, 0);
     }
     return table.kind() < TableId.LOG ? new TableId((byte) (table.kind() + 1), 0, 0) : null;

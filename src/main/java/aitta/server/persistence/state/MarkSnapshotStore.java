@@ -13,12 +13,12 @@ import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import scala.concurrent.Future;
 
 /**
- * Presents the rows of a table to Pekko Persistence as its snapshot. A writer recovers from its
- * {@link TableMark}, and Pekko replays only the events after it.
+ * A Pekko snapshot store that presents a table's rows as its actor's snapshot. The actor recovers
+ * from its {@link TableMark}, and Pekko replays only the later events.
  *
- * <p>Pekko Persistence plugin with the name {@code aitta.state-snapshots}; it gets the store from
- * {@link StorageSetup}. A writer's {@code snapshotAdapter} makes its state from the mark. Writers
- * never ask for snapshots: the mark moves with every {@link RowStore#apply}.
+ * <p>The plugin is named {@code aitta.state-snapshots} and gets the store from {@link
+ * StorageSetup}. The actor's {@code snapshotAdapter} restores its in-memory state from the mark.
+ * Actors never save snapshots, because every {@link RowStore#apply} advances the mark.
  */
 public final class MarkSnapshotStore extends SnapshotStore {
   private final StorageSetup setup;
@@ -38,13 +38,14 @@ public final class MarkSnapshotStore extends SnapshotStore {
             .orElseThrow(
                 () ->
                     new IllegalStateException(
-                        "the actor system was made without a StorageSetup: "
-                            + "aitta.state-snapshots has no store to read"));
+                        "aitta.state-snapshots needs a store; create the actor system with a"
+                            + " StorageSetup"));
   }
 
   /**
-   * Loads the mark as the only snapshot; empty if it does not match {@code criteria}. Fails like
-   * {@link StateStore#mark}, or if {@code persistenceId} names no table.
+   * Loads the table's mark as its only snapshot, or returns empty if the mark does not match {@code
+   * criteria}. The future fails if {@link StateStore#mark} throws or {@code persistenceId} is not a
+   * table name.
    */
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
@@ -62,15 +63,15 @@ public final class MarkSnapshotStore extends SnapshotStore {
     }
   }
 
-  /** Always fails, since the rows are already saved. */
+  /** Always fails. A table's rows are its snapshot, so an actor must not save another one. */
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
     return Futures.failed(
         new StorageException(
             metadata.persistenceId()
-                + " asked for a snapshot at "
+                + " tried to save a snapshot at sequence number "
                 + metadata.sequenceNr()
-                + ": its rows are its snapshot, written by StateStore.apply",
+                + "; this is not supported, because its table serves as its snapshot",
             null));
   }
 
@@ -94,7 +95,7 @@ public final class MarkSnapshotStore extends SnapshotStore {
   }
 
   private static SelectedSnapshot snapshot(String persistenceId, TableMark mark) {
-    // Marks have no time; 0 matches every selection.
+    // A table mark has no timestamp. The value 0 matches the default selection criteria.
     return SelectedSnapshot.create(new SnapshotMetadata(persistenceId, mark.seqNr(), 0L), mark);
   }
 }

@@ -4,11 +4,11 @@ import aitta.server.persistence.state.table.StoreClosedException;
 import java.util.concurrent.locks.StampedLock;
 
 /**
- * Protects native memory from being freed while in use. RocksDB's Java classes crash the process
- * when used after close.
+ * Prevents native memory from being freed while it is in use. RocksDB's Java classes crash the
+ * process if they are used after being closed.
  *
- * <p>Any number of threads may enter at once; {@link #close} waits until all have left. Not
- * reentrant.
+ * <p>Any number of threads may enter at once; {@link #close} waits until all have left. The guard
+ * is not reentrant.
  */
 final class NativeGuard {
   private final StampedLock lock = new StampedLock();
@@ -20,10 +20,10 @@ final class NativeGuard {
   }
 
   /**
-   * Enters the guard; every call needs a {@link #leave}.
+   * Enters the guard. Every call must be paired with a call to {@link #leave}.
    *
-   * @return stamp for {@link #leave}
-   * @throws StoreClosedException after {@link #close}
+   * @return the stamp to pass to {@link #leave}
+   * @throws StoreClosedException if the guard is closed
    */
   long enter() {
     long stamp = lock.readLock();
@@ -38,7 +38,10 @@ final class NativeGuard {
     lock.unlockRead(stamp);
   }
 
-  /** Closes the guard and runs {@code last} alone. A second call does nothing. */
+  /**
+   * Waits until all threads have left, closes the guard, and runs {@code last} with exclusive
+   * access. A second call does nothing.
+   */
   void close(Runnable last) {
     long stamp = lock.writeLock();
     try {

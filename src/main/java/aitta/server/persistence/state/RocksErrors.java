@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Converts RocksDB's errors to exceptions that tell what can be done. */
+/**
+ * Converts RocksDB errors to typed exceptions, so that callers can distinguish a full disk,
+ * corruption and other failures.
+ */
 final class RocksErrors {
   private static final Pattern TABLE_FILE = Pattern.compile("[0-9]{6,}\\.(?:sst|blob)");
   private static final Pattern ANY_FILE =
@@ -20,19 +23,22 @@ final class RocksErrors {
       Pattern.compile("[0-9]{6,}\\.(?:sst|blob): No such file or directory");
   private static final String REMEDY =
       ". Restore the file if you can; otherwise move the directory away and"
-          + " start again: the node then begins empty and is filled from the other replicas";
+          + " restart. The node then starts empty and is refilled from the other replicas";
 
-  /** Codes that RocksDB reports for damage that looks like another version or setting. */
+  /**
+   * Status codes that RocksDB returns when a corrupt file looks like an incompatible version or
+   * option.
+   */
   private static final Set<Status.Code> UNREADABLE =
       Set.of(Status.Code.InvalidArgument, Status.Code.NotSupported, Status.Code.NotFound);
 
   private RocksErrors() {}
 
   /**
-   * Exception for a failed operation on an open store.
+   * Returns the exception for a failed operation on an open store.
    *
-   * @param doing the operation, for the message: "reading a row of range-17-1"
-   * @param tables tables affected, if the error is damage
+   * @param doing describes the operation in the message, such as "reading a row of range-17-1"
+   * @param tables the affected tables, if the error is corruption
    */
   static StorageException of(RocksDBException e, String doing, Set<TableId> tables) {
     String message = doing + ": " + e.getMessage();
@@ -46,9 +52,10 @@ final class RocksErrors {
   }
 
   /**
-   * Exception for a failed write or flush. Damage found by compaction stops all writes.
+   * Returns the exception for a failed write or flush. Corruption reported here was found by
+   * compaction and stops all writes.
    *
-   * @param tables tables that the damaged file may hold
+   * @param tables the tables that may have rows in the corrupt file
    */
   static StorageException ofWrite(RocksDBException e, String doing, Set<TableId> tables) {
     return isCorruption(e)
@@ -56,12 +63,12 @@ final class RocksErrors {
         : of(e, doing, tables);
   }
 
-  /** Exception for a failure to open the store in {@code dir}. */
+  /** Returns the exception for a failure to open the store in {@code dir}. */
   static StorageException ofOpen(RocksDBException e, Path dir) {
     String found = String.valueOf(e.getMessage());
     if (found.contains(dir.resolve("LOCK").toString())) {
       return new StorageException(
-          dir + " is open in another process or another store of this one: " + found, e);
+          dir + " is open in another process, or already open in this one: " + found, e);
     }
     String message = "opening the state in " + dir + ": " + found;
     if (isDiskFull(e)) {
@@ -84,15 +91,15 @@ final class RocksErrors {
         cause);
   }
 
-  /** Whether rows are damaged, or lost with a missing file. */
+  /** Returns whether the error reports corrupt data or a missing data file. */
   static boolean isCorruption(RocksDBException e) {
     return code(e) == Status.Code.Corruption
         || MISSING.matcher(String.valueOf(e.getMessage())).find();
   }
 
   /**
-   * File named in the message; null if none. Table files are preferred, as the manifest is often
-   * named too.
+   * Returns the file name in the error message, or null if there is none. SST and blob files take
+   * precedence, because messages about them often mention the manifest too.
    */
   static String file(RocksDBException e) {
     String message = String.valueOf(e.getMessage());

@@ -19,7 +19,10 @@ import org.rocksdb.Statistics;
 import org.rocksdb.StatsLevel;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
-/** RocksDB's options and the native objects that they refer to. To be closed after the database. */
+/**
+ * Owns RocksDB's options and the native objects that they refer to. Close this object after closing
+ * the database.
+ */
 final class RocksOptions implements AutoCloseable {
   private static final long MIB = 1L << 20;
   private static final int FILTER_BITS_PER_KEY = 10;
@@ -32,7 +35,7 @@ final class RocksOptions implements AutoCloseable {
   private final Cache blockCache;
 
   RocksOptions(StateSettings settings) {
-    // Counters only: histograms read the clock twice per get.
+    // Collect only counters, because histograms would read the clock twice per get.
     statistics = own(new Statistics(EnumSet.allOf(HistogramType.class)));
     statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
     blockCache = own(new HyperClockCache(settings.blockCacheBytes(), 0, -1, false));
@@ -59,8 +62,9 @@ final class RocksOptions implements AutoCloseable {
   }
 
   /**
-   * Keeps indexes and filters in the block cache, in parts, so that memory stays bounded however
-   * much is stored. Only their top level is pinned, some 10 bytes per 1,000 rows.
+   * Keeps partitioned indexes and filters in the block cache, so that memory stays bounded
+   * regardless of the data size. Only their top level is pinned, which takes about 10 bytes per
+   * 1,000 rows.
    */
   private BlockBasedTableConfig tables() {
     return new BlockBasedTableConfig()
@@ -82,7 +86,7 @@ final class RocksOptions implements AutoCloseable {
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTargetFileSizeBase(64 * MIB)
         .setMaxBackgroundJobs(settings.maxBackgroundJobs())
-        // Written back bit by bit, so that a large file does not delay the journal's fsync.
+        // Sync files incrementally, so that a large file does not delay the journal's fsync.
         .setBytesPerSync(MIB);
     if (settings.filesPerTable()) {
       options.setSstPartitionerFactory(
@@ -96,7 +100,7 @@ final class RocksOptions implements AutoCloseable {
         .setMaxWriteBufferNumber(StateSettings.MEMTABLES)
         .setMemtablePrefixBloomSizeRatio(0.02)
         .setMemtableWholeKeyFiltering(true)
-        // There is no log to recycle or recover, and StateStore flushes before it closes.
+        // There is no write-ahead log to recycle, and StateStore flushes before it closes.
         .setRecycleLogFileNum(0)
         .setAvoidFlushDuringShutdown(true);
   }
@@ -129,7 +133,7 @@ final class RocksOptions implements AutoCloseable {
     options
         .setParanoidChecks(true)
         .setForceConsistencyChecks(true)
-        // New files are read back before the old ones are deleted.
+        // RocksDB reads each new file back before it deletes the old ones.
         .setParanoidFileChecks(true);
   }
 

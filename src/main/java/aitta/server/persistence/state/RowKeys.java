@@ -5,11 +5,11 @@ import aitta.server.persistence.state.table.TableId;
 import java.nio.ByteBuffer;
 
 /**
- * Keys of tables and rows in RocksDB.
+ * Encodes the RocksDB keys of tables and rows.
  *
- * <p>A key is kind (1 byte), range (4), taken (4), section (1), row. Numbers are big-endian and
- * never negative, so that tables are contiguous and sorted. A table's sections are its mark and its
- * rows.
+ * <p>A key consists of the {@link TableId} (kind: 1 byte, range: 4 bytes, taken: 4 bytes), a
+ * section byte and the row key. Numbers are big-endian and never negative, so each table is
+ * contiguous and tables are sorted. A table has two sections: its {@code TableMark} and its rows.
  */
 public final class RowKeys {
   static final int TABLE_BYTES = 9;
@@ -21,7 +21,9 @@ public final class RowKeys {
 
   private RowKeys() {}
 
-  /** First key of a section; also the key of the mark. */
+  /**
+   * Returns the first key of a table's section. For the {@code MARK} section, this is the only key.
+   */
   static byte[] section(TableId table, byte section) {
     byte[] key = new byte[PREFIX_BYTES];
     put(table, section, key);
@@ -44,7 +46,7 @@ public final class RowKeys {
     return PREFIX_BYTES + row.length;
   }
 
-  /** First key of the table. */
+  /** Returns the inclusive lower bound of the table's keys. */
   public static byte[] start(TableId table) {
     return ByteBuffer.allocate(TABLE_BYTES)
         .put(table.kind())
@@ -53,7 +55,10 @@ public final class RowKeys {
         .array();
   }
 
-  /** First key behind the table. {@code taken + 1} may overflow, since keys compare as unsigned. */
+  /**
+   * Returns the exclusive upper bound of the table's keys. The increment may overflow safely,
+   * because keys compare as unsigned bytes.
+   */
   public static byte[] end(TableId table) {
     return ByteBuffer.allocate(TABLE_BYTES)
         .put(table.kind())
@@ -63,13 +68,14 @@ public final class RowKeys {
   }
 
   /**
-   * Table that {@code key} belongs to.
+   * Returns the table that {@code key} belongs to.
    *
-   * @throws IllegalArgumentException if no table has such keys
+   * @throws IllegalArgumentException if the key does not start with a valid table id
    */
   public static TableId table(byte[] key) {
     if (key.length < TABLE_BYTES) {
-      throw new IllegalArgumentException("a key of " + key.length + " bytes is in no table");
+      throw new IllegalArgumentException(
+          "a key of " + key.length + " bytes is too short for a table id");
     }
     ByteBuffer bytes = ByteBuffer.wrap(key);
     return new TableId(bytes.get(), bytes.getInt(), bytes.getInt());

@@ -7,18 +7,18 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Reads single rows. The caller keeps the database open. */
+/** Reads individual rows from RocksDB. The caller keeps the database open. */
 record RowReader(RocksDB rocks, ColumnFamilyHandle family) {
   private static final int USUAL_VALUE_BYTES = 64 << 10;
   private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
 
-  /** Buffers of one thread, reused between calls; results are copied from them. */
+  /** Per-thread buffers that are reused between calls. Results are copied out of them. */
   private static final class Scratch {
     final byte[] key = new byte[RowKeys.MAX_BYTES];
     final byte[] value = new byte[USUAL_VALUE_BYTES];
   }
 
-  /** Value of the row; null if there is none. */
+  /** Returns the row's value, or null if the row does not exist. */
   byte[] get(ReadOptions options, TableId table, byte[] row) throws RocksDBException {
     Scratch scratch = SCRATCH.get();
     int keyBytes = RowKeys.put(table, RowKeys.ROW, row, scratch.key);
@@ -36,7 +36,7 @@ record RowReader(RocksDB rocks, ColumnFamilyHandle family) {
     return rocks.get(family, options, key, 0, keyBytes, value, 0, value.length);
   }
 
-  /** Mark of the table as stored; null if there is none. */
+  /** Returns the table's encoded {@code TableMark}, or null if there is none. */
   byte[] mark(ReadOptions options, TableId table) throws RocksDBException {
     return rocks.get(family, options, RowKeys.section(table, RowKeys.MARK));
   }

@@ -16,7 +16,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Read-only access to a checkpoint of a {@link StateStore}. All calls block.
+ * Provides read-only access to a checkpoint of a {@link StateStore}. All calls block.
  *
  * <p>Every method may throw {@link aitta.server.persistence.state.table.CorruptionException}.
  */
@@ -41,7 +41,7 @@ public final class SavedState implements TableRows, AutoCloseable {
    * Opens a checkpoint without writing to its directory.
    *
    * @throws aitta.server.persistence.state.table.CorruptionException if a file is missing or
-   *     damaged. Damage within a table file is found when it is read.
+   *     corrupt. Corruption inside an SST file is detected only when that part is read.
    */
   public static SavedState open(Path directory) {
     NativeLibrary.ROCKSDB.load();
@@ -56,9 +56,9 @@ public final class SavedState implements TableRows, AutoCloseable {
   }
 
   /**
-   * Makes a checkpoint in {@code target}, by hard links if on the same disk.
+   * Creates a checkpoint in {@code target}, using hard links if it is on the same disk.
    *
-   * @throws aitta.server.persistence.state.table.DiskFullException if there is no room
+   * @throws aitta.server.persistence.state.table.DiskFullException if the disk is full
    */
   static void make(RocksDB rocks, Path target) {
     try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
@@ -68,7 +68,7 @@ public final class SavedState implements TableRows, AutoCloseable {
     }
   }
 
-  /** Settings with a small cache, as each row is read only once. */
+  /** Returns settings with a small block cache, because each row is read only once. */
   private static StateSettings settings() {
     StateSettings usual = StateSettings.defaults();
     return new StateSettings(
@@ -81,18 +81,19 @@ public final class SavedState implements TableRows, AutoCloseable {
         usual.filesPerTable());
   }
 
-  /** Marks of all tables. */
+  /** Returns the {@link TableMark} of every table in the checkpoint. */
   public SortedMap<TableId, TableMark> marks() {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       return MarkLoader.load(rocks);
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
   /**
-   * Marks of the newest table of each range; older tables are not in use.
+   * Returns the {@link TableMark} of the newest table of each range. Older tables are no longer in
+   * use.
    *
    * @param kind {@link TableId#RANGE} or {@link TableId#LOG}
    */
@@ -106,40 +107,38 @@ public final class SavedState implements TableRows, AutoCloseable {
     return marks;
   }
 
-  /** Value of the row; null if there is none. See {@link StateStore#get}. */
   @Override
   public byte[] get(TableId table, byte[] row) {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       return reader.get(options, table, row);
     } catch (RocksDBException e) {
       throw RocksErrors.of(e, "reading a row of " + table, Set.of(table));
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
-  /** Scans rows in order. See {@link StateStore#scan}. */
   @Override
   public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       return new TableScan(
           table, fromInclusive, toExclusive, new TableState(null), guard, scans, rocks);
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
   /** Verifies the checksums of all table files. Large values are only checked when read. */
   public void verify() {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       rocks.verifyChecksum();
     } catch (RocksDBException e) {
       throw RocksErrors.of(e, "checking all table files", Set.of());
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 

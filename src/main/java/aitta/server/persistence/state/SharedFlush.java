@@ -4,10 +4,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Shares one flush among callers who ask at the same time.
+ * Coalesces concurrent flush requests into one flush.
  *
- * <p>A flush in progress may have begun before a caller's last write, so callers who arrive during
- * it share the next one.
+ * <p>A flush in progress may have started before a caller's last write, so callers that arrive
+ * during a flush share the next one.
  */
 final class SharedFlush {
   private final Runnable flush;
@@ -20,16 +20,18 @@ final class SharedFlush {
   private RuntimeException failure;
 
   /**
-   * @param flush makes everything durable that was written before it began
+   * Wraps a flush operation.
+   *
+   * @param flush makes all writes durable that completed before it started
    */
   SharedFlush(Runnable flush) {
     this.flush = flush;
   }
 
   /**
-   * Waits until a flush that began after this call has succeeded.
+   * Waits until a flush that started after this call has succeeded.
    *
-   * @throws RuntimeException what that flush threw
+   * @throws RuntimeException the exception of that flush, if it failed
    */
   void run() {
     lock.lock();

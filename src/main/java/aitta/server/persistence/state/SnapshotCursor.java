@@ -45,7 +45,8 @@ final class SnapshotCursor {
   private final Snapshot snapshot;
   private final BoundedIterator main;
 
-  // The last search found this row, or none if it is null, and no other row in the searched range.
+  // The result of the last search (null if it found nothing) and the searched range, which contains
+  // no other row.
   private byte[] row;
   private byte[] searchedFrom = START;
   private byte[] searchedTo = START;
@@ -141,9 +142,12 @@ final class SnapshotCursor {
     snapshot.close();
   }
 
-  /** Takes over the position of the main iterator, or returns false if the iterator gave up. */
+  /**
+   * Records the row at the main iterator's position. Returns false if the iterator stopped after
+   * skipping too many entries.
+   */
   private boolean readMain() throws RocksDBException {
-    // Nothing is known about any range if this search fails.
+    // Reset the cached result first, so that it is not reused if this search fails.
     row = null;
     searchedFrom = START;
     searchedTo = START;
@@ -185,8 +189,7 @@ final class SnapshotCursor {
   private byte[] search(byte[] from, byte[] to, boolean forward) throws RocksDBException {
     try (BoundedIterator unlimited = new BoundedIterator(from, to, 0)) {
       if (tombstones.isTableDropped()) { // A snapshot does not keep the files of a dropped table.
-        throw new StorageException(
-            table + " was dropped during a scan; start the scan again", null);
+        throw new StorageException(table + " was dropped during a scan; restart the scan", null);
       }
       if (forward) {
         unlimited.rows.seekToFirst();
@@ -229,7 +232,7 @@ final class SnapshotCursor {
       rows = rocks.newIterator(options);
     }
 
-    /** Returns the name of the current row, or null if the iterator has reached its bound. */
+    /** Returns the key of the current row, or null if the iterator has reached its bound. */
     byte[] row() throws RocksDBException {
       if (!rows.isValid()) {
         rows.status();

@@ -9,27 +9,30 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteOptions;
 
-/** Copies a store row by row. Unlike compaction, that reads little of dropped tables. */
+/**
+ * Copies a store row by row. Unlike compaction, this reads very little of the files of dropped
+ * tables, which may be corrupt.
+ */
 final class StateCopy {
   private StateCopy() {}
 
   /**
-   * Writes all rows and marks of a closed store to a new one, and forces them to disk.
+   * Copies all rows and table marks of a closed store to a new store, and flushes the copy to disk.
    *
-   * @throws RocksDBException if one cannot be read, or there is no room
+   * @throws RocksDBException if a row cannot be read or the disk is full
    */
   static void make(Path directory, Path target, StateSettings settings) throws RocksDBException {
     NativeLibrary.loadForStore(directory);
     StoreDirectory.prepare(target);
     try (RocksOptions options = new RocksOptions(settings);
         ReadOptions once = new ReadOptions().setFillCache(false);
-        WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
+        WriteOptions withoutWal = new WriteOptions().setDisableWAL(true);
         FlushOptions waiting = new FlushOptions().setWaitForFlush(true);
         RocksDB from = RocksDB.openReadOnly(options.options(), directory.toString());
         RocksDB to = RocksDB.open(options.options(), target.toString());
         RocksIterator rows = from.newIterator(once)) {
       for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-        to.put(withoutLog, rows.key(), rows.value());
+        to.put(withoutWal, rows.key(), rows.value());
       }
       rows.status();
       to.flush(waiting);

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a store even if its files are damaged: moves a damaged one away and begins an empty one,
- * which is then filled from other nodes.
+ * Opens a store even if its files are corrupt. A corrupt store is moved aside and replaced with an
+ * empty one, which is then refilled from other nodes.
  */
 public final class StateRescue {
   private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
@@ -24,7 +24,7 @@ public final class StateRescue {
 
   private StateRescue() {}
 
-  /** Whether the directory has no store, not even a damaged one. */
+  /** Returns whether the directory contains no store, not even a corrupt one. */
   public static boolean isMissing(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       return files.noneMatch(file -> !file.getFileName().toString().startsWith("LOG"));
@@ -34,18 +34,21 @@ public final class StateRescue {
   }
 
   /**
-   * Opens the store, or an empty one if it is damaged.
+   * Opens the store, or replaces it with an empty one if it is corrupt.
    *
-   * @param without damaged tables, see {@link StateStore#open(Path, StateSettings, Set)}
+   * @param without corrupt tables to drop; see {@link StateStore#open(Path, StateSettings, Set)}
    * @param beforeLoss called before opening a store that may have lost data
-   * @throws StorageException if not even an empty store can be made
+   * @throws StorageException if not even an empty store can be created
    */
   public static StateStore open(
       Path directory, StateSettings settings, Set<TableId> without, Runnable beforeLoss) {
     return open(directory, settings, without, true, beforeLoss);
   }
 
-  /** The same for a store that keeps its damaged tables: compaction would stop all writes. */
+  /**
+   * Opens the store like {@link #open}, but keeps its corrupt tables. Compaction is disabled,
+   * because it would hit the corruption and stop all writes.
+   */
   public static StateStore openUncompacted(
       Path directory, StateSettings settings, Runnable beforeLoss) {
     return open(directory, settings, Set.of(), false, beforeLoss);
@@ -59,8 +62,8 @@ public final class StateRescue {
       Runnable beforeLoss) {
     if (!ManifestCheck.isWhole(directory)) {
       LOG.error(
-          "The list of files of the state in {} is incomplete: newer data may be missing."
-              + " Its replicas count again once they have caught up with others.",
+          "The RocksDB manifest in {} is incomplete, so recent data may be missing. This node's"
+              + " replicas do not count towards quorums until they have caught up.",
           directory);
       beforeLoss.run();
     }
@@ -73,19 +76,20 @@ public final class StateRescue {
   }
 
   /**
-   * Gets rid of damaged files without losing a row: puts a copy in the place of a closed store. To
-   * be repeated after a crash.
+   * Replaces a closed store with a row-by-row copy, which removes corrupt files without losing a
+   * row. If the process crashes during this call, call it again after the restart.
    *
-   * @return false if a table still has damage, or there is no room; the store keeps its rows
+   * @return false if a table is still corrupt or the disk is full; the store then keeps its rows
    */
   public static boolean rewrite(Path directory, StateSettings settings) throws IOException {
     Path copy = directory.resolveSibling(directory.getFileName() + ".rewritten");
     Path part = directory.resolveSibling(directory.getFileName() + ".rewriting");
     Folders.delete(part);
-    if (!isMissing(directory)) { // else a crash may have come between the last two moves
+    // The store can be missing if an earlier call crashed between the two directory moves below.
+    if (!isMissing(directory)) {
       Folders.delete(copy);
       if (!ManifestCheck.isWhole(directory)) {
-        return false; // a copy would hide that
+        return false; // A copy would hide the fact that the manifest is incomplete.
       }
       try {
         try (StateStore store = StateStore.open(directory, settings, Set.of(), false)) {
@@ -95,27 +99,29 @@ public final class StateRescue {
       } catch (RocksDBException | StorageException e) {
         Folders.delete(part);
         LOG.error(
-            "The state cannot be written anew: {}. Nothing is dropped, but without compaction it"
-                + " grows and gets slower. If the disk is full, make room. If it is damage, restore a"
-                + " backup from before it; or read all data, accept the loss, and restart. If this"
-                + " message comes again, export the data and import it into an empty node.",
+            "Cannot rewrite the store to remove its corrupt files: {}. No data was dropped, but"
+                + " compaction is disabled, so the store will grow and slow down. If the disk is"
+                + " full, free some space. If data is corrupt, restore an earlier backup, or read"
+                + " all data, accept the loss and restart. If this error recurs, export the data"
+                + " and import it into an empty node.",
             e.getMessage());
         return false;
       }
       Files.move(part, copy);
-      Path old = moveAway(directory, false);
-      LOG.warn("The state was written anew, without its damaged files. {} may be deleted.", old);
+      Path old = moveAside(directory, false);
+      LOG.warn(
+          "Rewrote the store without its corrupt files. You can delete the old copy, {}.", old);
     } else if (!Files.exists(copy)) {
       return false;
     }
-    Folders.delete(directory); // an emptied one
+    Folders.delete(directory); // The directory may still exist without a store in it.
     Files.move(copy, directory);
     Folders.force(directory.toAbsolutePath().getParent());
     return true;
   }
 
-  /** Returns where the store is now. */
-  private static Path moveAway(Path directory, boolean deletesEarlier) {
+  /** Renames the store's directory to mark it as corrupt, and returns the new path. */
+  private static Path moveAside(Path directory, boolean deletesEarlier) {
     Path movedTo =
         directory.resolveSibling(directory.getFileName() + DAMAGED + System.currentTimeMillis());
     try {
@@ -125,24 +131,32 @@ public final class StateRescue {
       Files.move(directory, movedTo);
       Folders.force(movedTo.getParent());
     } catch (IOException e) {
-      throw new StorageException("moving the damaged state away from " + directory + ": " + e, e);
+      throw new StorageException(
+          "cannot move aside the corrupt store in " + directory + ": " + e, e);
     }
     return movedTo;
   }
 
-  /** Moves the current store away, in the place of those moved earlier, and opens an empty one. */
+  /**
+   * Moves the current store aside, deletes any stores that were moved aside earlier, and opens an
+   * empty store.
+   */
   public static StateStore openEmpty(Path directory, StateSettings settings, String why) {
-    Path movedTo = moveAway(directory, true);
+    Path movedTo = moveAside(directory, true);
     LOG.error(
-        "The state of this node cannot be used: {}. It was moved to {}, and the node begins with an"
-            + " empty one, filled from other replicas. Delete that folder once they have caught up; with no"
-            + " other replicas left, stop the node and restore a backup of the data directory.",
+        "The state of this node cannot be used: {}. It was moved to {}, and the node starts with"
+            + " an empty store that is refilled from other replicas. Delete the moved directory once"
+            + " this node has caught up. If no other replicas exist, stop the node and restore a"
+            + " backup of the data directory.",
         why,
         movedTo);
     return StateStore.open(directory, settings);
   }
 
-  /** Stores moved away earlier. To be deleted, or they could fill the disk. */
+  /**
+   * Returns the corrupt stores that were moved aside earlier. They could fill the disk unless they
+   * are deleted.
+   */
   private static List<Path> earlier(Path directory) throws IOException {
     String prefix = directory.getFileName() + DAMAGED;
     try (Stream<Path> files = Files.list(directory.toAbsolutePath().getParent())) {

@@ -6,15 +6,15 @@ import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
 /**
- * Statistics of RocksDB: counters since the store was opened, and current values. In bytes unless
- * the name says otherwise.
+ * RocksDB's statistics: current values, and counters since the store was opened.
  *
- * @param stallMicros total time that writes waited for flush or compaction
- * @param filterHits reads of absent rows answered by a filter alone
- * @param skippedEntries tombstones and old versions that closed scans have stepped over
- * @param level0Files files that every read must check; many mean that compaction is behind
- * @param writesStopped whether writes wait now
- * @param backgroundErrors failed flushes and compactions since the store was opened
+ * @param stallMicros total time that writes waited for flushes or compactions
+ * @param filterHits lookups of absent rows that a Bloom filter resolved without reading data
+ * @param skippedEntries tombstones and old versions skipped by scans that have been closed
+ * @param level0Files number of files that every read must check; a high number means that
+ *     compaction is falling behind
+ * @param writesStopped whether RocksDB is currently blocking writes
+ * @param backgroundErrors number of failed flushes and compactions
  */
 public record StateStatistics(
     long tableBytes,

@@ -28,14 +28,16 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /**
- * Stores the state of a node: tables of rows of bytes, in one RocksDB without a write-ahead log.
+ * Stores a node's state as tables of binary rows, in one RocksDB instance without a write-ahead
+ * log.
  *
- * <p>Rows from {@link #apply} can be read at once, and are on disk after {@link #flush}. A crash
- * may take a table back to an earlier batch, and its {@link #mark} always says which. Each table
- * has one writer; any thread may read. All calls block; arrays are shared, not copied.
+ * <p>Rows written by {@link #apply} are readable immediately, and durable after {@link #flush}. A
+ * crash may roll a table back to an earlier event, and the table's {@link #mark} always identifies
+ * that event. Each table has one writer; any thread may read. All calls block. Arrays are shared,
+ * not copied.
  *
- * <p>Every method may throw {@link aitta.server.persistence.state.table.StoreClosedException}, and
- * another {@link StorageException} when the disk fails it.
+ * <p>Every method may throw {@link aitta.server.persistence.state.table.StoreClosedException}, or
+ * another {@link StorageException} if the disk fails.
  */
 public final class StateStore implements RowStore, AutoCloseable {
   private final Path directory;
@@ -44,14 +46,14 @@ public final class StateStore implements RowStore, AutoCloseable {
   private final RocksDB rocks;
   private final ColumnFamilyHandle family;
   private final ReadOptions now = new ReadOptions();
-  private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
+  private final WriteOptions withoutWal = new WriteOptions().setDisableWAL(true);
   private final FlushOptions waiting =
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
   private final RowReader reader;
   private final BatchWriter writer;
   private final WriteErrors errors;
   private final NativeGuard guard;
-  private final SharedFlush sharedFlush = new SharedFlush(this::flushInside);
+  private final SharedFlush sharedFlush = new SharedFlush(this::flushGuarded);
   private final Map<TableId, TableState> tables = new ConcurrentHashMap<>();
   private final Set<TableId> droppedUnflushed = ConcurrentHashMap.newKeySet();
   private final Set<TableScan> scans = ConcurrentHashMap.newKeySet();
@@ -65,35 +67,38 @@ public final class StateStore implements RowStore, AutoCloseable {
     family = rocks.getDefaultColumnFamily();
     reader = new RowReader(rocks, family);
     errors = new WriteErrors(rocks);
-    writer = new BatchWriter(rocks, family, withoutLog, errors, new AtomicLong());
+    writer = new BatchWriter(rocks, family, withoutWal, errors, new AtomicLong());
     guard = new NativeGuard("the state in " + directory);
   }
 
   /**
-   * Opens the store in {@code directory}; creates it if missing.
+   * Opens the store in {@code directory}, creating it if necessary.
    *
-   * @throws StorageException if another process or store has it open
-   * @throws CorruptionException if a file is missing or damaged. Damage within a table file is
-   *     found when it is read.
-   * @throws aitta.server.persistence.state.table.DiskFullException if there is no room for a few
-   *     small files
+   * @throws StorageException if another process or store has the directory open
+   * @throws CorruptionException if a file is missing or corrupt. Corruption inside an SST file is
+   *     detected only when that part is read.
+   * @throws aitta.server.persistence.state.table.DiskFullException if the disk has no space even
+   *     for a few small files
    */
   public static StateStore open(Path directory, StateSettings settings) {
     return open(directory, settings, Set.of());
   }
 
   /**
-   * Opens the store and drops damaged tables before compaction begins, which would fail on them
-   * again.
+   * Opens the store and drops corrupt tables before compaction starts, because compaction would
+   * fail on them again.
    *
-   * @param without the damaged tables: {@link CorruptionException#tables} of a failed write
+   * @param without the corrupt tables, as reported by {@link CorruptionException#tables} of a
+   *     failed write
    */
   public static StateStore open(Path directory, StateSettings settings, Set<TableId> without) {
     return open(directory, settings, without, true);
   }
 
   /**
-   * @param compacts false to leave all files as they are, so that a damaged one stops no writes
+   * Opens the store, optionally with compaction disabled.
+   *
+   * @param compacts false to disable compaction, so that a corrupt file cannot stop writes
    */
   static StateStore open(
       Path directory, StateSettings settings, Set<TableId> without, boolean compacts) {
@@ -110,7 +115,7 @@ public final class StateStore implements RowStore, AutoCloseable {
       throw RocksErrors.ofOpen(e, directory);
     }
     try {
-      store.begin(without);
+      store.initialize(without);
       return store;
     } catch (RocksDBException e) {
       store.free();
@@ -124,7 +129,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   @Override
   public byte[] get(TableId table, byte[] row) {
     RowChange.checkRow(row);
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       TableState state = tables.get(table);
       RowChange held = state == null ? null : state.held().find(row);
@@ -132,45 +137,45 @@ public final class StateStore implements RowStore, AutoCloseable {
     } catch (RocksDBException e) {
       throw RocksErrors.of(e, "reading a row of " + table, Set.of(table));
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
-  /** Scans the rows as they are now. */
+  /** Opens a scan over a snapshot of the table's current rows. */
   @Override
   public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       TableState state = tables.getOrDefault(table, new TableState(null));
-      synchronized (state) { // so that the held rows and RocksDB's are of one moment
+      // The lock makes the write buffer and the RocksDB snapshot consistent with each other.
+      synchronized (state) {
         return new TableScan(table, fromInclusive, toExclusive, state, guard, scans, rocks);
       }
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
   /**
-   * Writes rows and the table's mark, all or nothing. They are on disk after the next {@link
-   * #flush}.
+   * Atomically applies an event's row changes and advances the table's mark. They are durable after
+   * the next {@link #flush}.
    *
-   * <p>Blocks while flush and compaction are behind.
+   * <p>This call blocks while RocksDB's flushes or compactions are falling behind.
    *
-   * @param seqNr sequence number of the event with these changes; higher than all before. 0 for
-   *     rows that a new table has before its first event
-   * @param changes in order; a later change of a row wins
+   * @param seqNr the event's sequence number, which must be higher than all earlier ones; 0 for the
+   *     initial rows of a new table
+   * @param changes the changes in order; the last change of a row wins
    * @param note see {@link TableMark#note}
-   * @throws IllegalArgumentException if {@code seqNr} was applied before
+   * @throws IllegalArgumentException if {@code seqNr} was already applied
    * @throws IllegalStateException if the table was dropped
-   * @throws aitta.server.persistence.state.table.DiskFullException if RocksDB takes no rows, as the
-   *     disk is full; nothing was applied, and the call works again some seconds after there is
-   *     room
-   * @throws CorruptionException if compaction found damage: the store must be opened again
+   * @throws aitta.server.persistence.state.table.DiskFullException if the disk is full; nothing was
+   *     applied, and a retry succeeds a few seconds after space is freed
+   * @throws CorruptionException if compaction found corruption; the store must then be reopened
    */
   @Override
   public void apply(TableId table, long seqNr, List<RowChange> changes, byte[] note) {
     TableMark mark = new TableMark(seqNr, note);
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       TableState state = stateForWriting(table);
       synchronized (state) {
@@ -180,29 +185,30 @@ public final class StateStore implements RowStore, AutoCloseable {
     } catch (RocksDBException e) {
       throw errors.of(e, "writing to " + table, tables.keySet());
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
   /**
-   * Mark of the last event applied to the table; empty if there was none, or the table was dropped.
+   * Returns the table's last applied sequence number and its actor's state. Returns empty if no
+   * event was applied or the table was dropped.
    */
   @Override
   public Optional<TableMark> mark(TableId table) {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       TableState known = tables.get(table);
       return known != null ? known.mark() : storedMark(table);
     } catch (RocksDBException e) {
-      throw RocksErrors.of(e, "reading the mark of " + table, Set.of(table));
+      throw RocksErrors.of(e, "reading the metadata of " + table, Set.of(table));
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
   /**
-   * Marks of all tables, in order. Leaves out tables whose mark was unreadable when the store was
-   * opened; {@link #mark} throws for them.
+   * Returns the {@link TableMark} of every table. Tables whose mark was unreadable when the store
+   * was opened are omitted; {@link #mark} throws for them.
    */
   public SortedMap<TableId, TableMark> marks() {
     guard.leave(guard.enter());
@@ -211,14 +217,14 @@ public final class StateStore implements RowStore, AutoCloseable {
     return marks;
   }
 
-  /** Tables that have a mark. */
+  /** Returns the tables that have been written to and not dropped. */
   public Set<TableId> tables() {
     return new TreeSet<>(marks().keySet());
   }
 
   /**
-   * Sequence number up to which the table is surely on disk; 0 if none is. More may be, since
-   * RocksDB also flushes by itself.
+   * Returns the sequence number up to which the table is known to be on disk, or 0. Later events
+   * may be on disk too, because RocksDB also flushes automatically.
    */
   public long flushedSeqNr(TableId table) {
     guard.leave(guard.enter());
@@ -227,11 +233,11 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Forces everything applied before this call to disk. Concurrent callers share a flush. Takes
-   * tens of milliseconds or more.
+   * Makes everything that was applied before this call durable. Concurrent callers share a flush,
+   * which takes tens of milliseconds or more.
    *
-   * @throws aitta.server.persistence.state.table.DiskFullException if there is no room
-   * @throws CorruptionException if compaction found damage, see {@link #apply}
+   * @throws aitta.server.persistence.state.table.DiskFullException if the disk is full
+   * @throws CorruptionException if compaction found corruption; see {@link #apply}
    */
   @Override
   public void flush() {
@@ -239,15 +245,16 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Deletes all rows of a table and its mark. The deletion is on disk after the next {@link
+   * Deletes all rows of a table and its mark. The deletion is durable after the next {@link
    * #flush}, which also frees the table's files.
    *
-   * <p>After an earlier crash the table may be back, whole or in part, and must be dropped again. A
-   * dropped table takes no more writes; a range that returns to this node gets a new table.
+   * <p>After a crash before that flush, the table may reappear, whole or in part, and must be
+   * dropped again. A dropped table accepts no more writes; a range that returns to this node gets a
+   * new table.
    */
   @Override
   public void drop(TableId table) {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       TableState state = tables.computeIfAbsent(table, any -> new TableState(null));
       synchronized (state) {
@@ -257,77 +264,78 @@ public final class StateStore implements RowStore, AutoCloseable {
     } catch (RocksDBException e) {
       throw errors.of(e, "dropping " + table, tables.keySet());
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
   /**
-   * Damage that stopped all writes, if any. The store must be opened again without the damaged
-   * tables.
+   * Returns the corruption that stopped all writes, if any. The store must then be reopened without
+   * the corrupt tables.
    */
   public Optional<CorruptionException> damage() {
     return errors.damage();
   }
 
   /**
-   * Reason why the last write or flush failed; empty after a success. After some disk errors, and
-   * sometimes after a full disk, writes fail until the store is opened again.
+   * Returns the reason why the last write or flush failed, or empty if it succeeded. After some
+   * disk errors, and sometimes after the disk was full, writes keep failing until the store is
+   * reopened.
    */
   public Optional<StorageException> failure() {
     return errors.last();
   }
 
   /**
-   * Flushes and writes a copy of the store to the new folder {@code target}. On the same disk it
-   * consists of hard links; on another, files are copied until done or the store is closed. A
-   * failure may leave a part of the folder.
+   * Flushes the store and copies it to the new directory {@code target}. On the same disk, the copy
+   * consists of hard links. On another disk, the files are copied, and closing the store aborts the
+   * copy. A failure may leave a partial directory.
    *
-   * @param meanwhile called before each piece that is copied; ends the copy by throwing
-   * @throws aitta.server.persistence.state.table.DiskFullException if there is no room
+   * @param beforeEachChunk called before each chunk is copied; it may throw to abort the copy
+   * @throws aitta.server.persistence.state.table.DiskFullException if the disk is full
    */
-  public void checkpoint(Path target, Runnable meanwhile) {
+  public void checkpoint(Path target, Runnable beforeEachChunk) {
     if (CopiedCheckpoint.isNeeded(directory, target)) {
-      copy(target, meanwhile);
+      copy(target, beforeEachChunk);
     } else {
       link(target);
     }
   }
 
   /** Copies the store to another disk. */
-  void copy(Path target, Runnable meanwhile) {
+  void copy(Path target, Runnable beforeEachChunk) {
     CopiedCheckpoint.make(
         directory,
         target,
         this::link,
         () -> {
-          meanwhile.run();
+          beforeEachChunk.run();
           guard.leave(guard.enter());
         });
   }
 
   private void link(Path target) {
     flush();
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       SavedState.make(rocks, target);
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
-  /** Free space on the store's disk. Takes a few microseconds. */
+  /** Returns the free space on the store's disk. The call takes a few microseconds. */
   public DiskSpace diskSpace() {
     return StoreDirectory.space(directory, settings.reserveBytes());
   }
 
   public StateStatistics statistics() {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       return StateStatistics.read(rocks, rocksOptions);
     } catch (RocksDBException e) {
       throw RocksErrors.of(e, "reading statistics", Set.of());
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
@@ -344,7 +352,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     guard.close(
         () -> {
           try {
-            flushAlone();
+            flushUnguarded();
           } catch (RocksDBException e) {
             failures.add(errors.of(e, "flushing before close", tables.keySet()));
           } finally {
@@ -356,7 +364,10 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
   }
 
-  /** Drops again the tables that have a file but no mark: damage has kept it from being freed. */
+  /**
+   * Drops the tables that still have an SST file but no mark. They were dropped before, but
+   * corruption prevented their files from being freed.
+   */
   void dropLeftovers() {
     for (TableId table : LiveFiles.firstTables(rocks)) {
       try {
@@ -364,16 +375,16 @@ public final class StateStore implements RowStore, AutoCloseable {
           drop(table);
         }
       } catch (CorruptionException e) {
-        // It may be in use, so it stays.
+        // The mark is unreadable, so the table may still be in use. Keep it.
       }
     }
   }
 
-  private void begin(Set<TableId> without) throws RocksDBException {
+  private void initialize(Set<TableId> without) throws RocksDBException {
     CopiedCheckpoint.deleteLeftoverLinks(directory);
     if (!without.isEmpty()) {
       without.forEach(this::drop);
-      flushAlone();
+      flushUnguarded();
       rocks.enableAutoCompaction(List.of(family));
     }
     MarkLoader.load(rocks)
@@ -395,19 +406,19 @@ public final class StateStore implements RowStore, AutoCloseable {
         .map(stored -> MarkLoader.parse(table, stored));
   }
 
-  private void flushInside() {
-    long pass = guard.enter();
+  private void flushGuarded() {
+    long stamp = guard.enter();
     try {
-      flushAlone();
+      flushUnguarded();
       errors.succeeded();
     } catch (RocksDBException e) {
       throw errors.of(e, "flushing", tables.keySet());
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
-  private void flushAlone() throws RocksDBException {
+  private void flushUnguarded() throws RocksDBException {
     Map<TableState, Long> covered = new HashMap<>();
     for (Map.Entry<TableId, TableState> table : tables.entrySet()) {
       TableState state = table.getValue();
@@ -425,13 +436,16 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
   }
 
-  /** Frees native objects: scans, then options, then the database, since each uses the next. */
+  /**
+   * Frees the native objects: first the scans, then the options, then the database, because each
+   * uses the next.
+   */
   private void free() {
     scans.forEach(TableScan::free);
     scans.clear();
     now.close();
     waiting.close();
-    withoutLog.close();
+    withoutWal.close();
     rocks.close();
     rocksOptions.close();
   }

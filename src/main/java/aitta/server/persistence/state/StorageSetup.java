@@ -5,19 +5,22 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.setup.Setup;
 
 /**
- * Passes a node's store to parts that Pekko creates, such as {@link MarkSnapshotStore}, through the
- * actor system's setup. The node closes the store after the system has terminated.
+ * Passes a node's store through the actor system's setup to components that Pekko instantiates,
+ * such as {@link MarkSnapshotStore}. The node closes the store after the actor system has
+ * terminated.
  */
 public final class StorageSetup extends Setup {
   private final Supplier<? extends RowStore> current;
 
-  /** Passes a store that never changes. */
+  /** Creates a setup for a store that is never reopened. */
   public StorageSetup(RowStore store) {
     this(() -> store);
   }
 
   /**
-   * @param current current store; changes when it is opened again after damage
+   * Creates a setup for a store that may be reopened.
+   *
+   * @param current supplies the current store, which changes when it is reopened after corruption
    */
   public StorageSetup(Supplier<? extends RowStore> current) {
     this.current = current;

@@ -14,11 +14,11 @@ final class StoreDirectory {
   private StoreDirectory() {}
 
   /**
-   * Creates the directory if missing. Refuses one that has table files but no CURRENT: RocksDB
-   * would take it for new and delete the files.
+   * Creates the directory if necessary. Rejects a directory that has data files but no CURRENT
+   * file, because RocksDB would treat it as new and delete the data files.
    *
-   * @throws aitta.server.persistence.state.table.CorruptionException if there are table files and
-   *     no CURRENT
+   * @throws aitta.server.persistence.state.table.CorruptionException if there are data files but no
+   *     CURRENT file
    * @throws StorageException if the directory cannot be created or read
    */
   static void prepare(Path directory) {
@@ -28,11 +28,11 @@ final class StoreDirectory {
         Optional<String> table = anyTableFile(directory);
         if (table.isPresent()) {
           throw RocksErrors.damaged(
-              directory, "CURRENT", "it is missing, while " + table.get() + " is there", null);
+              directory, "CURRENT", "it is missing although " + table.get() + " exists", null);
         }
       }
     } catch (IOException e) {
-      throw new StorageException("making or reading " + directory + ": " + e, e);
+      throw new StorageException("cannot create or read the directory " + directory + ": " + e, e);
     }
   }
 
@@ -41,7 +41,7 @@ final class StoreDirectory {
       var disk = Files.getFileStore(directory);
       return new DiskSpace(disk.getUsableSpace(), disk.getTotalSpace(), reserveBytes);
     } catch (IOException e) {
-      throw new StorageException("asking for the free space of " + directory + ": " + e, e);
+      throw new StorageException("cannot read the free disk space of " + directory + ": " + e, e);
     }
   }
 

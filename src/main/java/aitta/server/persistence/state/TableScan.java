@@ -15,22 +15,22 @@ import org.rocksdb.RocksDBException;
 /**
  * Iterates over a table's rows in order, as they were when the scan was opened.
  *
- * <p>For one thread at a time. Close it soon: an open scan keeps overwritten and deleted rows on
- * disk.
+ * <p>Not thread-safe. Close a scan promptly, because an open scan keeps overwritten and deleted
+ * rows on disk.
  */
 public final class TableScan implements RowScan {
   private final TableId table;
   private final NativeGuard guard;
   private final Set<TableScan> open;
   private final HeldRows held;
-  private final List<RowChange> heldWithin; // sorted
-  private final List<byte[]> heldNames; // of heldWithin
+  private final List<RowChange> heldWithin; // the buffered changes within the scan's bounds, sorted
+  private final List<byte[]> heldNames; // the row keys of heldWithin
   private final byte[] start;
   private final byte[] end;
   private final SnapshotCursor stored;
-  private byte[] position; // the current row, or the key between rows at which the scan stands
+  private byte[] position; // The key of the current row, or the scan's position between two rows.
   private boolean isAtRow;
-  private RowChange heldRow; // the current row if it is held, otherwise null
+  private RowChange heldRow; // The current row if it comes from the write buffer, otherwise null.
 
   /** Opens the scan. The caller is inside {@code guard} and holds the lock of {@code state}. */
   TableScan(
@@ -44,7 +44,8 @@ public final class TableScan implements RowScan {
     this.table = table;
     this.guard = guard;
     this.open = open;
-    // A scan does not write the held rows first, because it has to work while the disk is full.
+    // A scan merges the buffered rows instead of writing them to RocksDB first, because it must
+    // work while the disk is full.
     held = state.held();
     heldWithin = held.sorted(from, to);
     heldNames = heldWithin.stream().map(RowChange::row).toList();
@@ -55,13 +56,6 @@ public final class TableScan implements RowScan {
     open.add(this);
   }
 
-  /**
-   * Moves to the next row. The first call moves to the first row.
-   *
-   * @return false after the last row
-   * @throws aitta.server.persistence.state.table.CorruptionException if data on the way there is
-   *     damaged; a scan that starts later may still work
-   */
   @Override
   public boolean next() {
     return seekFirst(isAtRow ? EmptyRanges.successor(position) : position, end);
@@ -90,9 +84,12 @@ public final class TableScan implements RowScan {
     return move(from, to, false);
   }
 
-  /** Merges the held rows with those of RocksDB. A held row hides a stored row of the same name. */
+  /**
+   * Moves to the first or last row in a range, merging the write buffer with RocksDB. A buffered
+   * change overrides a stored row with the same key.
+   */
   private boolean move(byte[] from, byte[] to, boolean forward) {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       checkOpen();
       byte[] low = Arrays.compareUnsigned(from, start) > 0 ? from : start;
@@ -123,11 +120,11 @@ public final class TableScan implements RowScan {
     } catch (RocksDBException e) {
       throw error(e);
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
-  /** Returns the index of the first held row that is not less than {@code key}. */
+  /** Returns the index of the first buffered row that is not less than {@code key}. */
   private int heldIndex(byte[] key) {
     int index = Collections.binarySearch(heldNames, key, Arrays::compareUnsigned);
     return index < 0 ? -index - 1 : index;
@@ -142,10 +139,13 @@ public final class TableScan implements RowScan {
     return isWithin ? heldWithin.get(index) : null;
   }
 
-  /** Costs a fraction of {@link #seek}, which reads a block at each level of the store. */
+  /**
+   * Looks up a row in the scan's snapshot. This is much cheaper than {@link #seek}, which reads a
+   * block at each level of RocksDB.
+   */
   @Override
   public byte[] get(byte[] row) {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       checkOpen();
       RowChange change = held.find(row);
@@ -153,51 +153,49 @@ public final class TableScan implements RowScan {
     } catch (RocksDBException e) {
       throw error(e);
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
-  /** Name of the current row. */
   @Override
   public byte[] row() {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       checkAtRow();
       return position;
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
-  /** Value of the current row. */
   @Override
   public byte[] value() {
-    long pass = guard.enter();
+    long stamp = guard.enter();
     try {
       checkAtRow();
       return heldRow != null ? heldRow.value() : stored.value();
     } catch (RocksDBException e) {
       throw error(e);
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
   /** Closes the scan. A second call does nothing. Closing the store closes its scans too. */
   @Override
   public void close() {
-    long pass;
+    long stamp;
     try {
-      pass = guard.enter();
+      stamp = guard.enter();
     } catch (StoreClosedException e) {
-      return; // the store has closed this scan before itself
+      return; // Closing the store has already freed this scan.
     }
     try {
       if (open.remove(this)) {
         free();
       }
     } finally {
-      guard.leave(pass);
+      guard.leave(stamp);
     }
   }
 
@@ -209,7 +207,8 @@ public final class TableScan implements RowScan {
   private void checkAtRow() {
     checkOpen();
     if (!isAtRow) {
-      throw new IllegalStateException("the scan of " + table + " is not at a row");
+      throw new IllegalStateException(
+          "the scan of " + table + " has no current row; call next() first");
     }
   }
 

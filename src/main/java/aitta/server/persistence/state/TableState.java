@@ -5,9 +5,10 @@ import aitta.server.persistence.state.table.TableMark;
 import java.util.Optional;
 
 /**
- * In-memory state of one table. Writes need this object's lock; any thread may read.
+ * The in-memory state of one table. Writers must hold this object's lock; any thread may read.
  *
- * <p>A dropped table stays known while the store is open, so that nothing more is written to it.
+ * <p>The store keeps the state of a dropped table until it is closed, in order to reject further
+ * writes to that table.
  */
 final class TableState {
   private final TombstoneCache tombstones = new TombstoneCache();
@@ -17,7 +18,9 @@ final class TableState {
   private volatile boolean dropped;
 
   /**
-   * @param stored mark on disk; null for a new table
+   * Creates the state of a table with an empty write buffer.
+   *
+   * @param stored the table's mark on disk, or null for a new table
    */
   TableState(TableMark stored) {
     mark = stored;
@@ -28,7 +31,7 @@ final class TableState {
     return dropped ? Optional.empty() : Optional.ofNullable(mark);
   }
 
-  /** Sequence number of the last event applied; 0 before the first. */
+  /** Returns the sequence number of the last applied event, or 0 if there is none. */
   long seqNr() {
     TableMark known = mark;
     return known == null ? 0 : known.seqNr();
@@ -46,21 +49,28 @@ final class TableState {
    */
   void check(TableId table, long seqNr) {
     if (dropped) {
-      throw new IllegalStateException(table + " was dropped: what comes next is another table");
+      throw new IllegalStateException(table + " was dropped and accepts no more writes");
     }
     if (mark != null && seqNr <= seqNr()) {
       throw new IllegalArgumentException(
-          table + " has applied event " + seqNr() + " already, now comes " + seqNr);
+          "cannot apply event "
+              + seqNr
+              + " to "
+              + table
+              + ", which is already at event "
+              + seqNr());
     }
   }
 
-  /** Rows up to the mark that RocksDB does not have yet. */
+  /** Returns the row changes that have been applied but not yet written to RocksDB. */
   HeldRows held() {
     return held;
   }
 
   /**
-   * @param unwritten rows up to that mark that RocksDB does not have
+   * Records that the table has advanced to the mark {@code now}.
+   *
+   * @param unwritten the applied row changes that have not been written to RocksDB yet
    */
   void applied(TableMark now, HeldRows unwritten) {
     held = unwritten;

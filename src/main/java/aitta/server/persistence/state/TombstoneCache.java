@@ -17,7 +17,10 @@ import java.util.List;
  * calls {@link #written}, and while it takes a snapshot and calls {@link #open}.
  */
 final class TombstoneCache {
-  /** A scan shares nothing more once this many rows have been written since its snapshot. */
+  /**
+   * A scan stops updating the shared cache once this many rows have been written since its
+   * snapshot.
+   */
   private static final int MAX_TRACKED_PUTS = 16_384;
 
   private final List<View> views = new ArrayList<>();
@@ -65,7 +68,10 @@ final class TombstoneCache {
       return dropped;
     }
 
-    /** Records that the snapshot has no row in a range, and shares what is still true of it. */
+    /**
+     * Records that the snapshot has no row in a range, and adds the parts of that range that are
+     * still empty to the shared cache.
+     */
     void foundEmpty(byte[] from, byte[] to) {
       ranges = ranges.with(from, to);
       synchronized (TombstoneCache.this) {

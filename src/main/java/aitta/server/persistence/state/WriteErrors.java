@@ -8,7 +8,7 @@ import java.util.Set;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** What writes and flushes of a store have failed of. Safe for use by many threads. */
+/** Records the failures of a store's writes and flushes. This class is thread-safe. */
 final class WriteErrors {
   private final RocksDB rocks;
   private volatile CorruptionException damage;
@@ -18,12 +18,12 @@ final class WriteErrors {
     this.rocks = rocks;
   }
 
-  /** See {@link StateStore#damage}. */
+  /** Returns the corruption that stopped all writes, if any. */
   Optional<CorruptionException> damage() {
     return Optional.ofNullable(damage);
   }
 
-  /** See {@link StateStore#failure}. */
+  /** Returns the reason why the last write or flush failed, or empty if it succeeded. */
   Optional<StorageException> last() {
     return Optional.ofNullable(last);
   }
@@ -35,10 +35,10 @@ final class WriteErrors {
   }
 
   /**
-   * Exception for a failed write. For damage found by compaction, the file tells which tables it
-   * affects.
+   * Records a failed write and returns its exception. If compaction found corruption, the corrupt
+   * file determines which tables are affected.
    *
-   * @param tables all of the store
+   * @param tables all tables of the store
    */
   StorageException of(RocksDBException e, String doing, Set<TableId> tables) {
     boolean isDamage = RocksErrors.isCorruption(e);

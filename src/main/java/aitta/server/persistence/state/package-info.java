@@ -1,53 +1,55 @@
 /**
- * State of a node on disk: tables of rows of bytes, in one RocksDB. Dynamo has a pluggable engine
- * here (SOSP 2007, section 5); Aitta has one engine, fed from a journal.
+ * A node's state on disk: tables of binary rows in one RocksDB instance. Dynamo has a pluggable
+ * storage engine (SOSP 2007, section 5); Aitta has one engine, which is fed from the event journal.
  *
- * <p>This package knows no keys, versions or rings. A table belongs to one event-sourced writer,
- * which applies the changes of each journalled event together with the event's sequence number, the
- * table's {@link aitta.server.persistence.state.table.TableMark}.
+ * <p>This package knows nothing about user keys, versions or the ring. Each table belongs to one
+ * event-sourced actor, which applies the row changes of each event together with the event's
+ * sequence number. That number is stored in the table's mark, a {@link
+ * aitta.server.persistence.state.table.TableMark}.
  *
  * <h2>Invariants</h2>
  *
  * <ul>
- *   <li>Rows and mark are written in one batch, without RocksDB's log. A crash leaves every table
- *       exactly as it was after its mark's event, and the journal replays the later ones. Events
- *       may be deleted from the journal only up to {@link
+ *   <li>Rows and mark are written in one batch, without RocksDB's write-ahead log. A crash leaves
+ *       every table exactly as it was after its mark's event, and the journal replays the later
+ *       events. Events may be deleted from the journal only up to {@link
  *       aitta.server.persistence.state.StateStore#flushedSeqNr}.
- *   <li>Rows of a table's last events wait in memory for the next batch ({@code HeldRows}). Reads
- *       and scans see them, and a flush writes them first.
- *   <li>Damaged rows cause an error; they are never returned or reported as absent.
- *   <li>Native memory is bounded by the settings, however much is stored.
- *   <li>No native object is used after it was closed: all calls pass a guard.
+ *   <li>The rows of a table's latest events are buffered in memory ({@link
+ *       aitta.server.persistence.state.HeldRows}). Reads and scans see them, and a flush writes
+ *       them first.
+ *   <li>Corrupt rows cause an error; they are never returned or reported as absent.
+ *   <li>Native memory is bounded by the settings, regardless of the data size.
+ *   <li>No native object is used after it was closed, because all calls go through a guard.
  * </ul>
  *
  * <h2>Layout</h2>
  *
  * <p>A table consists of its mark and its rows. RocksDB keeps large values in blob files, so that
- * compaction does not copy them. Once compacted, a file holds rows of one table only: dropping a
- * table deletes its files, and damage affects one table. Files of level 0, minutes old, are shared
- * by several tables.
+ * compaction does not copy them. A compacted file holds rows of only one table, so dropping a table
+ * deletes its files, and corruption affects one table. Level-0 files, which are only minutes old,
+ * are shared by several tables.
  *
  * <h2>When the disk fails</h2>
  *
  * <ul>
- *   <li>Disk full: writes and flushes fail, reads work; RocksDB continues by itself once there is
- *       room.
- *   <li>Damage found by a read: only that table fails. Drop it and flush.
- *   <li>Damage found by compaction: all writes fail. Close the store and open it without the tables
- *       that {@link aitta.server.persistence.state.table.CorruptionException} names; or without
- *       compaction, if they are the only copies.
- *   <li>Damage found at the start: the store does not open. {@link
- *       aitta.server.persistence.state.StateRescue} moves it away and begins an empty one.
+ *   <li>If the disk is full, writes and flushes fail but reads work. RocksDB resumes automatically
+ *       once space is available.
+ *   <li>If a read finds corruption, only that table fails. Drop the table and flush.
+ *   <li>If compaction finds corruption, all writes fail. Reopen the store without the tables that
+ *       the {@link aitta.server.persistence.state.table.CorruptionException} lists. If they are the
+ *       only copies, reopen it without compaction instead.
+ *   <li>If corruption is found at startup, the store does not open. {@link
+ *       aitta.server.persistence.state.StateRescue} moves it aside and creates an empty one.
  * </ul>
  *
  * <h2>Costs</h2>
  *
- * <p>CPU µs per operation of the whole process, with flush and compaction: values of 100 bytes, 128
- * tables, 300,000 rows, heap of 256 MiB, 2 busy cores, JDK 17. Printed by {@code StorageBench},
- * least and median of ten slices.
+ * <p>The table shows the CPU time of the whole process in µs per operation, including flushes and
+ * compaction, as the minimum and median of ten slices. {@code StorageBench} measured it with
+ * 100-byte values, 128 tables, 300,000 rows, a 256 MiB heap, 2 busy cores and JDK 17.
  *
  * <pre>
- *                              least   median
+ *                            minimum   median
  * put one row and mark           6.3      8.0
  * overwrite one row and mark     4.3      8.3
  * get, any row                   7.0      7.3
@@ -57,6 +59,6 @@
  * scan: open, 10 rows, close      55       65
  * </pre>
  *
- * <p>Separate files per table make a get 10 to 45 % slower; {@code filesPerTable} turns them off.
+ * <p>Separate files per table make a get 10 to 45 % slower; {@code filesPerTable} controls them.
  */
 package aitta.server.persistence.state;

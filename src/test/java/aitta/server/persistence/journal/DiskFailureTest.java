@@ -51,7 +51,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void aSegmentThatCannotBeReadIsNamed() throws IOException {
+  void errorNamesTheUnreadableSegmentFile() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "one");
     }
@@ -64,7 +64,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void aFailedWriteDoesNotComeBackAlthoughItsBytesAreOnDisk() throws IOException {
+  void failedWriteIsNotReplayedEvenIfItsBytesReachedDisk() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
       journal.awaitSpare();
@@ -74,14 +74,16 @@ class DiskFailureTest {
       await().until(disk.permits::hasQueuedThreads);
       byte[] withLost = Files.readAllBytes(new JournalFiles(dir).segment(1));
       assertThat(new String(withLost, StandardCharsets.ISO_8859_1)).contains("lost");
-      // Fails once: the next segment begins at once, and its head ends the old one.
+      // Fail only one fsync. The journal then creates a new segment, which records where the old
+      // one ends.
       disk.forceFailure = BROKEN;
       disk.permits.release(1);
       await().until(() -> disk.forces.get() == forces + 1 && disk.permits.hasQueuedThreads());
       disk.forceFailure = null;
       disk.permits.release(all - 1);
       assertThatThrownBy(() -> OpenJournal.await(lost)).hasMessageContaining("check the disk");
-      // As if the process crashed now: only the new head was written after the failure.
+      // Simulate a crash now, when only the new segment's initial records have been written since
+      // the failure.
       copyDirectory();
       Files.write(new JournalFiles(copy).segment(1), withLost);
     }
@@ -93,7 +95,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void aFailedFsyncFailsTheWholeGroup() {
+  void failedFsyncFailsEveryWriteInTheGroupCommit() {
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
       int all = disk.permits.drainPermits();
@@ -144,7 +146,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void aFullDiskCanBeFreedByDeletionsRightAfterAStart() {
+  void deletionsCanFreeAFullDiskRightAfterRestart() {
     String text = "x".repeat(1000);
     long last;
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
@@ -190,7 +192,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void aFailedFsyncOfTheDirectoryMakesNoSegment() {
+  void failedDirectoryFsyncFailsTheWriteAndRetrySucceeds() {
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       disk.directoryFailure = BROKEN;
       assertThatThrownBy(() -> journal.write("a", 1, "one")).hasMessageContaining("check the disk");
@@ -203,11 +205,12 @@ class DiskFailureTest {
   }
 
   @Test
-  void aFailedPeriodicFsyncBeginsANewSegmentAndKeepsReadableEvents() {
+  void failedPeriodicFsyncRollsToNewSegmentAndKeepsEvents() {
     JournalPluginSettings settings = OpenJournal.periodic(dir, Duration.ofMillis(50));
     try (OpenJournal journal = new OpenJournal(settings, disk)) {
       journal.write("a", 1, "one");
-      await().until(() -> journal.store.statistics().fsyncs().count() == 1); // or that would fail
+      // Wait for the first write's fsync, so that the injected failure hits the second write.
+      await().until(() -> journal.store.statistics().fsyncs().count() == 1);
       disk.forceFailure = BROKEN;
       journal.write("a", 2, "two");
       await().until(() -> journal.store.statistics().failures() > 0);
@@ -220,22 +223,20 @@ class DiskFailureTest {
     }
   }
 
-  /**
-   * Walks through every call to the disk that a journal makes in its life, and lets some calls from
-   * there on fail.
-   */
+  /** Injects failures at each disk call of a journal's lifetime, one run per call. */
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void whateverCallFailsNothingAcknowledgedIsLost(int failures) {
-    FaultyDisk sound = new FaultyDisk();
-    assertThat(liveWith(dir.resolve("sound"), sound)).hasSize(24);
-    for (int first = 1; first <= sound.calls.get(); first++) {
+  void acknowledgedWritesSurviveFailureOfAnyDiskCall(int failures) {
+    FaultyDisk healthy = new FaultyDisk();
+    assertThat(runWorkload(dir.resolve("sound"), healthy)).hasSize(24);
+    for (int first = 1; first <= healthy.calls.get(); first++) {
       Path home = dir.resolve("failing-" + first);
       FaultyDisk faulty = new FaultyDisk();
       faulty.failing = new FaultyDisk.Range(first, failures);
-      List<String> acknowledged = liveWith(home, faulty);
+      List<String> acknowledged = runWorkload(home, faulty);
       try (OpenJournal journal = OpenJournal.in(home)) {
-        // The outcome of a refused write is open where its end could not be written either.
+        // A failed write may reappear if the new segment could not be written either, so compare
+        // only the acknowledged prefix.
         List<String> found = journal.replay("a").stream().map(DiskFailureTest::label).toList();
         assertThat(found.subList(0, Math.min(acknowledged.size(), found.size())))
             .as("%d failures from call %d on", failures, first)
@@ -244,8 +245,8 @@ class DiskFailureTest {
     }
   }
 
-  /** Fills some segments with large and small events; returns those that must be there. */
-  private static List<String> liveWith(Path home, FaultyDisk disk) {
+  /** Fills several segments with large and small events, and returns the acknowledged ones. */
+  private static List<String> runWorkload(Path home, FaultyDisk disk) {
     List<String> acknowledged = new ArrayList<>();
     try (OpenJournal journal = OpenJournal.in(home, disk)) {
       for (int i = 0; i < 24; i++) {
@@ -255,7 +256,7 @@ class DiskFailureTest {
           journal.write("a", next, text);
           acknowledged.add(label(next + "=" + text));
         } catch (JournalException refused) {
-          // The caller was told.
+          // The write was reported as failed, so it need not survive.
         }
       }
     } catch (JournalException notOpened) {
@@ -284,7 +285,8 @@ class DiskFailureTest {
   }
 
   /**
-   * Writes again until it succeeds: after a failure the journal waits before it begins a segment.
+   * Retries a write until it succeeds, because the journal backs off after a failure before it
+   * creates a new segment.
    */
   private static void writeWhenPossible(OpenJournal journal, String id, long seqNr, String text) {
     await()

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Disk that fails, fills up or stalls on request. */
+/** A disk on which tests can inject failures, lack of space and stalled fsyncs. */
 final class FaultyDisk implements Disk {
   private final Disk disk = new FileDisk();
   final AtomicInteger forces = new AtomicInteger();
@@ -16,7 +16,7 @@ final class FaultyDisk implements Disk {
   volatile IOException forceFailure;
   volatile IOException directoryFailure;
   volatile long usableBytes = Long.MAX_VALUE;
-  // Numbers of the calls that fail, counted from 1; none unless a test sets it.
+  // The disk calls that fail, numbered from 1. By default, no call fails.
   volatile Range failing = new Range(0, 0);
   final AtomicInteger calls = new AtomicInteger();
   // Each fsync takes one permit; unlimited unless a test drains them.

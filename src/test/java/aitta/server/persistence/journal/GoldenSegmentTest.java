@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Reads segments written by earlier versions. {@link #main} wrote each sample when its format was
- * new; samples are never written again.
+ * Tests that segment files written by earlier versions can still be read. {@link #main} generated
+ * each sample when its format was introduced; samples must never be regenerated.
  */
 class GoldenSegmentTest {
   private static ActorSystem system;
@@ -44,7 +44,7 @@ class GoldenSegmentTest {
   }
 
   @Test
-  void format1IsRead() throws IOException {
+  void readsSegmentsWrittenInFormat1() throws IOException {
     copy("format-1", 1);
     copy("format-1", 2);
     try (OpenJournal journal = OpenJournal.in(dir)) {
@@ -57,9 +57,9 @@ class GoldenSegmentTest {
       assertThat(events(journal)).containsExactly(event(1, "one"), event(2, "two"));
       assertThat(events(journal).get(1).metadata().get()).isEqualTo("meta");
       assertThat(events(journal).get(1).timestamp()).isEqualTo(1_700_000_000_000L);
-      journal.write("range-1", 7, "goes on");
+      journal.write("range-1", 7, "appended");
       assertThat(journal.replay("range-1", 6))
-          .containsExactly("6=in the second segment", "7=goes on");
+          .containsExactly("6=in the second segment", "7=appended");
     }
   }
 
@@ -110,7 +110,7 @@ class GoldenSegmentTest {
       journal.delete("range-1", 1);
     }
     JournalFiles files = new JournalFiles(target);
-    // The rest of the newest file is zeros, and samples should be small.
+    // Truncate the newest file to keep the sample small; the rest is only zeros.
     Path newest = files.segment(2);
     Files.write(newest, Arrays.copyOf(Files.readAllBytes(newest), 2048));
     for (long spare : files.spares()) {

@@ -41,7 +41,7 @@ public class JournalAppendBenchmark {
   private Path directory;
   private OpenJournal journal;
 
-  /** Stands for one persistent actor: writes one event at a time. */
+  /** Simulates one persistent actor, which writes one event at a time. */
   @State(Scope.Thread)
   public static class Writer {
     private static final AtomicInteger COUNT = new AtomicInteger();

@@ -51,7 +51,7 @@ class JournalContractTest {
   private final String id = "p-" + COUNTER.incrementAndGet();
   private final String writer = UUID.randomUUID().toString();
 
-  /** Event that needs its own serializer, and the actor system during serialization. */
+  /** An event with a custom serializer that needs access to the actor system. */
   record Payload(ActorRef ref) {}
 
   static final class PayloadSerializer extends SerializerWithStringManifest {
@@ -143,7 +143,7 @@ class JournalContractTest {
   }
 
   @Test
-  void replaysNoMoreThanAskedFor() {
+  void replayStopsAtMaxEventCount() {
     replay(1, ALL, 3);
     expectReplay(5, 1, 2, 3);
   }
@@ -155,13 +155,13 @@ class JournalContractTest {
   }
 
   @Test
-  void replaysBetweenTwoBoundsNoMoreThanAskedFor() {
+  void boundedReplayStopsAtMaxEventCount() {
     replay(2, 5, 2);
     expectReplay(5, 2, 3);
   }
 
   @Test
-  void replaysFromTheMiddleOfAnAtomicWriteAndToItsMiddle() {
+  void replayCanStartOrStopInsideAnAtomicWrite() {
     replay(5, ALL, ALL);
     expectReplay(5, 5);
     replay(1, 4, ALL);
@@ -169,19 +169,19 @@ class JournalContractTest {
   }
 
   @Test
-  void replaysOneEventWhereTheBoundsMeet() {
+  void replaysOneEventIfBoundsAreEqual() {
     replay(2, 2, ALL);
     expectReplay(5, 2);
   }
 
   @Test
-  void replaysOneEventIfOneIsAskedFor() {
+  void replaysOneEventIfMaxIsOne() {
     replay(2, 4, 1);
     expectReplay(5, 2);
   }
 
   @Test
-  void replaysNothingIfNoneIsAskedFor() {
+  void replaysNothingIfMaxIsZero() {
     replay(2, 4, 0);
     expectReplay(5);
   }
@@ -193,8 +193,8 @@ class JournalContractTest {
   }
 
   @Test
-  void replaysNothingForAnIdThatNeverWrote() {
-    journal.tell(replayMessages(0, ALL, ALL, "nobody-" + id), ActorRef.noSender());
+  void replaysNothingForUnknownPersistenceId() {
+    journal.tell(replayMessages(0, ALL, ALL, "unknown-" + id), ActorRef.noSender());
     expectReplay(0);
   }
 
@@ -210,14 +210,14 @@ class JournalContractTest {
   }
 
   @Test
-  void deletionLeavesTheHighestSequenceNumberAlone() {
+  void deletionKeepsHighestSequenceNumber() {
     delete(3);
     replay(0, ALL, ALL);
     expectReplay(5, 4, 5);
   }
 
   @Test
-  void deletionOfEverythingLeavesTheHighestSequenceNumberAlone() {
+  void deletingAllEventsKeepsHighestSequenceNumber() {
     delete(ALL);
     replay(0, ALL, ALL);
     expectReplay(5);
@@ -282,7 +282,7 @@ class JournalContractTest {
   }
 
   @Test
-  void refusesASecondWriterOfTheSameSequenceNumber() {
+  void rejectsDuplicateSequenceNumber() {
     write(repr("again", 5));
     sender.expectMsgClass(JournalProtocol.WriteMessagesFailed.class);
     var failure = sender.expectMsgClass(JournalProtocol.WriteMessageFailure.class);
@@ -292,7 +292,7 @@ class JournalContractTest {
   }
 
   @Test
-  void rejectsAnAtomicWriteThatIsLargerThanASegmentTakes() {
+  void rejectsAtomicWriteTooLargeForASegment() {
     write(repr("x".repeat(Journals.SEGMENT_BYTES), 6));
     sender.expectMsg(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
     var rejected = sender.expectMsgClass(JournalProtocol.WriteMessageRejected.class);

@@ -20,7 +20,10 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which damage is found, which ids it affects, and that others still work. */
+/**
+ * Tests that journal corruption is detected and affects only the persistence ids whose events were
+ * lost.
+ */
 class JournalDamageTest {
   private static final byte JUNK = 0x55;
 
@@ -28,7 +31,7 @@ class JournalDamageTest {
   @TempDir Path copy;
 
   @Test
-  void aDamagedBodyAffectsTheIdInItsHeader() throws IOException {
+  void corruptRecordBodyAffectsOnlyItsPersistenceId() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-one");
       journal.write("b", 1, "b-one");
@@ -63,7 +66,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void aDamagedIdWorksAgainOnceItsEventsAreDiscarded() throws IOException {
+  void corruptPersistenceIdIsUsableAfterItsEventsAreDiscarded() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-one");
       journal.write("a", 2, "a-two");
@@ -101,7 +104,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void theLossOfAnIdsLastEventIsNoticed() throws IOException {
+  void detectsLossOfLastEventOfAPersistenceId() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-1");
       journal.write("a", 2, "a-2");
@@ -117,7 +120,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void aMissingSegmentIsDamage() throws IOException {
+  void missingSegmentIsReportedAsCorruption() throws IOException {
     for (int i = 1; i <= 3; i++) {
       try (OpenJournal journal = OpenJournal.in(dir)) {
         journal.write("a", i, "a-" + i);
@@ -136,7 +139,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void aTruncatedSegmentIsDamage() throws IOException {
+  void truncatedSegmentIsReportedAsCorruption() throws IOException {
     for (int i = 1; i <= 2; i++) {
       try (OpenJournal journal = OpenJournal.in(dir)) {
         journal.write("a", i, "a-" + i);
@@ -153,7 +156,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void unreadableBytesInTheNewestSegmentMayHaveBeenItsNewestEvents() throws IOException {
+  void corruptionInNewestSegmentIsReportedAsPossibleLossOfLatestEvents() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-1");
       journal.write("a", 2, "a-2");
@@ -166,7 +169,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void theNewestSegmentTruncatedBetweenTwoRecordsIsDamage() throws IOException {
+  void detectsTruncationOfNewestSegmentAtRecordBoundary() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-1");
       journal.write("b", 1, "b-1");
@@ -181,7 +184,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void aDamagedNewestHeadMayHideTheNewestEvents() throws IOException {
+  void corruptHeaderOfNewestSegmentIsReportedAsPossibleLossOfLatestEvents() throws IOException {
     for (int i = 1; i <= 2; i++) {
       try (OpenJournal journal = OpenJournal.in(dir)) {
         journal.write("a", i, "a-" + i);
@@ -194,20 +197,21 @@ class JournalDamageTest {
       assertThat(journal.replay("new")).hasSize(1);
     }
     try (OpenJournal journal = OpenJournal.in(dir)) {
-      assertThat(isEndLost(journal)).isFalse(); // it was told once
+      // The loss is reported only until a new segment is written.
+      assertThat(isEndLost(journal)).isFalse();
       assertThat(journal.replay("new")).hasSize(1);
     }
   }
 
   @Test
-  void theHeadOfAnEmptySegmentIsCheckedToo() throws IOException {
+  void detectsCorruptMetadataInSegmentWithoutEvents() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("quiet", 1, "x");
     }
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("busy", 1, "x");
     }
-    // As if the process died right after beginning the segment.
+    // Simulate a crash right after the segment was created.
     byte[] bytes = Files.readAllBytes(segment(2));
     int headEnd = ByteBuffer.wrap(bytes).getInt(40);
     overwrite(segment(2), headEnd, 200);
@@ -237,7 +241,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void aLostDeletionIsKnownFromLaterRecords() throws IOException {
+  void lostDeletionRecordIsRecoveredFromLaterRecords() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-one");
       journal.write("a", 2, "a-two");
@@ -254,7 +258,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void damageToAnOpenJournalIsFoundByReplay() throws IOException {
+  void replayDetectsCorruptionThatOccursAfterOpening() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-one");
       journal.write("a", 2, "a-two");
@@ -268,7 +272,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void aNewerFormatIsRefusedAndNotChanged() throws IOException {
+  void segmentInNewerFormatIsRejectedAndLeftUnchanged() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-one");
     }
@@ -284,7 +288,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void anUnacknowledgedLastGroupEndsAtItsFirstLostPage() throws IOException {
+  void tornUnacknowledgedWriteIsTruncatedAtFirstLostPage() throws IOException {
     FaultyDisk disk = new FaultyDisk();
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "a-1");
@@ -298,7 +302,8 @@ class JournalDamageTest {
       copyDirectory();
       disk.permits.release(all);
     }
-    // As after a loss of power: the page with a-3 never reached the disk, a later one did.
+    // Simulate a power loss in which the page with a-3 never reached the disk, but a later page
+    // did.
     JournalFiles files = new JournalFiles(copy);
     overwriteHeaderBefore(files.segment(1), "a-3");
     try (OpenJournal journal = OpenJournal.in(copy)) {
@@ -336,11 +341,11 @@ class JournalDamageTest {
 
   static int find(byte[] bytes, String text) {
     int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text);
-    assertThat(at).as("place of " + text).isPositive();
+    assertThat(at).as("offset of " + text).isPositive();
     return at;
   }
 
-  /** Changes one bit at this text; returns its offset. */
+  /** Flips one bit at the first occurrence of {@code text} in the file, and returns its offset. */
   static long flip(Path file, String text) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     int at = find(bytes, text);
@@ -350,8 +355,8 @@ class JournalDamageTest {
   }
 
   /**
-   * Overwrites the last 40 bytes of the record header before {@code text}; headers have at least
-   * 57.
+   * Corrupts the last 40 bytes of the record header that precedes {@code text}. A header has at
+   * least 57 bytes.
    */
   private static void overwriteHeaderBefore(Path file, String text) throws IOException {
     overwrite(file, find(Files.readAllBytes(file), text) - 40, 40);

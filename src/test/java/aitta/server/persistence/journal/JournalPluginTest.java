@@ -103,7 +103,7 @@ class JournalPluginTest {
   }
 
   @Test
-  void manyActorsShareGroups() {
+  void writesFromManyActorsShareGroupCommits() {
     start(ConfigFactory.empty());
     TestProbe<Tape.State> probe = probe();
     for (int i = 0; i < 50; i++) {
@@ -123,7 +123,7 @@ class JournalPluginTest {
   }
 
   @Test
-  void aReplayLargerThanItsWindowWaitsForTheActor() {
+  void replayLargerThanThrottleWindowDeliversAllEvents() {
     start(ConfigFactory.parseString("aitta.journal.segment-size = 2MiB"));
     ActorRef<Tape.Command> tape = spawn("tape");
     String text = "x".repeat(20_000);
@@ -169,7 +169,7 @@ class JournalPluginTest {
   }
 
   @Test
-  void aSecondActorSystemIsToldThatTheDirectoryIsInUse() {
+  void secondActorSystemFailsBecauseDirectoryIsInUse() {
     start(ConfigFactory.empty());
     append(spawn("tape"), "one");
     ActorSystem first = system;
@@ -189,7 +189,7 @@ class JournalPluginTest {
   }
 
   @Test
-  void aDamagedIdDoesNotRecoverUntilItIsDiscardedAndOthersDo() throws IOException {
+  void onlyActorWithCorruptEventsFailsRecoveryUntilTheyAreDiscarded() throws IOException {
     start(ConfigFactory.empty());
     append(spawn("good"), "fine");
     append(spawn("bad"), "the damaged one");
@@ -201,14 +201,14 @@ class JournalPluginTest {
     assertThat(JournalMonitor.get(system).isEndLost()).isFalse();
     CompletionStage<?> discarded = JournalMonitor.get(system).discard("bad");
     await().until(() -> discarded.toCompletableFuture().isDone());
-    ActorRef<Tape.Command> anew = spawn("bad");
-    assertThat(ask(anew)).isEqualTo(new Tape.State(0, ""));
-    append(anew, "anew");
+    ActorRef<Tape.Command> rebuilt = spawn("bad");
+    assertThat(ask(rebuilt)).isEqualTo(new Tape.State(0, ""));
+    append(rebuilt, "fresh");
   }
 
-  /** An answer could be a vote of a log that has forgotten its last one. */
+  /** Otherwise, a Raft replica that has lost its last vote could recover and vote again. */
   @Test
-  void aJournalThatHasLostItsEndAnswersNobodyUntilItIsOpenedWithoutAnExpectation() {
+  void journalMissingExpectedEventsIgnoresRequestsUntilReopened() {
     start(ConfigFactory.empty());
     append(spawn("tape"), "kept");
     stop();

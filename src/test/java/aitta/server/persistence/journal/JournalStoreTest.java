@@ -39,7 +39,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void writesQueuedDuringAnFsyncFormTheNextGroup() {
+  void writesQueuedDuringAnFsyncShareTheNextFsync() {
     FaultyDisk disk = new FaultyDisk();
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "opens a segment");
@@ -62,7 +62,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void nothingIsAnsweredOrReplayedBeforeItIsOnDisk() {
+  void eventIsNotAcknowledgedOrReplayedBeforeFsync() {
     FaultyDisk disk = new FaultyDisk();
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
@@ -96,7 +96,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void theQueueIsBoundedInNumberAndInBytes() {
+  void writeQueueIsBoundedByCountAndSize() {
     FaultyDisk disk = new FaultyDisk();
     JournalPluginSettings narrow =
         new JournalPluginSettings(
@@ -122,7 +122,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void thousandsOfIdsReplayTheirOwnEvents() {
+  void thousandsOfPersistenceIdsEachReplayTheirOwnEvents() {
     int ids = 3000;
     JournalPluginSettings settings = OpenJournal.settings(dir, 1 << 20);
     try (OpenJournal journal = new OpenJournal(settings, new FileDisk())) {
@@ -147,7 +147,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void moreIdsThanFitIntoAHeadAreRefused() {
+  void rejectsWritesWhenPersistenceIdsExceedSegmentMetadataLimit() {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       assertThatThrownBy(
               () -> {
@@ -163,7 +163,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void aDirectoryIsForOneJournalAtATime() {
+  void directoryCannotBeOpenedByTwoJournals() {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "one");
       assertThatThrownBy(() -> OpenJournal.in(dir))
@@ -184,7 +184,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void closingWritesWhatIsQueuedFirst() {
+  void closeCompletesQueuedWrites() {
     OpenJournal journal = OpenJournal.in(dir);
     List<CompletableFuture<Void>> waiting = new ArrayList<>();
     for (int i = 1; i <= 500; i++) {
@@ -199,7 +199,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void periodicDurabilityAnswersFirstAndForcesLater() {
+  void periodicDurabilityAcknowledgesBeforeFsync() {
     FaultyDisk disk = new FaultyDisk();
     JournalPluginSettings settings = OpenJournal.periodic(dir, Duration.ofMillis(100));
     try (OpenJournal journal = new OpenJournal(settings, disk)) {
@@ -217,7 +217,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void startsThatWriteNothingLeaveNoFilesBehind() {
+  void restartsWithoutWritesCreateNoSegments() {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "one");
     }

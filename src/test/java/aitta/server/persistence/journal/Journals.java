@@ -8,7 +8,7 @@ import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.setup.Setup;
 
-/** Makes actor systems that use Aitta's journal with small segments. */
+/** Creates actor systems that use Aitta's journal with small segments. */
 final class Journals {
   static final int SEGMENT_BYTES = 256 << 10;
 

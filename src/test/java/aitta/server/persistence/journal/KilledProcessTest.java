@@ -40,7 +40,7 @@ class KilledProcessTest {
     assertThat(highest).as(id).isGreaterThanOrEqualTo(acknowledged);
     List<String> events = journal.replay(id);
     long next = highest - events.size() + 1;
-    // A deletion may be done but not acknowledged.
+    // A deletion may have been committed without being acknowledged.
     assertThat(next - 1).as(id).isGreaterThanOrEqualTo(deleted.getOrDefault(id, 0L));
     for (String event : events) {
       assertThat(event).isEqualTo(next + "=" + KilledWriter.text(id, next));
@@ -67,8 +67,9 @@ class KilledProcessTest {
       for (int i = 0; i < ACKNOWLEDGED_BEFORE_KILL; i++) {
         note(lines.readLine());
       }
-      child.toHandle().destroyForcibly(); // unlike the process itself, leaves the pipe open
-      // The rest of its output counts too, except a line that was cut off.
+      // Unlike Process.destroyForcibly, this leaves the pipe open. The remaining output counts too,
+      // except for a truncated line.
+      child.toHandle().destroyForcibly();
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.endsWith(".")) {
           note(line);
@@ -81,8 +82,8 @@ class KilledProcessTest {
   }
 
   /**
-   * Takes in a line of output: {@code w <id> <number> .} for a write, {@code d <id> <number> .} for
-   * a deletion.
+   * Records a line of the child's output: {@code w <id> <number> .} for a write, or {@code d <id>
+   * <number> .} for a deletion.
    */
   private void note(String line) {
     String[] words = line.split(" ");

@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 
-/** Writes until it is killed, and prints what was acknowledged. */
+/**
+ * A child process that writes to a journal until it is killed, and prints each acknowledged
+ * operation.
+ */
 final class KilledWriter {
   static final int IDS = 8;
   private static final int DELETE_EVERY = 50;

@@ -49,7 +49,10 @@ final class OpenJournal implements AutoCloseable {
         dir, SEGMENT_BYTES, 2, interval, 1000, 16 << 20, 1 << 20, Duration.ofSeconds(5));
   }
 
-  /** Waits until the spare file is made, so that no fsync in the background disturbs a test. */
+  /**
+   * Waits until the spare file is preallocated, so that its background fsync cannot interfere with
+   * a test.
+   */
   void awaitSpare() {
     Awaitility.await().until(() -> store.statistics().spares() == 1);
   }
@@ -89,7 +92,7 @@ final class OpenJournal implements AutoCloseable {
     await(future);
   }
 
-  /** Completes once the writer has done everything submitted before. */
+  /** Returns a future that completes after all earlier submissions have completed. */
   CompletableFuture<Void> barrier() {
     CompletableFuture<Void> future = new CompletableFuture<>();
     store.submit(new Submission.Barrier(new FutureOutcome(future)));
@@ -108,7 +111,7 @@ final class OpenJournal implements AutoCloseable {
     }
   }
 
-  /** Undeleted records of an id, each as {@code lastSeqNr=text}. */
+  /** Returns the undeleted records of a persistence id, each as {@code lastSeqNr=text}. */
   List<String> replay(String id) {
     return replay(id, 1);
   }

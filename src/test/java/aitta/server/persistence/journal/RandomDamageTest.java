@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Damages the files of random histories. Each id must either replay exactly what was acknowledged
- * or be reported as damaged.
+ * Corrupts the segment files of randomly generated journals. Each persistence id must either replay
+ * exactly what was acknowledged or be reported as corrupt.
  */
 class RandomDamageTest {
   private static final int IDS = 12;
@@ -33,7 +33,7 @@ class RandomDamageTest {
 
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void flippedBytesAreNeverServed(long seed) throws IOException {
+  void corruptedBytesAreNeverReplayed(long seed) throws IOException {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     writeHistory(random);
     List<Path> segments = segments();
@@ -53,7 +53,7 @@ class RandomDamageTest {
 
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void aTruncatedFileIsNeverTakenForAWholeOne(long seed) throws IOException {
+  void truncatedSegmentNeverCausesSilentDataLoss(long seed) throws IOException {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     writeHistory(random);
     List<Path> segments = segments();
@@ -65,13 +65,13 @@ class RandomDamageTest {
 
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void anInterruptedLastWriteIsNoDamage(long seed) throws IOException {
+  void tornLastWriteIsNotReportedAsCorruption(long seed) throws IOException {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     writeHistory(random);
     List<Path> segments = segments();
     Path newest = segments.get(segments.size() - 1);
     byte[] bytes = Files.readAllBytes(newest);
-    // An interrupted group may have left any bytes behind the records.
+    // A torn write may leave arbitrary bytes after the last record.
     int used = used(bytes);
     for (int k = used; k < Math.min(bytes.length, used + 5000); k++) {
       bytes[k] = (byte) random.nextInt();
@@ -80,7 +80,7 @@ class RandomDamageTest {
     assertThat(damagedIds()).isEmpty();
   }
 
-  /** Writes random events and deletions, some of them in common groups. */
+  /** Writes random events and deletions, some of which share a group commit. */
   private void writeHistory(RandomGenerator random) {
     for (int start = 0; start < 3; start++) {
       try (OpenJournal journal = OpenJournal.in(dir)) {
@@ -119,10 +119,10 @@ class RandomDamageTest {
         .removeIf(record -> Long.parseLong(record.substring(0, record.indexOf('='))) <= to);
   }
 
-  /** Checks every id twice, with a restart between; returns the damaged ones. */
+  /** Checks every persistence id before and after a restart, and returns the corrupt ones. */
   private List<String> damagedIds() {
     List<String> damaged = check();
-    assertThat(check()).as("after another start").isEqualTo(damaged);
+    assertThat(check()).as("corrupt ids after a restart").isEqualTo(damaged);
     return damaged;
   }
 
@@ -134,7 +134,9 @@ class RandomDamageTest {
           (id, last) -> {
             try {
               List<String> replayed = journal.replay(id);
-              if (isEndLost) { // which is told once
+              // The journal reported that events may be lost, so check only that the replayed
+              // records are intact.
+              if (isEndLost) {
                 assertThat(replayed)
                     .allSatisfy(
                         record ->
@@ -148,7 +150,7 @@ class RandomDamageTest {
               damaged.add(id);
             }
           });
-      // Makes the next start read a head that this one wrote.
+      // Write a new segment, so that the next startup reads metadata that this run wrote.
       long marks = journal.store.highest("marker");
       journal.write("marker", marks + 1, "x");
     }
@@ -160,7 +162,7 @@ class RandomDamageTest {
     return files.generations().stream().map(files::segment).toList();
   }
 
-  /** Offset behind the last record; only zeros follow. */
+  /** Returns the offset just after the last record. Only zeros follow it. */
   private static int used(byte[] bytes) {
     int end = bytes.length;
     while (end > 0 && bytes[end - 1] == 0) {

@@ -21,7 +21,7 @@ class ReplayThrottleTest {
   private final CountDownLatch latch = new CountDownLatch(1);
   private final ActorRef slow = system.actorOf(Props.create(Slow.class, () -> new Slow(latch)));
 
-  /** Actor that takes no message until the latch opens. */
+  /** An actor that blocks on its first message until the latch opens. */
   static final class Slow extends AbstractActor {
     private final CountDownLatch latch;
 
@@ -44,7 +44,7 @@ class ReplayThrottleTest {
   }
 
   @Test
-  void waitsAfterAFullWindowUntilTheActorHasTakenIt() throws Exception {
+  void blocksAfterFullWindowUntilActorCatchesUp() throws Exception {
     ReplayThrottle throttle = new ReplayThrottle(slow, 100, Duration.ofSeconds(10));
     throttle.sending(60);
     slow.tell("event", ActorRef.noSender());
@@ -66,17 +66,17 @@ class ReplayThrottleTest {
   }
 
   @Test
-  void givesUpOnAnActorThatTakesNothing() throws Exception {
+  void timesOutIfActorProcessesNoEvents() throws Exception {
     ReplayThrottle throttle = new ReplayThrottle(slow, 100, Duration.ofMillis(50));
     slow.tell("event", ActorRef.noSender());
     throttle.sending(100);
     assertThatThrownBy(() -> throttle.sending(100))
         .isInstanceOf(TimeoutException.class)
-        .hasMessageContaining("does not take replayed events");
+        .hasMessageContaining("did not process the replayed events");
   }
 
   @Test
-  void endsAtOnceIfTheActorStopped() throws Exception {
+  void failsImmediatelyIfActorHasStopped() throws Exception {
     TestKit probe = new TestKit(system);
     probe.watch(slow);
     system.stop(slow);

@@ -19,7 +19,10 @@ class SegmentReuseTest {
 
   @TempDir Path dir;
 
-  /** Fills about {@code segments} segments with events of {@code id}; returns the last number. */
+  /**
+   * Fills about {@code segments} segments with events of {@code id}, and returns the last sequence
+   * number.
+   */
   private static long fill(OpenJournal journal, String id, long from, int segments) {
     long last = from + (long) segments * OpenJournal.SEGMENT_BYTES / 1100 - 1;
     List<CompletableFuture<Void>> together = new ArrayList<>();
@@ -40,7 +43,7 @@ class SegmentReuseTest {
       long last = fill(journal, "fast", 1, 6);
       assertThat(journal.store.statistics().segments()).isGreaterThanOrEqualTo(6);
       journal.delete("fast", last);
-      // The first one has an event of the other id, the last one is being written.
+      // Two segments remain: the first, which has an event of "slow", and the active one.
       assertThat(journal.store.statistics().segments()).isEqualTo(2);
       assertThat(journal.replay("slow")).hasSize(1);
       journal.delete("slow", 1);
@@ -50,7 +53,7 @@ class SegmentReuseTest {
   }
 
   @Test
-  void marksOutliveTheirSegments() {
+  void sequenceNumbersSurviveDeletionOfTheirSegments() {
     long last;
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("gone", 1, "one");
@@ -77,7 +80,7 @@ class SegmentReuseTest {
   }
 
   @Test
-  void filesAreReusedAndSparesAreBounded() throws IOException {
+  void segmentFilesAreReusedAndSpareFileCountIsBounded() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       long last = 0;
       for (int round = 0; round < 4; round++) {
@@ -93,12 +96,12 @@ class SegmentReuseTest {
   }
 
   @Test
-  void theNextSegmentUsesASpareFile() {
+  void nextSegmentUsesPreallocatedFile() {
     FaultyDisk disk = new FaultyDisk();
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       long last = fill(journal, "a", 1, 1);
       await().until(() -> journal.store.statistics().spares() == 2);
-      disk.usableBytes = 0; // no file can be made any more
+      disk.usableBytes = 0; // No new file can be created from now on.
       fill(journal, "a", last + 1, 1);
       assertThat(journal.store.statistics().segments()).isEqualTo(2);
     }
@@ -106,7 +109,8 @@ class SegmentReuseTest {
 
   @Test
   void oldRecordsInAReusedFileAreNeverReplayed() {
-    // All records have the same length, so old ones lie exactly where new ones would.
+    // All records have the same length, so stale records are at exactly the offsets where new ones
+    // would be.
     for (int start = 0; start < 5; start++) {
       try (OpenJournal journal = OpenJournal.in(dir)) {
         long highest = journal.store.highest("a");
@@ -122,7 +126,7 @@ class SegmentReuseTest {
   }
 
   @Test
-  void unfinishedFilesOfADeadProcessAreRemoved() throws IOException {
+  void incompleteFilesLeftByCrashAreRemoved() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "one");
       await().until(() -> journal.store.statistics().spares() == 1);
@@ -130,7 +134,8 @@ class SegmentReuseTest {
     JournalFiles files = new JournalFiles(dir);
     Files.write(files.preparing(77), new byte[5000]);
     Files.write(files.spare(78), new byte[5000]);
-    // A spare with the head of a segment: the process died before renaming it.
+    // Simulate a process that wrote a segment's initial records to a spare file and died before
+    // renaming it.
     Path segment = files.segment(files.generations().get(0));
     Path spare = files.spare(files.spares().get(0));
     byte[] head = new byte[OpenJournal.SEGMENT_BYTES];
@@ -149,7 +154,7 @@ class SegmentReuseTest {
   }
 
   @Test
-  void aSegmentNotNamedByTheNewestHeadIsDeleted() throws IOException {
+  void leftoverSegmentNotListedByNewestSegmentIsDeleted() throws IOException {
     Path old;
     byte[] content;
     try (OpenJournal journal = OpenJournal.in(dir)) {
@@ -169,7 +174,7 @@ class SegmentReuseTest {
   }
 
   @Test
-  void aSegmentThatEndedEarlyIsTruncated() throws IOException {
+  void partlyFilledSegmentIsTruncatedAfterRestart() throws IOException {
     for (int start = 1; start <= 4; start++) {
       try (OpenJournal journal = OpenJournal.in(dir)) {
         journal.write("a", start, "x");

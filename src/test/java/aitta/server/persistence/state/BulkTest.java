@@ -64,7 +64,7 @@ class BulkTest {
     return rows;
   }
 
-  /** Makes a row name. Names are spread over the table, as hashed keys are. */
+  /** Returns a row key. Keys are spread over the table, like hashed keys. */
   private static byte[] row(int i) {
     return ByteBuffer.allocate(16).putLong(i * 0x9E3779B97F4A7C15L).putLong(i).array();
   }

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Reads during writes. Every batch writes its number into all rows, so a mixture of two batches
- * would show.
+ * Tests reads that run concurrently with writes. Every batch writes its number into all rows, so a
+ * read that mixes two batches is detected.
  */
 class ConcurrentReadTest {
   private static final TableId TABLE = TableId.range(1, 1);
@@ -73,7 +73,7 @@ class ConcurrentReadTest {
     return gets;
   }
 
-  /** Makes a batch in which rows change between small and large values. */
+  /** Creates a batch in which rows alternate between small and large values. */
   private static List<RowChange> batch(int number) {
     List<RowChange> changes = new ArrayList<>();
     for (int i = 0; i < ROWS; i++) {

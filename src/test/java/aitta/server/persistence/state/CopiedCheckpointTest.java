@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests checkpoints on the state's disk and on another one. */
+/** Tests checkpoints on the store's own disk and on a different disk. */
 class CopiedCheckpointTest {
   private static final TableId TABLE = TableId.range(3, 1);
   private static final byte[] ROW = {1};
@@ -71,7 +71,7 @@ class CopiedCheckpointTest {
   }
 
   @Test
-  void checkpointOnTheSameDiskConsistsOfLinks() throws IOException {
+  void checkpointOnSameDiskUsesHardLinks() throws IOException {
     store.checkpoint(target, () -> {});
     assertWhole(target);
     String table = names(target).stream().filter(name -> name.endsWith(".sst")).findAny().get();
@@ -80,7 +80,7 @@ class CopiedCheckpointTest {
   }
 
   @Test
-  void copyIsCompleteAndItsLinksAreDeleted() throws IOException {
+  void copyIsCompleteAndTemporaryHardLinksAreDeleted() throws IOException {
     store.copy(target, () -> {});
     assertNoLinksLeft();
     store.close();
@@ -111,19 +111,19 @@ class CopiedCheckpointTest {
   }
 
   @Test
-  void closingTheStoreEndsTheCopy() throws IOException {
-    assertThatThrownBy(() -> store.copy(target, this::closeByAnother))
+  void closingTheStoreAbortsTheCopy() throws IOException {
+    assertThatThrownBy(() -> store.copy(target, this::closeFromAnotherThread))
         .isInstanceOf(StoreClosedException.class);
     assertThat(names(target)).hasSize(1);
     assertNoLinksLeft();
   }
 
-  private void closeByAnother() {
+  private void closeFromAnotherThread() {
     CompletableFuture.runAsync(store::close).orTimeout(20, TimeUnit.SECONDS).join();
   }
 
   @Test
-  void aFailedCopyLeavesNoLinks() throws IOException {
+  void failedCopyLeavesNoTemporaryHardLinks() throws IOException {
     Files.createDirectory(target);
     assertThatThrownBy(() -> store.copy(target, () -> {})).isInstanceOf(StorageException.class);
     assertNoLinksLeft();
@@ -132,7 +132,7 @@ class CopiedCheckpointTest {
   }
 
   @Test
-  void linksLeftByACrashAreDeletedAtTheNextStart() throws IOException {
+  void hardLinksLeftByCrashAreDeletedAtNextStartup() throws IOException {
     store.checkpoint(CopiedCheckpoint.links(state), () -> {});
     Files.createDirectory(state.resolve(CopiedCheckpoint.links(state) + ".tmp"));
     store.close();

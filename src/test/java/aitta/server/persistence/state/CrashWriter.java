@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Random;
 
 /**
- * Process to be killed: continues random batches from the marks on disk, and prints how far each
- * table was flushed.
+ * A child process that applies random batches until it is killed. It resumes from each table's
+ * stored sequence number and prints how far each table has been flushed.
  */
 final class CrashWriter {
   private static final int APPLIES_PER_LINE = 20;

@@ -4,11 +4,17 @@ import java.lang.reflect.Field;
 import java.nio.file.Path;
 import org.rocksdb.RocksDB;
 
-/** What a crash leaves of a store at best: all that RocksDB has got, and no row that is held. */
+/**
+ * Simulates the most that can survive a crash of a store: everything written to RocksDB, but no
+ * rows from the in-memory write buffers.
+ */
 public final class CrashedStore {
   private CrashedStore() {}
 
-  /** Opens such a copy in a new folder. The store goes on as it was. */
+  /**
+   * Copies the rows that would survive to a new directory and opens the copy. The original store
+   * keeps running.
+   */
   public static StateStore of(StateStore store, Path folder) {
     try {
       Field rocks = StateStore.class.getDeclaredField("rocks");

@@ -61,8 +61,8 @@ class DeletedRowsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void popCostsTheSameHoweverManyRowsWerePoppedBefore(boolean fromFront) {
-    int batch = 200; // more than a table holds in memory
+  void popCostIsIndependentOfNumberOfEarlierPops(boolean fromFront) {
+    int batch = 200; // more rows than a table's write buffer holds
     for (int popped = 0; popped < DELETED; popped += batch) {
       int first = fromFront ? popped : DELETED - popped - batch;
       write(IntStream.range(first, first + batch), true);
@@ -75,7 +75,7 @@ class DeletedRowsTest {
   }
 
   @Test
-  void burstOfWritesDoesNotEvictTheRangeBeforeTheHead() {
+  void burstOfWritesDoesNotEvictCachedTombstoneRangeBeforeQueueHead() {
     write(IntStream.range(0, DELETED), false);
     search(0, 9 * DELETED, true);
     write(IntStream.range(DELETED, DELETED + 10 * EmptyRanges.MAX_OF_EACH), true);
@@ -84,7 +84,7 @@ class DeletedRowsTest {
   }
 
   @Test
-  void scanOfAnOldSnapshotSharesWhatItFoundButHidesNoNewerRow() {
+  void tombstoneRangeCachedByOldSnapshotDoesNotHideNewerRows() {
     write(IntStream.range(0, DELETED), false);
     try (TableScan old = store.scan(TABLE, new byte[0], null)) {
       write(IntStream.range(DELETED - 200, DELETED), true);

@@ -25,19 +25,19 @@ class HeldRowsTest {
   }
 
   @Test
-  void manyTablesHoldLessEach() {
+  void perTableLimitShrinksAsTableCountGrows() {
     assertThat(eventsThatFit(KIBIBYTE, 128)).isEqualTo(25);
     assertThat(eventsThatFit(KIBIBYTE, 4096)).isEqualTo(3);
     assertThat(eventsThatFit(KIBIBYTE, 65536)).isZero();
   }
 
   @Test
-  void eventsWithoutRowsAreNotHeldForEver() {
+  void eventsWithoutRowsCountTowardsTheLimit() {
     assertThat(eventsThatFit(List.of(), 1)).isEqualTo(128);
   }
 
   @Test
-  void rocksDbNeverGetsMostEntriesOfABusyLog(@TempDir Path directory) {
+  void mostShortLivedRaftLogEntriesNeverReachRocksDb(@TempDir Path directory) {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       long empty = store.statistics().memtableBytes();
       for (int index = 1; index <= 200; index++) {
@@ -51,7 +51,7 @@ class HeldRowsTest {
   }
 
   @Test
-  void logsShareTheirBoundAndGiveBackWhatTheyHeld(@TempDir Path directory) {
+  void raftLogsShareOneMemoryLimitAndReleaseTheirShareWhenDropped(@TempDir Path directory) {
     List<RowChange> entry = List.of(RowChange.put(row(1), new byte[900 << 10]));
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       for (int range = 0; range < 20; range++) {

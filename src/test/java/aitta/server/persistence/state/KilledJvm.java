@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Child process that runs a test class; its output is read line by line. */
+/** A child JVM that runs a test's main class and can be killed. Its output is read line by line. */
 final class KilledJvm implements AutoCloseable {
   private final Process process;
   private final BufferedReader output;
@@ -31,14 +31,14 @@ final class KilledJvm implements AutoCloseable {
     return new KilledJvm(new ProcessBuilder(command).redirectErrorStream(true).start());
   }
 
-  /** Reads the next line; null at the end of the output. */
+  /** Returns the next line, or null at the end of the output. */
   String line() throws IOException {
     return output.readLine();
   }
 
   int exitCode() throws InterruptedException {
     if (!process.waitFor(60, TimeUnit.SECONDS)) {
-      throw new IllegalStateException("the child process does not end");
+      throw new IllegalStateException("the child process did not exit within 60 seconds");
     }
     return process.exitValue();
   }

@@ -66,7 +66,7 @@ class MarkSnapshotStoreTest {
   }
 
   @Test
-  void replayStartsAfterTheMark() {
+  void replayStartsAfterLastEventAppliedToTable() {
     ActorRef<Add> writer = kit.spawn(Writer.create(store, handled, 3));
     add(writer, "a", "b", "c", "d", "e");
     assertThat(handled).containsExactly("1 a", "2 b", "3 c", "4 d", "5 e");
@@ -80,7 +80,7 @@ class MarkSnapshotStoreTest {
   }
 
   @Test
-  void tableWithoutAMarkIsReplayedFromTheStart() {
+  void emptyTableIsReplayedFromFirstEvent() {
     ActorRef<Add> writer = kit.spawn(Writer.create(store, handled, 0));
     add(writer, "a", "b");
     kit.stop(writer);
@@ -90,7 +90,7 @@ class MarkSnapshotStoreTest {
   }
 
   @Test
-  void writerRecoversTheNoteOfItsMark() {
+  void actorRecoversInMemoryStateStoredWithTable() {
     ActorRef<Add> writer = kit.spawn(Writer.create(store, handled, Long.MAX_VALUE));
     add(writer, "a", "bb");
     kit.stop(writer);
@@ -102,7 +102,7 @@ class MarkSnapshotStoreTest {
   }
 
   @Test
-  void snapshotsAreRefusedAndTheWriterContinues() {
+  void savingASnapshotFailsButActorKeepsRunning() {
     ActorRef<Add> writer = kit.spawn(Writer.create(store, handled, Long.MAX_VALUE));
     add(writer, "snapshot");
     await().until(() -> handled.contains("refused StorageException"));
@@ -122,12 +122,12 @@ class MarkSnapshotStoreTest {
 
   private record Added(String text) {}
 
-  /** State of the writer in memory; its rows are in the store. */
+  /** The writer's in-memory state. Its rows are in the store. */
   private record Progress(long seqNr, long sum) {}
 
   /**
-   * Writer that counts the letters of its texts. Applies events only up to a limit, as if its table
-   * lagged.
+   * An actor that sums the lengths of its texts. It applies events to its table only up to a given
+   * sequence number, to simulate a table that lags behind the journal.
    */
   private static final class Writer extends EventSourcedBehavior<Add, Added, Progress> {
     private final StateStore store;

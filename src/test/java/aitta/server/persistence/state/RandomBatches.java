@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Makes random batches, each determined by seed, table and sequence number, and the rows that
- * result.
+ * Generates random batches, each determined by seed, table and sequence number, and computes the
+ * rows that they should produce.
  */
 final class RandomBatches {
   static final int TABLES = 4;
@@ -45,7 +45,7 @@ final class RandomBatches {
     return ByteBuffer.allocate(8).putLong(~seqNr).array();
   }
 
-  /** Values by row number after the first {@code batches} batches. */
+  /** Returns the expected values, by row number, after the first {@code batches} batches. */
   Map<Integer, byte[]> rowsAfter(TableId table, long batches) {
     Map<Integer, byte[]> rows = new TreeMap<>();
     for (long seqNr = 1; seqNr <= batches; seqNr++) {

@@ -7,21 +7,23 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Goes to and fro through a scan, and compares each row with a list. */
+/**
+ * Moves a scan randomly forward and backward, and compares each row with a list of expected rows.
+ */
 public final class ScanWalk {
   private ScanWalk() {}
 
   /**
-   * Walks.
+   * Checks 2,000 random steps of a scan.
    *
-   * @param rows all rows that the scan has, in their order, each named by one byte
+   * @param rows the one-byte keys of all rows that the scan should contain, in order
    */
   public static void check(RowScan scan, List<Integer> rows, Random random) {
     check(scan, rows, random, 2000);
   }
 
   static void check(RowScan scan, List<Integer> rows, Random random, int steps) {
-    int next = 0; // index of the row that next() goes to
+    int next = 0; // the index of the row that next() should move to
     boolean isAtRow = false;
     for (int i = 0; i < steps; i++) {
       int step = random.nextInt(20);

@@ -37,7 +37,7 @@ class SharedFlushTest {
   }
 
   @Test
-  void failureGoesToThoseWhoWaitedForThatFlush() {
+  void failedFlushFailsOnlyItsOwnCallers() {
     SharedFlush shared =
         new SharedFlush(
             () -> {

@@ -65,7 +65,7 @@ class StateDamageTest {
 
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2})
-  void flippedBytesAreNeverServed(long seed) throws Exception {
+  void corruptedBytesAreNeverReturned(long seed) throws Exception {
     Random random = new Random(seed);
     List<Path> files = files(directory, ".sst", ".blob");
     int noticed = 0;
@@ -81,7 +81,7 @@ class StateDamageTest {
   }
 
   @Test
-  void damageNamesItsTableAndFileAndLeavesOtherTablesAlone() throws Exception {
+  void corruptionErrorNamesTableAndFileWhileOtherTablesStayReadable() throws Exception {
     TableId damaged = TableId.range(1, 1);
     compact();
     String file = fileOf(damaged);
@@ -117,10 +117,10 @@ class StateDamageTest {
     }
   }
 
-  /** Damages the first block, which holds the table's mark, or a later one. */
+  /** Corrupts either the file's first block, which holds the table's mark, or a later block. */
   @ParameterizedTest(name = "byte {0}")
   @ValueSource(longs = {200, 10_000})
-  void storeWorksAgainWithoutTheTablesDamagedForCompaction(long at) throws Exception {
+  void compactionResumesAfterReopeningWithoutCorruptTables(long at) throws Exception {
     TableId damaged = TableId.range(1, 1);
     compact();
     flip(directory.resolve(fileOf(damaged)), at);
@@ -141,9 +141,12 @@ class StateDamageTest {
     }
   }
 
-  /** A flush that damage ends may have stored the drop, but frees no files. */
+  /**
+   * A flush that fails because of corruption may have persisted the drop without freeing the
+   * table's files.
+   */
   @Test
-  void fileOfADroppedTableDoesNotKeepTheStoreFromBeingRewritten() throws Exception {
+  void corruptFileOfDroppedTableDoesNotPreventRewrite() throws Exception {
     TableId damaged = TableId.range(1, 1);
     compact();
     flip(directory.resolve(fileOf(damaged)), 10);
@@ -161,14 +164,14 @@ class StateDamageTest {
   }
 
   @Test
-  void missingTableFileIsNamed() throws Exception {
+  void errorNamesMissingSstFile() throws Exception {
     Path victim = files(directory, ".sst").get(0);
     Files.delete(victim);
     refusesToOpen(victim.getFileName().toString());
   }
 
   @Test
-  void missingBlobFileIsDamageOfTheTableWhoseRowIsRead() throws Exception {
+  void missingBlobFileIsReportedAsCorruptionOfTableBeingRead() throws Exception {
     Path victim = files(directory, ".blob").get(0);
     Files.delete(victim);
     TableId table = TableId.range(0, 1);
@@ -181,7 +184,7 @@ class StateDamageTest {
   }
 
   @Test
-  void missingManifestIsNamed() throws Exception {
+  void errorNamesMissingManifest() throws Exception {
     try (Stream<Path> all = Files.list(directory)) {
       Path manifest =
           all.filter(file -> file.getFileName().toString().startsWith("MANIFEST-"))
@@ -193,7 +196,7 @@ class StateDamageTest {
   }
 
   @Test
-  void storeWithoutCurrentIsNotTakenForNew() throws Exception {
+  void storeWithoutCurrentFileIsNotTreatedAsNew() throws Exception {
     Files.delete(directory.resolve("CURRENT"));
     refusesToOpen("CURRENT");
     assertThat(files(directory, ".sst")).isNotEmpty();
@@ -217,7 +220,10 @@ class StateDamageTest {
         .isInstanceOf(StorageException.class);
   }
 
-  /** Whether opening or reading failed. Checks that all rows read are those written. */
+  /**
+   * Returns whether opening or reading the store detected corruption. Also checks that every row
+   * that could be read has its original value.
+   */
   private boolean damageNoticed(String when) throws IOException {
     Path copy = Files.createTempDirectory(temporary, "copy");
     for (Path file : files(directory, "")) {

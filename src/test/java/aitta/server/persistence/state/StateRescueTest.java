@@ -66,7 +66,7 @@ class StateRescueTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"CURRENT", "MANIFEST", "OPTIONS"})
-  void noFlippedBytePreventsAStart(String kind) throws IOException {
+  void storeOpensDespiteCorruptByteInMetadataFile(String kind) throws IOException {
     byte[] whole = Files.readAllBytes(file(kind));
     int step = Math.max(1, whole.length / 12);
     for (int at = 0; at < whole.length; at += step) {
@@ -88,7 +88,7 @@ class StateRescueTest {
   }
 
   @Test
-  void folderWithoutFilesOfAStoreCountsAsMissing() throws IOException {
+  void absentOrEmptyDirectoryCountsAsMissingStore() throws IOException {
     assertThat(StateRescue.isMissing(state)).isFalse();
     assertThat(StateRescue.isMissing(home.resolve("other"))).isTrue();
     assertThat(StateRescue.isMissing(Files.createDirectory(home.resolve("empty")))).isTrue();

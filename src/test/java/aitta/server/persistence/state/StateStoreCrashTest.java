@@ -20,7 +20,7 @@ class StateStoreCrashTest {
 
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2, 3})
-  void killedStoreHoldsExactlyTheRowsAfterItsMarks(long seed) throws Exception {
+  void rowsMatchStoredSequenceNumberAfterProcessIsKilled(long seed) throws Exception {
     Random random = new Random(seed);
     for (int kill = 0; kill < KILLS; kill++) {
       long[] flushed = writeAndKill(seed, random.nextLong(), 50 + random.nextInt(400));
@@ -28,7 +28,10 @@ class StateStoreCrashTest {
     }
   }
 
-  /** Runs the writer and kills it. Returns how far each table was surely flushed. */
+  /**
+   * Runs the writer process and kills it. Returns the last flushed sequence number that it reported
+   * for each table.
+   */
   private long[] writeAndKill(long seed, long order, int lines) throws Exception {
     String last = null;
     try (KilledJvm writer =

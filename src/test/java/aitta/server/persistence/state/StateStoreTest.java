@@ -41,7 +41,7 @@ class StateStoreTest {
   }
 
   @Test
-  void appliedRowsAreReadAtOnce() {
+  void appliedRowsAreReadableImmediately() {
     store.apply(TABLE, 1, List.of(put("a", "1"), put("b", "2")), note("n1"));
     assertThat(get(TABLE, "a")).isEqualTo("1");
     assertThat(get(TABLE, "b")).isEqualTo("2");
@@ -59,7 +59,7 @@ class StateStoreTest {
   }
 
   @Test
-  void eventsAppliedBeforeAreRefused() {
+  void alreadyAppliedSequenceNumberIsRejected() {
     store.apply(TABLE, 7, List.of(put("a", "1")), NO_NOTE);
     assertThatThrownBy(() -> store.apply(TABLE, 7, List.of(put("a", "2")), NO_NOTE))
         .isInstanceOf(IllegalArgumentException.class)
@@ -72,7 +72,7 @@ class StateStoreTest {
   }
 
   @Test
-  void aTableCanBeOnDiskBeforeItsFirstEvent() {
+  void tableCanStoreInitialRowsBeforeItsFirstEvent() {
     store.apply(TABLE, 0, List.of(put("a", "1")), NO_NOTE);
     reopen();
     assertThat(store.mark(TABLE)).contains(TableMark.NONE);
@@ -107,7 +107,8 @@ class StateStoreTest {
     Files.delete(state);
     Files.move(away, state);
     assertThatThrownBy(other::flush)
-        .isInstanceOf(StorageException.class); // although the disk works again
+        // RocksDB keeps failing even though the directory is back.
+        .isInstanceOf(StorageException.class);
     assertThatThrownBy(other::close).isInstanceOf(StorageException.class);
     try (StateStore again = StateStore.open(state, StateSettings.defaults())) {
       again.apply(TABLE, 1, List.of(put("a", "1")), NO_NOTE);
@@ -117,7 +118,7 @@ class StateStoreTest {
   }
 
   @Test
-  void rowNamesUpToTheLimitAreStored() {
+  void rowKeysUpToMaximumLengthAreStored() {
     byte[] longest = new byte[RowChange.MAX_ROW_BYTES];
     Arrays.fill(longest, (byte) 0xff);
     store.apply(TABLE, 1, List.of(new RowChange(longest, bytes("x"))), NO_NOTE);
@@ -159,7 +160,7 @@ class StateStoreTest {
   }
 
   @Test
-  void flushedSeqNrFollowsAFlush() {
+  void flushAdvancesFlushedSequenceNumber() {
     store.apply(TABLE, 4, List.of(put("a", "1")), NO_NOTE);
     assertThat(store.flushedSeqNr(TABLE)).isZero();
     store.flush();
@@ -183,7 +184,7 @@ class StateStoreTest {
   }
 
   @Test
-  void rocksDbWritesNoLogOfItsOwn() throws Exception {
+  void rocksDbWriteAheadLogStaysEmpty() throws Exception {
     for (int i = 1; i <= 50; i++) {
       store.apply(TABLE, i, List.of(RowChange.put(bytes("r" + i), filled(10_000))), NO_NOTE);
       if (i % 20 == 0) {
@@ -197,7 +198,7 @@ class StateStoreTest {
   }
 
   @Test
-  void droppedTableIsEmptyAndStaysSo() {
+  void droppedTableStaysEmptyAndRejectsWrites() {
     store.apply(TABLE, 1, List.of(put("a", "1")), NO_NOTE);
     store.apply(NEXT, 1, List.of(put("a", "2")), NO_NOTE);
     store.flush();
@@ -237,7 +238,7 @@ class StateStoreTest {
   }
 
   @Test
-  void diskIsFullBelowTheReserve() {
+  void diskCountsAsFullWhenFreeSpaceIsBelowReserve() {
     assertThat(store.diskSpace().full()).isFalse();
     assertThat(store.diskSpace().usableBytes()).isPositive();
     assertThat(new DiskSpace(99, 1000, 100).full()).isTrue();

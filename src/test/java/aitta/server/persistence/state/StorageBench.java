@@ -14,8 +14,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Measures the costs of the store: CPU time of the whole process, with flush and compaction, and
- * elapsed time. Arguments: rows, tables, whether tables have files of their own.
+ * Measures the elapsed time and process CPU time of store operations, including flushes and
+ * compaction. The arguments are the number of rows, the number of tables, and whether each table
+ * has its own files.
  */
 final class StorageBench {
   private static final int VALUE_BYTES = 100;
@@ -84,8 +85,8 @@ final class StorageBench {
   }
 
   /**
-   * Measures in slices and prints the least and the median: on a busy machine the least is the most
-   * reliable.
+   * Splits the work into slices and prints the minimum and median CPU time per operation. On a busy
+   * machine, the minimum is the most reliable figure.
    */
   private static void measure(String what, int count, Work work) {
     int slices = Math.min(SLICES, count);
@@ -145,7 +146,7 @@ final class StorageBench {
     return Math.floorMod((int) (i * 0x9E3779B97F4A7C15L >>> 40), tables);
   }
 
-  /** Makes a row name of 24 bytes, spread like users' keys. */
+  /** Returns a 24-byte row key. Keys are spread over the table, like user keys. */
   private static byte[] row(int i) {
     return ByteBuffer.allocate(24).putLong(i * 0xD1B54A32D192ED03L).putLong(i).array();
   }

@@ -34,13 +34,13 @@ class TableScanTest {
   }
 
   @Test
-  void rowsComeInUnsignedOrder() {
+  void rowsAreSortedByUnsignedBytes() {
     apply(1, 0xff, 0x00, 0x80, 0x7f);
     assertThat(names(START, null)).containsExactly(0x00, 0x7f, 0x80, 0xff);
   }
 
   @Test
-  void boundsIncludeTheFirstAndExcludeTheLast() {
+  void lowerBoundIsInclusiveAndUpperBoundIsExclusive() {
     apply(1, 1, 2, 3, 4, 5);
     assertThat(names(row(2), row(4))).containsExactly(2, 3);
     assertThat(names(row(4), row(2))).isEmpty();
@@ -64,7 +64,7 @@ class TableScanTest {
   }
 
   @Test
-  void scanGoesToAndFroWithinItsBoundsAndItsTable() {
+  void scanStaysWithinBoundsAndTableInBothDirections() {
     apply(1, 1, 2, 3, 5, 90, 91, 200, 254);
     store.apply(TableId.range(3, 0), 1, List.of(put(4, 4)), new byte[0]);
     store.apply(TableId.range(3, 2), 1, List.of(put(4, 4)), new byte[0]);
@@ -79,13 +79,14 @@ class TableScanTest {
   }
 
   @Test
-  void heldRowsReplaceAndDeleteThoseOfRocksDb() {
+  void bufferedPutsAndDeletesOverrideRowsInRocksDb() {
     Random random = new Random(2);
     TreeSet<Integer> rows = new TreeSet<>();
     for (int seqNr = 1; seqNr < 600; seqNr += 2) {
       int row = random.nextInt(32) * 8;
       boolean isDelete = random.nextInt(3) == 0;
-      store.apply(TABLE, seqNr, List.of(put(row, row + 1)), new byte[0]); // must never show
+      // This value is overwritten below, so no read may return it.
+      store.apply(TABLE, seqNr, List.of(put(row, row + 1)), new byte[0]);
       if (random.nextInt(40) == 0) {
         store.flush();
       }

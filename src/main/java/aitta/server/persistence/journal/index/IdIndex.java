@@ -5,19 +5,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * In-memory index of one persistence id: where its records lie and what is deleted or damaged.
- * Visible state is guarded by this object's monitor; staged state belongs to the writer's thread.
+ * The in-memory index of one persistence id: where its records are stored, and up to which sequence
+ * number its events are deleted. Committed state is guarded by this object's monitor; only the
+ * writer thread accesses staged state.
  */
 public final class IdIndex {
   /**
-   * Marks of an id, kept at the head of each segment.
+   * The high-water marks of a persistence id, which are repeated at the start of every segment.
    *
-   * @param highest last sequence number ever written
-   * @param deletedTo events up to here are deleted
+   * @param highest the highest sequence number ever written
+   * @param deletedTo the sequence number up to which events are deleted, inclusive
    */
   record Marks(long highest, long deletedTo) {}
 
-  /** Receives the number of records per segment that a deletion removed. */
+  /** Receives, for each segment, the number of records that a deletion removed. */
   public interface Released {
     void records(long generation, int count);
   }
@@ -48,7 +49,7 @@ public final class IdIndex {
     return new Marks(highest, deletedTo);
   }
 
-  /** Highest sequence number ever written. */
+  /** Returns the highest sequence number ever written, even if that event has been deleted. */
   public synchronized long highest() {
     return highest;
   }
@@ -68,7 +69,10 @@ public final class IdIndex {
     highest = Math.max(highest, lastSeqNr);
   }
 
-  /** Takes in marks that recovery has found. */
+  /**
+   * Raises the highest and the deleted sequence number to the values that recovery has read from
+   * disk.
+   */
   synchronized void note(Marks marks, Released released) {
     highest = Math.max(highest, marks.highest());
     if (marks.deletedTo() > deletedTo) {
@@ -76,7 +80,9 @@ public final class IdIndex {
     }
   }
 
-  /** Makes a deletion visible. */
+  /**
+   * Removes the events up to {@code toSeqNr} from the index, so that replays no longer see them.
+   */
   public synchronized void delete(long toSeqNr, Released released) {
     deletedTo = Math.max(deletedTo, toSeqNr);
     for (RecordRun run : runs) {
@@ -88,7 +94,9 @@ public final class IdIndex {
     runs.removeIf(RecordRun::isEmpty);
   }
 
-  /** Undeleted records with events from {@code fromSeqNr} on, oldest first. */
+  /**
+   * Returns the undeleted records that contain events at or after {@code fromSeqNr}, oldest first.
+   */
   synchronized List<RecordRun.View> from(long fromSeqNr) {
     long after = Math.max(fromSeqNr - 1, deletedTo);
     return runs.stream()
@@ -97,7 +105,8 @@ public final class IdIndex {
         .toList();
   }
 
-  // For the writer only: sequence numbers of records that are written, but not yet visible.
+  // Staged sequence numbers include records that are appended but not yet committed. Only the
+  // writer thread uses them.
 
   public long stagedHighest() {
     return stagedHighest;
@@ -112,7 +121,7 @@ public final class IdIndex {
     stagedDeletedTo = deletedTo;
   }
 
-  /** Resets staged numbers to the visible ones, after a failed write. */
+  /** Resets the staged sequence numbers to the committed ones, after recovery or a failed write. */
   public synchronized void unstage() {
     stagedHighest = highest;
     stagedDeletedTo = deletedTo;

@@ -4,10 +4,10 @@ import java.util.Map;
 import org.apache.pekko.actor.setup.Setup;
 
 /**
- * Lowest sequence numbers that the journal must contain, taken from the state on disk. A journal
- * with less has lost its newest segments, which it cannot notice by itself.
+ * The sequence numbers that the journal must have reached, according to the tables on disk. A
+ * journal that falls short has lost its newest segments, which it cannot detect by itself.
  *
- * @param atLeast last sequence number known elsewhere, by persistence id
+ * @param atLeast the last sequence number applied to each table, by persistence id
  */
 public final class JournalExpectation extends Setup {
   private final Map<String, Long> atLeast;

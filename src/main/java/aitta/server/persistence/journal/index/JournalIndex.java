@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Index of all persistence ids in a journal. Ids are never removed: their highest sequence numbers
- * must be kept.
+ * The index of all persistence ids in a journal. Ids are never removed, because their highest
+ * sequence numbers must be kept.
  */
 public final class JournalIndex {
   private final ConcurrentHashMap<String, IdIndex> ids = new ConcurrentHashMap<>();
@@ -26,7 +26,10 @@ public final class JournalIndex {
     return ids.values();
   }
 
-  /** Ids that have events, each with the last sequence number deleted before them; 0 for none. */
+  /**
+   * Returns the persistence ids that have undeleted events. Each maps to the sequence number up to
+   * which its events were deleted, or 0 if none were.
+   */
   public Map<String, Long> withEvents() {
     return ids.values().stream()
         .map(id -> Map.entry(id.id(), id.marks()))

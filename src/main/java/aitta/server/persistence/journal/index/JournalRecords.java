@@ -10,22 +10,25 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeoutException;
 
-/** Reads the records of a journal that {@link Recovery} has found. For any number of threads. */
+/**
+ * Reads event records from the segment files, using the index that {@link Recovery} has built. This
+ * class is thread-safe.
+ */
 public record JournalRecords(JournalFiles files, Disk disk, JournalIndex index) {
   /** Receives the records of a replay, oldest first. */
   public interface Sink {
-    /** Returns false to end the replay; an exception ends it too. */
+    /** Handles one record. Returning false or throwing an exception stops the replay. */
     boolean record(RecordHeader header, byte[] body) throws TimeoutException, InterruptedException;
   }
 
   private static final long ENDED = -1;
 
   /**
-   * Reads the records with undeleted events of an id from a sequence number on. The first record
-   * may also hold earlier events.
+   * Reads the records that contain a persistence id's undeleted events, starting at {@code
+   * fromSeqNr}. The first record may also contain earlier events.
    *
-   * @throws JournalCorruptException if some of them are missing or cannot be read, possibly after
-   *     others were given to {@code sink}
+   * @throws JournalCorruptException if records are missing or unreadable; {@code sink} may already
+   *     have received earlier ones
    */
   public void replay(String id, long fromSeqNr, Sink sink)
       throws TimeoutException, InterruptedException {
@@ -41,20 +44,23 @@ public record JournalRecords(JournalFiles files, Disk disk, JournalIndex index) 
         return;
       }
     }
-    refuseGap(known, last, highest);
+    requireNoGap(known, last, highest);
   }
 
-  /** Reads the records of a run; returns the last event's number, or that the sink has ended it. */
+  /**
+   * Replays the records of one segment. Returns the last sequence number read, or {@code ENDED} if
+   * the sink stopped the replay.
+   */
   private long replay(IdIndex id, RecordRun.View run, long before, Sink sink)
       throws TimeoutException, InterruptedException {
     Path path = files.segment(run.generation());
     long last = before;
     try (SegmentReader reader =
         SegmentReader.open(disk, path, run.generation())
-            .orElseThrow(() -> new IOException("it has no intact header"))) {
+            .orElseThrow(() -> new IOException("the segment header is corrupt"))) {
       for (int i = run.from(); i < run.to(); i++) {
         if (reader.read(run.offset(i), run.bytes(i))) {
-          refuseGap(id, last, reader.header().previousSeqNr());
+          requireNoGap(id, last, reader.header().previousSeqNr());
           last = reader.header().lastSeqNr();
           if (!sink.record(reader.header(), reader.body())) {
             return ENDED;
@@ -64,13 +70,14 @@ public record JournalRecords(JournalFiles files, Disk disk, JournalIndex index) 
       return last;
     } catch (IOException e) {
       if (id.isDeleted(run.lastSeqNr(run.to() - 1))) {
-        return last; // the segment was dropped before this replay reached it
+        // The events were deleted, and their segment dropped, before this replay reached them.
+        return last;
       }
       throw JournalException.ofDisk(path, "replaying " + id.id() + " from", e);
     }
   }
 
-  private static void refuseGap(IdIndex id, long last, long next) {
+  private static void requireNoGap(IdIndex id, long last, long next) {
     if (next > last && !id.isDeleted(next)) {
       throw new JournalCorruptException(id.id(), last, next);
     }

@@ -3,11 +3,11 @@ package aitta.server.persistence.journal.index;
 import java.util.Arrays;
 
 /**
- * Positions of one id's records within one segment, in the order of sequence numbers. Takes three
- * ints per record.
+ * The positions of one persistence id's records within one segment, ordered by sequence number.
+ * Each record takes three ints.
  *
- * <p>Guarded by its {@link IdIndex}. A {@link View} needs no guard: entries are only added after
- * those that it covers, and a growing array is copied.
+ * <p>A run is guarded by the lock of its {@link IdIndex}. A {@link View} needs no lock, because new
+ * entries are only appended after the ones that it covers, and the array is copied when it grows.
  */
 final class RecordRun {
   private static final int INTS = 3;
@@ -43,8 +43,8 @@ final class RecordRun {
   }
 
   /**
-   * Whether the run can take this record: same segment, and a distance to its first event that fits
-   * an int.
+   * Returns whether a record can be added to this run: it must be in the same segment, and its
+   * sequence number relative to the run's base must fit in an int.
    */
   boolean takes(long generation, long lastSeqNr) {
     return this.generation == generation && lastSeqNr - baseSeqNr <= Integer.MAX_VALUE;
@@ -77,7 +77,7 @@ final class RecordRun {
     return dropped;
   }
 
-  /** Records that end after {@code seqNr}. */
+  /** Returns the records whose last sequence number is greater than {@code seqNr}. */
   View after(long seqNr) {
     return new View(generation, baseSeqNr, entries, firstAfter(seqNr), to);
   }

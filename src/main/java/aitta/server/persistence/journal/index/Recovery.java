@@ -17,21 +17,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reads a journal directory at start: finds the segments in use, the position of each record, and
- * damage.
+ * Scans a journal directory at startup to find the segments in use, the position of each record,
+ * and any corruption.
  *
- * <p>The head of the newest segment names the older ones in use and where each ends. A file not
- * named there is left over from an earlier deletion; a named file that is missing is damage. Only
- * the newest segment may end in an interrupted write.
+ * <p>The first record of the newest segment lists the older segments in use and where each ends. A
+ * file that is not listed is left over from an earlier deletion; a listed file that is missing
+ * counts as corruption. Only the newest segment may end in a torn write.
  */
 public final class Recovery {
   /**
-   * Result of a recovery.
+   * The result of scanning the journal directory.
    *
-   * @param damages places that cannot be read, for the log
-   * @param isEndLost whether the newest events of any id may be among them
-   * @param nextGeneration above every generation that was ever in this directory
-   * @param leftovers segment files no longer in use
+   * @param damages log messages that describe the corrupt or missing parts
+   * @param isEndLost whether the unreadable parts may include the newest events of some persistence
+   *     id
+   * @param nextGeneration a segment number higher than any ever used in this directory
+   * @param leftovers the numbers of segment files that are no longer in use
    */
   public record Recovered(
       JournalIndex index,
@@ -65,7 +66,7 @@ public final class Recovery {
     }
     long newest = present.get(present.size() - 1);
     List<Long> leftovers = new ArrayList<>();
-    Optional<Map<Long, Integer>> alive = aliveAccordingTo(newest);
+    Optional<Map<Long, Integer>> alive = segmentsListedIn(newest);
     for (long generation : present.subList(0, present.size() - 1)) {
       if (alive.isEmpty() || alive.get().containsKey(generation)) {
         scan(generation, alive.map(ends -> ends.get(generation)).orElse(UNKNOWN_END));
@@ -89,18 +90,21 @@ public final class Recovery {
         leftovers);
   }
 
-  /** Older generations in use, with their ends; empty if the newest head is damaged. */
-  private Optional<Map<Long, Integer>> aliveAccordingTo(long newest) throws IOException {
+  /**
+   * Returns the end offset of each older segment that the newest segment lists as in use, by
+   * segment number. Returns empty if that list is corrupt.
+   */
+  private Optional<Map<Long, Integer>> segmentsListedIn(long newest) throws IOException {
     Path path = files.segment(newest);
     try {
       Optional<SegmentReader> found = SegmentReader.open(disk, path, newest);
-      return found.isEmpty() ? Optional.empty() : aliveAccordingTo(found.get());
+      return found.isEmpty() ? Optional.empty() : segmentsListedIn(found.get());
     } catch (IOException e) {
-      throw named(path, e);
+      throw withFileName(path, e);
     }
   }
 
-  private static Optional<Map<Long, Integer>> aliveAccordingTo(SegmentReader newest)
+  private static Optional<Map<Long, Integer>> segmentsListedIn(SegmentReader newest)
       throws IOException {
     try (SegmentReader reader = newest) {
       return reader
@@ -119,12 +123,12 @@ public final class Recovery {
     try {
       scan(path, generation, end);
     } catch (IOException e) {
-      throw named(path, e);
+      throw withFileName(path, e);
     }
   }
 
-  /** Adds the file's name, which not every exception has. */
-  private static IOException named(Path path, IOException e) {
+  /** Adds the file name to an exception, because not every I/O error includes it. */
+  private static IOException withFileName(Path path, IOException e) {
     return new IOException(path + ": " + e.getMessage(), e);
   }
 
@@ -139,7 +143,8 @@ public final class Recovery {
         findings.damagedFile(found);
       }
       if (end == UNKNOWN_END) {
-        // The last writes may still be only in the page cache, and replays will show them.
+        // The last writes may be only in the page cache. Make them durable before replays can see
+        // them.
         file.force();
       }
       segments.grow(generation, found);

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Collects what recovery learns from the records of all segments, read oldest first. What cannot be
- * read is left out; {@link JournalRecords} finds the gap when it replays the id.
+ * Builds the index and the list of corrupt regions while recovery scans the segments, oldest first.
+ * Unreadable records are omitted from the index; {@link JournalRecords} detects the gap when it
+ * replays the affected persistence id.
  */
 final class RecoveryFindings implements SegmentScan.Visitor {
   private final JournalIndex index = new JournalIndex();
@@ -30,11 +31,13 @@ final class RecoveryFindings implements SegmentScan.Visitor {
     return index;
   }
 
-  /** Begins a segment: the next records are in it. */
+  /** Sets the segment that the following records belong to. */
   void enter(Path file, long generation) {
     this.file = file;
     this.generation = generation;
-    endIsLost = false; // the next segment's head has the highest number of each id
+    // Each segment repeats the highest sequence number of every id, so losses in earlier segments
+    // are detectable.
+    endIsLost = false;
   }
 
   boolean wasDropped(long generation) {
@@ -53,7 +56,7 @@ final class RecoveryFindings implements SegmentScan.Visitor {
       case MARKS -> SegmentHead.readMarks(body, this::note);
       case DROPPED -> dropped.addAll(SegmentHead.readDropped(body));
       case SEGMENTS -> {
-        // already read before the scan
+        // Recovery has already read this record before the scan.
       }
     }
   }
@@ -68,7 +71,7 @@ final class RecoveryFindings implements SegmentScan.Visitor {
 
   @Override
   public void damagedBody(RecordHeader header, int offset) {
-    damaged(offset, header.totalBytes(), "checksum of a body is wrong");
+    damaged(offset, header.totalBytes(), "checksum mismatch in a record body");
     if (header.type() == RecordType.EVENTS || header.type() == RecordType.DELETED) {
       note(header);
     } else {
@@ -101,8 +104,9 @@ final class RecoveryFindings implements SegmentScan.Visitor {
   }
 
   /**
-   * Whether the newest segment has unreadable bytes, which may have held the last events of any id.
-   * In older segments such a loss shows.
+   * Returns whether the newest segment has unreadable bytes, which may have held the last events of
+   * any persistence id. In older segments, such a loss appears as a gap in sequence numbers
+   * instead.
    */
   boolean isEndLost() {
     return endIsLost;

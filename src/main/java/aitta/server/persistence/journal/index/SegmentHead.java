@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Encodes the records at the head of each segment: older segments in use, and the marks of all ids.
- * With these, older segments can be deleted in any order.
+ * Encodes the head of a segment: the initial records that list the older segments in use and, for
+ * every persistence id, the highest and the deleted sequence number. Because each segment repeats
+ * this information, older segments can be deleted in any order.
  */
 public final class SegmentHead {
-  /** Largest body of one record of marks. */
+  /** The maximum body size of one {@link RecordType#MARKS} record. */
   private static final int CHUNK_BYTES = 64 << 10;
 
   private static final int EXTENT_BYTES = 12;
@@ -22,7 +23,9 @@ public final class SegmentHead {
 
   private SegmentHead() {}
 
-  /** Body of {@link RecordType#SEGMENTS}: {@code (long generation, int end)*}. */
+  /**
+   * Encodes the body of a {@link RecordType#SEGMENTS} record: {@code (long generation, int end)*}.
+   */
   public static byte[] segments(List<Segments.Extent> extents) {
     ByteBuffer body = ByteBuffer.allocate(extents.size() * EXTENT_BYTES);
     extents.forEach(extent -> body.putLong(extent.generation()).putInt(extent.end()));
@@ -38,7 +41,7 @@ public final class SegmentHead {
     return extents;
   }
 
-  /** Body of {@link RecordType#DROPPED}: {@code (long generation)*}. */
+  /** Encodes the body of a {@link RecordType#DROPPED} record: {@code (long generation)*}. */
   public static byte[] dropped(List<Long> generations) {
     ByteBuffer body = ByteBuffer.allocate(generations.size() * Long.BYTES);
     generations.forEach(body::putLong);
@@ -55,8 +58,8 @@ public final class SegmentHead {
   }
 
   /**
-   * Bodies of {@link RecordType#MARKS}: {@code (short length, id, long highest, long deletedTo)*}
-   * each.
+   * Encodes the sequence numbers of all ids as bodies of {@link RecordType#MARKS} records. Each
+   * body is {@code (short length, id, long highest, long deletedTo)*}.
    */
   public static List<byte[]> marks(Collection<IdIndex> ids) {
     List<byte[]> bodies = new ArrayList<>();

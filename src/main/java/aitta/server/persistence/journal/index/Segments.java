@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Segments in use, with the number of undeleted records in each. Changed by the writer, read by any
- * thread.
+ * Tracks the segments in use and the number of undeleted records in each. The writer thread updates
+ * this object; any thread may read it.
  */
 public final class Segments {
-  /** One segment; guarded by its {@link Segments}. */
+  /** The state of one segment, guarded by the lock of the enclosing {@link Segments}. */
   private static final class Entry {
     private int end;
     private int liveRecords;
@@ -17,9 +17,9 @@ public final class Segments {
   }
 
   /**
-   * Length of a segment.
+   * A segment's number and its used length.
    *
-   * @param end offset behind its last record
+   * @param end the offset just after the segment's last record
    */
   public record Extent(long generation, int end) {}
 
@@ -29,14 +29,14 @@ public final class Segments {
     entries.put(generation, new Entry());
   }
 
-  /** Makes records up to {@code end} readable. */
+  /** Advances a segment's end offset after records have been committed. */
   public synchronized void grow(long generation, int end) {
     entries.get(generation).end = end;
   }
 
   /**
-   * Ends a segment: nothing is written to it any more, and bytes behind its current end do not
-   * count.
+   * Marks a segment as complete. Nothing more is appended, and bytes after its current end offset
+   * are ignored.
    */
   public synchronized void seal(long generation) {
     entries.get(generation).sealed = true;
@@ -50,7 +50,7 @@ public final class Segments {
     entries.get(generation).liveRecords -= records;
   }
 
-  /** Generations of sealed segments without an undeleted record. */
+  /** Returns the numbers of the sealed segments whose records are all deleted. */
   public synchronized List<Long> droppable() {
     List<Long> found = new ArrayList<>();
     entries.forEach(
@@ -76,7 +76,7 @@ public final class Segments {
     return entries.size();
   }
 
-  /** Bytes of records in segments with at least one undeleted event. */
+  /** Returns the total used length of the segments that have at least one undeleted event. */
   public synchronized long bytesInUse() {
     return entries.values().stream().filter(e -> e.liveRecords > 0).mapToLong(e -> e.end).sum();
   }

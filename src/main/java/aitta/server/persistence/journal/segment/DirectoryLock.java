@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Function;
 
-/** Locks a directory for one user at a time. The kernel frees the lock when the process dies. */
+/**
+ * Holds an exclusive lock on a directory, using a lock file. The kernel releases the lock when the
+ * process dies.
+ */
 public final class DirectoryLock implements Closeable {
   private final FileChannel channel;
 
@@ -20,9 +23,10 @@ public final class DirectoryLock implements Closeable {
   }
 
   /**
-   * Locks a file, creating it if missing, and writes the holder's process id into it.
+   * Locks a file, creating it if necessary, and writes this process's id into it.
    *
-   * @param refusal makes the exception to throw if the lock is taken, from the holder's name
+   * @param refusal creates the exception to throw if the lock is already held, given a description
+   *     of the holder
    */
   public static <E extends Exception> DirectoryLock take(Path file, Function<String, E> refusal)
       throws IOException, E {
@@ -35,7 +39,8 @@ public final class DirectoryLock implements Closeable {
         String holder = Files.readString(file).strip();
         throw refusal.apply(holder.isEmpty() ? "another process" : holder);
       }
-      // Fixed length: on a full disk, existing bytes can still be overwritten.
+      // The text has a fixed length, so it can overwrite the previous holder's text even on a full
+      // disk.
       String me = "process %-20d".formatted(ProcessHandle.current().pid());
       channel.write(ByteBuffer.wrap(me.getBytes(StandardCharsets.US_ASCII)), 0);
       isMine = true;

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** File operations that the journal needs. Tests replace them with a failing disk. */
+/** The file operations that the journal needs. Tests use this interface to inject disk failures. */
 public interface Disk {
   /** Opens a file for reading. */
   Handle read(Path file) throws IOException;
@@ -18,23 +18,25 @@ public interface Disk {
   /** Deletes a file; does nothing if it is missing. */
   void delete(Path file) throws IOException;
 
-  /** Makes new, renamed and deleted names in {@code dir} survive a loss of power. */
+  /**
+   * Fsyncs a directory, so that file creations, renames and deletions in it survive a power loss.
+   */
   void forceDirectory(Path dir) throws IOException;
 
   long usableBytes(Path dir) throws IOException;
 
-  /** Open file. */
+  /** An open file. */
   interface Handle extends Closeable {
     /**
-     * Fills {@code to} from {@code at} on; returns the number of bytes read, less at the end of the
-     * file.
+     * Reads into {@code to}, starting at file offset {@code at}. Returns the number of bytes read,
+     * which fills the buffer unless the file ends first.
      */
     int read(ByteBuffer to, long at) throws IOException;
 
-    /** Writes all that remains in {@code from}. */
+    /** Writes all remaining bytes of {@code from}, starting at file offset {@code at}. */
     void write(ByteBuffer from, long at) throws IOException;
 
-    /** Forces data and size of the file to disk. */
+    /** Fsyncs the file's data and size. */
     void force() throws IOException;
 
     void truncate(long bytes) throws IOException;

@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Note behind a segment's header: everything before this offset was forced to disk. Written when
- * the journal is idle or closed, so that recovery can tell damage to the last group from an
- * interrupted write. While the journal is busy, each record carries the offset for those before it.
+ * A field after the segment header that stores the offset up to which the segment was fsynced. It
+ * is written when the journal is idle or closed, so that recovery can distinguish corruption of the
+ * last group commit from a torn write. While the journal is busy, each record carries this offset
+ * instead.
  *
  * <pre>
  * 64 int offset, 68 int CRC32C of salt and offset
@@ -26,7 +27,7 @@ final class DurableMark {
     file.write(bytes.flip(), AT);
   }
 
-  /** Offset of the mark, or 0 if there is no intact one with this salt. */
+  /** Returns the stored durable offset, or 0 if its checksum does not match this salt. */
   static int read(Disk.Handle file, long salt) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     int durable = file.read(bytes, AT) < BYTES ? 0 : bytes.getInt(0);

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Files of the local disk. */
+/** Implements {@link Disk} on the local file system. */
 public final class FileDisk implements Disk {
   @Override
   public Handle read(Path file) throws IOException {
@@ -67,7 +67,8 @@ public final class FileDisk implements Disk {
 
     @Override
     public void force() throws IOException {
-      channel.force(false); // fdatasync: it also writes a changed size, but no change of time alone
+      // This is fdatasync, which persists a changed file size but skips timestamps.
+      channel.force(false);
     }
 
     @Override

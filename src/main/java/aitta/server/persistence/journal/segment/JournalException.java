@@ -3,7 +3,10 @@ package aitta.server.persistence.journal.segment;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Failure of the journal. Messages are for operators and name the file or limit. */
+/**
+ * Thrown when a journal operation fails. The message is meant for operators and names the file or
+ * limit involved.
+ */
 public sealed class JournalException extends RuntimeException permits JournalCorruptException {
   public JournalException(String message) {
     super(message);
@@ -13,19 +16,19 @@ public sealed class JournalException extends RuntimeException permits JournalCor
     super(message, cause);
   }
 
-  /** Exception for an operation that the disk has failed. */
+  /** Returns the exception for a failed disk operation. */
   public static JournalException ofDisk(Path path, String doing, IOException cause) {
     return new JournalException(
         String.format(
-            "%s %s failed: %s; check the disk, the journal tries again with the next write",
+            "%s %s failed: %s; check the disk. The journal retries on the next write",
             doing, path, cause.getMessage()),
         cause);
   }
 
   /**
-   * Exception for a failed write or fsync. The write is never visible in this process, but may be
-   * found after a crash, as Pekko allows for every failed write. The JDK tells a full disk from a
-   * broken one by message only.
+   * Returns the exception for a failed write or fsync. The write never becomes visible in this
+   * process but may reappear after a crash, which Pekko allows for any failed write. The JDK
+   * distinguishes a full disk from a broken one only by the message text.
    */
   public static JournalException ofWrite(Path dir, long neededBytes, IOException cause) {
     String text = String.valueOf(cause.getMessage());
@@ -35,14 +38,14 @@ public sealed class JournalException extends RuntimeException permits JournalCor
   }
 
   /**
-   * Exception for a write that needs another segment. Nothing of it is kept; the journal continues
-   * by itself once there is room.
+   * Returns the exception for a write that needs a new segment when the disk is full. No part of
+   * the write is kept, and the journal resumes automatically once space is available.
    */
   static JournalException noRoom(Path dir, long neededBytes, IOException cause) {
     return new JournalException(
         String.format(
-            "no room in %s: the next segment needs %s bytes; free disk space there, or let a"
-                + " checkpoint drop old segments",
+            "no room in %s: the next journal segment needs %s bytes; free disk space, or wait for"
+                + " a checkpoint to delete old segments",
             dir, neededBytes),
         cause);
   }

@@ -8,8 +8,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * File names in a journal's directory: {@code <generation>.segment}, {@code <number>.spare} for
- * preallocated files, {@code <number>.preparing} for files being made, and the lock.
+ * Defines the file names in a journal directory: {@code <generation>.segment} for segments, {@code
+ * <number>.spare} for preallocated files, {@code <number>.preparing} for files being preallocated,
+ * and the lock file.
  */
 public record JournalFiles(Path dir) {
   private static final String SEGMENT = ".segment";
@@ -32,7 +33,10 @@ public record JournalFiles(Path dir) {
     return numbered(number, PREPARING);
   }
 
-  /** Generations of the existing segment files, oldest first. */
+  /**
+   * Returns the generations (ascending segment numbers) of the existing segment files, oldest
+   * first.
+   */
   public List<Long> generations() throws IOException {
     return numbers(SEGMENT);
   }
@@ -41,7 +45,7 @@ public record JournalFiles(Path dir) {
     return numbers(SPARE);
   }
 
-  /** Files left over from a process that died while making them. */
+  /** Returns the files whose preallocation was interrupted by a crash. */
   List<Path> unfinished() throws IOException {
     return numbers(PREPARING).stream().map(this::preparing).toList();
   }

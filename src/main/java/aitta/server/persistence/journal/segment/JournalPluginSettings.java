@@ -6,13 +6,15 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Settings of the plugin. {@code reference.conf} explains each one.
+ * The settings of the journal plugin. {@code reference.conf} explains each one.
  *
  * @param segmentBytes size of a segment file, a multiple of 8
- * @param spareSegments most files kept for later segments
- * @param periodicInterval time between two fsyncs with periodic durability; null for sync
- * @param maxQueuedBytes most bytes of events waiting for the writer
- * @param replayWindowBytes bytes sent to a recovering actor before it must confirm that it keeps up
+ * @param spareSegments maximum number of preallocated files kept for future segments
+ * @param periodicInterval time between fsyncs if durability is {@code periodic}; null if it is
+ *     {@code sync}
+ * @param maxQueuedBytes maximum size of the events waiting for the writer
+ * @param replayWindowBytes how many bytes a replay sends before it waits for the recovering actor
+ *     to catch up
  */
 public record JournalPluginSettings(
     Path dir,
@@ -36,9 +38,7 @@ public record JournalPluginSettings(
     }
     if (spareSegments < 1 || spareSegments > 64) {
       throw new IllegalArgumentException(
-          "spare-segments = "
-              + spareSegments
-              + " must be 1 to 64: one is needed to free a full disk");
+          "spare-segments = " + spareSegments + " must be between 1 and 64");
     }
     if (maxQueuedWrites < 1 || maxQueuedBytes < 1 || replayWindowBytes < 1) {
       throw new IllegalArgumentException(
@@ -70,17 +70,26 @@ public record JournalPluginSettings(
     return periodicInterval == null;
   }
 
-  /** Last part of a segment, reserved for deletions, so that a full disk can be freed. */
+  /**
+   * Returns the space at the end of a segment that is reserved for deletion records, so that events
+   * can still be deleted when the disk is full.
+   */
   public int reservedBytes() {
     return segmentBytes / 64;
   }
 
-  /** Largest head of a segment. More ids than fit here need larger segments. */
+  /**
+   * Returns the maximum size of the per-id sequence numbers at the start of a segment. A journal
+   * with more persistence ids needs larger segments.
+   */
   public int maxHeadBytes() {
     return segmentBytes / 4;
   }
 
-  /** Largest record. It fits into any new segment, beside the head and the reserved part. */
+  /**
+   * Returns the maximum record size. Such a record fits into any new segment, together with the
+   * segment's initial records and reserved space.
+   */
   public int maxRecordBytes() {
     return segmentBytes - maxHeadBytes() - 2 * reservedBytes();
   }

@@ -6,14 +6,14 @@ import java.util.zip.CRC32C;
 /**
  * Encodes and decodes the record headers of one segment.
  *
- * <p>Segment files are reused without being wiped. So a header's checksum also covers the segment's
- * salt and the record's offset: old bytes, or a record hidden in a client's value, are never taken
- * for a record.
+ * <p>Segment files are reused without being wiped, so a header's checksum also covers the segment's
+ * salt and the record's offset. Stale bytes, or a record embedded in a client's value, are
+ * therefore never mistaken for a record.
  *
  * <pre>
  *  0 int   CRC32C of salt, offset and bytes 4 to the end of the id
- *  4 byte  format, 5 byte type, 6 short bytes of the id
- *  8 int   bytes of the body        12 int  CRC32C of the body
+ *  4 byte  format, 5 byte type, 6 short length of the id
+ *  8 int   length of the body       12 int  CRC32C of the body
  * 16 int   durableBefore            20 int  events
  * 24 long  firstSeqNr               32 long lastSeqNr
  * 40 long  previousSeqNr            48 long deletedTo
@@ -33,8 +33,8 @@ public final class RecordCodec {
   }
 
   /**
-   * Writes {@code header} at the position of {@code to}; {@code offset} is its place in the
-   * segment.
+   * Writes {@code header} at the buffer's current position. {@code offset} is the record's offset
+   * in the segment file.
    */
   void encode(RecordHeader header, ByteBuffer to, int offset) {
     int at = to.position();
@@ -48,10 +48,11 @@ public final class RecordCodec {
   }
 
   /**
-   * Decodes the header at index {@code at} of {@code from}; null if there is no intact one.
+   * Decodes the header at index {@code at} of {@code from}. Returns null if no valid header is
+   * there.
    *
-   * @param offset place of {@code at} in the segment
-   * @param end end of the segment; a record that reaches further is not intact
+   * @param offset the segment file offset that corresponds to {@code at}
+   * @param end the segment's end offset; a record that extends past it is invalid
    */
   RecordHeader decode(ByteBuffer from, int at, int offset, int end) {
     if (from.limit() - at < RecordHeader.FIXED_BYTES || from.get(at + 4) != FORMAT) {

@@ -4,18 +4,20 @@ import aitta.core.codec.Hashes;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Header of a record, in front of its body.
+ * The header that precedes the body of each journal record.
  *
- * @param idBytes persistence id in UTF-8, empty for records without one; not to be modified
+ * @param idBytes the persistence id in UTF-8, or empty for control records; must not be modified
  * @param events number of events in the body
  * @param firstSeqNr first sequence number in the body
- * @param lastSeqNr last sequence number in the body; for a deletion, the highest of the id
- * @param previousSeqNr last sequence number of the id before this record, 0 if there was none;
- *     reveals a lost record and its id
- * @param deletedTo deletion mark of the id, repeated so that a lost deletion does no harm
+ * @param lastSeqNr last sequence number in the body; for a deletion, the id's highest sequence
+ *     number
+ * @param previousSeqNr the id's last sequence number before this record, or 0; lets a replay detect
+ *     a lost record
+ * @param deletedTo sequence number up to which the id's events are deleted; repeated in every
+ *     record so that a lost deletion record is harmless
  * @param bodyCrc CRC32C of the body
- * @param durableBefore offset in this segment up to which everything was on disk when this record
- *     was written; what is unreadable there is damage, not an interrupted write
+ * @param durableBefore offset up to which this segment was fsynced when the record was written;
+ *     unreadable bytes before it are corruption rather than a torn write
  */
 public record RecordHeader(
     RecordType type,
@@ -34,7 +36,7 @@ public record RecordHeader(
   static final int ALIGNMENT = 8;
   private static final byte[] NO_ID = new byte[0];
 
-  /** Header of a record without a persistence id. */
+  /** Creates the header of a control record, which belongs to no persistence id. */
   public static RecordHeader control(RecordType type, byte[] body, int durableBefore) {
     int crc = Hashes.crc32c(body);
     return new RecordHeader(type, NO_ID, 0, 0, 0, 0, 0, body.length, crc, durableBefore);
@@ -48,7 +50,10 @@ public record RecordHeader(
     return FIXED_BYTES + idBytes.length;
   }
 
-  /** Size with header, body and padding: the distance to the next record. */
+  /**
+   * Returns the size of header, body and padding together, which is the distance to the next
+   * record.
+   */
   public int totalBytes() {
     return align(headerBytes() + bodyBytes);
   }

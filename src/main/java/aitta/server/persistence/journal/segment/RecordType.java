@@ -1,16 +1,24 @@
 package aitta.server.persistence.journal.segment;
 
-/** Kind of a record. The codes are on disk: never reuse or renumber them. */
+/** The type of a journal record. The codes are stored on disk, so never reuse or renumber them. */
 public enum RecordType {
   /** The events of one atomic write of one persistence id. */
   EVENTS(1),
-  /** Deletion of one id's events up to a sequence number. */
+  /** Deletes the events of one persistence id up to a sequence number. */
   DELETED(2),
-  /** Older segments in use, and where each ends. First record of each segment. */
+  /**
+   * Lists the older segments in use and their end offsets. It is the first record of each segment.
+   */
   SEGMENTS(3),
-  /** Highest sequence number and marks of some ids. At the head of each segment. */
+  /**
+   * Lists the highest and the deleted sequence number of persistence ids. Each segment starts with
+   * enough of these records to cover all ids.
+   */
   MARKS(4),
-  /** Older segments no longer needed; their files may be gone. */
+  /**
+   * Lists older segments that are no longer needed, so that recovery does not report their files as
+   * missing.
+   */
   DROPPED(5);
 
   private static final RecordType[] BY_CODE = new RecordType[6];

@@ -7,21 +7,22 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * First 64 bytes of a segment file. A {@link DurableMark} and the records follow.
+ * The first 64 bytes of a segment file. A {@link DurableMark} and the records follow.
  *
- * @param generation number of the segment in its journal, never reused
- * @param salt random; tells records of this segment from old bytes in a reused file
- * @param segmentBytes size of the file when it was made
- * @param createdAtMillis wall clock, ms since 1970; for display only
- * @param headEnd offset behind the head's records, which are on disk before the file is named as a
- *     segment
+ * @param generation the segment's number within its journal; never reused
+ * @param salt a random value that distinguishes this segment's records from stale bytes in a reused
+ *     file
+ * @param segmentBytes size of the file when it was created
+ * @param createdAtMillis creation time in milliseconds since the Unix epoch; informational only
+ * @param headEnd the offset just after the segment's initial records, which are fsynced before the
+ *     file gets its segment name
  */
 public record SegmentHeader(
     long generation, long salt, int segmentBytes, long createdAtMillis, int headEnd) {
   public static final int BYTES = 64;
   public static final int FIRST_RECORD = 128;
   static final int FORMAT = 1;
-  // "AITTAJNL"
+  // The ASCII bytes of "AITTAJNL".
   private static final long MAGIC = 0x41495454414a4e4cL;
 
   ByteBuffer encode() {
@@ -33,9 +34,9 @@ public record SegmentHeader(
   }
 
   /**
-   * Reads the header of a file; empty if it is damaged.
+   * Reads the header of a segment file. Returns empty if the header is corrupt.
    *
-   * @throws JournalException if the header is intact and of a newer format
+   * @throws JournalException if the header is intact but has a newer format
    */
   public static Optional<SegmentHeader> read(Disk.Handle file, Path path) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
@@ -48,8 +49,8 @@ public record SegmentHeader(
     if (bytes.getInt(8) != FORMAT) {
       throw new JournalException(
           String.format(
-              "%s has format %s, this version reads up to %s: start the version that wrote it, or a"
-                  + " newer one",
+              "%s has format %s, but this version of Aitta supports only format %s; run the version"
+                  + " that wrote it, or a newer one",
               path, bytes.getInt(8), FORMAT));
     }
     return Optional.of(

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Reads single records of one segment, for a replay. Each replay opens its own reader: interrupting
- * its thread closes the channel, which must not affect others.
+ * Reads individual records from one segment during a replay. Each replay opens its own reader,
+ * because interrupting a thread closes its file channel, and that must not affect other replays.
  */
 public final class SegmentReader implements AutoCloseable {
   private final Disk.Handle file;
@@ -21,7 +21,10 @@ public final class SegmentReader implements AutoCloseable {
     this.codec = codec;
   }
 
-  /** Opens a segment; empty if the file is damaged or was reused since. */
+  /**
+   * Opens a segment. Returns empty if its header is corrupt or the file has been reused for another
+   * segment.
+   */
   public static Optional<SegmentReader> open(Disk disk, Path path, long generation)
       throws IOException {
     Disk.Handle file = disk.read(path);
@@ -39,7 +42,7 @@ public final class SegmentReader implements AutoCloseable {
   }
 
   /**
-   * Reads the record at {@code offset}; false if it is not intact.
+   * Reads the record at {@code offset}, and returns whether it is intact.
    *
    * @param bytes length of the record according to the index
    */
@@ -60,7 +63,10 @@ public final class SegmentReader implements AutoCloseable {
     return Hashes.crc32c(body()) == found.bodyCrc();
   }
 
-  /** Body of the record of this type at {@code offset}; empty if there is no intact one. */
+  /**
+   * Returns the body of the record at {@code offset}, or empty if the record is corrupt or has a
+   * different type.
+   */
   public Optional<byte[]> bodyAt(int offset, RecordType type) throws IOException {
     int end = (int) Math.min(file.size(), Integer.MAX_VALUE);
     ByteBuffer start = ByteBuffer.allocate(RecordHeader.FIXED_BYTES + RecordHeader.MAX_ID_BYTES);
@@ -72,12 +78,12 @@ public final class SegmentReader implements AutoCloseable {
     return Optional.of(body());
   }
 
-  /** Header of the record read last. */
+  /** Returns the header of the most recently read record. */
   public RecordHeader header() {
     return header;
   }
 
-  /** Body of the record read last, as a new array. */
+  /** Returns a copy of the body of the most recently read record. */
   public byte[] body() {
     byte[] body = new byte[header.bodyBytes()];
     buffer.get(header.headerBytes(), body);

@@ -5,28 +5,28 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads through one segment at start and tells an interrupted write from damage.
+ * Scans one segment at startup and distinguishes a torn write from corruption.
  *
- * <p>Pages of the last group may have reached the disk in any order when the machine stopped, so a
- * bad record is not always damage. The highest of {@link RecordHeader#durableBefore()} in any
- * record, the {@link DurableMark} and the end of the head tells up to where everything was forced
- * to disk. A bad record before that offset is damage; the first one after it is the end of the
- * segment.
+ * <p>After a power loss, the pages of the last group commit may have reached the disk in any order,
+ * so an invalid record is not always corruption. The segment is known to be fsynced up to the
+ * highest of these offsets: {@link RecordHeader#durableBefore()} of any record, the {@link
+ * DurableMark}, and the end of the segment's initial records. An invalid record before that offset
+ * is corruption; the first invalid record after it is the end of the segment.
  */
 public final class SegmentScan {
-  /** Receives what the scan finds, in the order of offsets. */
+  /** Receives the records and corrupt regions that the scan finds, in file order. */
   public interface Visitor {
     /**
-     * Takes in an intact record.
+     * Called for an intact record.
      *
-     * @param body null for {@link RecordType#EVENTS}
+     * @param body the record's body, or null for {@link RecordType#EVENTS}
      */
     void intact(RecordHeader header, int offset, byte[] body);
 
-    /** Takes in a record whose header is intact and whose body is not. */
+    /** Called for a record with an intact header and a corrupt body. */
     void damagedBody(RecordHeader header, int offset);
 
-    /** Takes in bytes without any intact header. */
+    /** Called for a corrupt region that contains no intact record header. */
     void damagedBytes(int offset, int bytes);
   }
 
@@ -39,13 +39,15 @@ public final class SegmentScan {
   private final ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
   private int windowAt;
   private final int end;
-  // Less than the end if the file was truncated.
+  // The offset up to which the file can be read; less than end if the file was truncated.
   private final int readable;
   private final int mark;
   private int forcedTo;
 
   /**
-   * @param end known end of the segment, or -1 to find it
+   * Prepares a scan of one segment.
+   *
+   * @param end the segment's end offset if it is known, or -1 to find it by scanning
    */
   public SegmentScan(Disk.Handle file, SegmentHeader header, int end) throws IOException {
     this.file = file;
@@ -87,7 +89,10 @@ public final class SegmentScan {
     return offset;
   }
 
-  /** Offset of the next intact header from {@code offset} on, or the end. */
+  /**
+   * Returns the offset of the first intact header at or after {@code offset}, or the segment's end
+   * offset if there is none.
+   */
   private int nextHeader(int offset) throws IOException {
     int at = offset;
     while (at < readable && headerAt(at) == null) {
@@ -125,7 +130,7 @@ public final class SegmentScan {
       }
       int part = Math.min(left, windowAt + window.limit() - at);
       if (part <= 0) {
-        return false; // the file is shorter than it ought to be
+        return false; // The file is truncated.
       }
       crc.update(window.array(), at - windowAt, part);
       at += part;

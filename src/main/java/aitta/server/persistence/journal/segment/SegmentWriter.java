@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Appends records to the newest segment through a buffer. Must not be used again after {@link
- * #flush} or {@link #force} failed.
- *
- * <p>For one thread.
+ * Appends records to the newest segment through a buffer. A writer must not be used again after
+ * {@link #flush} or {@link #force} has failed. Not thread-safe.
  */
 public final class SegmentWriter implements AutoCloseable {
   private static final byte[] PADDING = new byte[RecordHeader.ALIGNMENT];
@@ -15,7 +13,8 @@ public final class SegmentWriter implements AutoCloseable {
   private final SegmentHeader header;
   private final Disk.Handle file;
   private final RecordCodec codec;
-  // Shared with the writers of earlier segments: direct memory is freed late.
+  // All segment writers share one buffer, because direct memory is freed only by garbage
+  // collection.
   private final ByteBuffer buffer;
   private int flushed = SegmentHeader.FIRST_RECORD;
   private int durable = SegmentHeader.FIRST_RECORD;
@@ -33,12 +32,12 @@ public final class SegmentWriter implements AutoCloseable {
     return header.generation();
   }
 
-  /** Offset of the next record. */
+  /** Returns the file offset at which the next record will be written. */
   public int position() {
     return flushed + buffer.position();
   }
 
-  /** Offset up to which everything survives a loss of power. */
+  /** Returns the offset up to which the segment has been fsynced. */
   public int durable() {
     return durable;
   }

@@ -14,19 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pool of preallocated files for later segments. Their blocks are already allocated, which makes
+ * A pool of preallocated files for future segments. Their blocks are already allocated, which makes
  * each fsync a third faster.
  *
- * <p>One spare is reserved for deletions, so that a journal on a full disk can free itself.
+ * <p>One spare file is reserved for deletion records, so that the journal can free space even on a
+ * full disk.
  *
- * <p>A background thread makes, renames and deletes the files, so that the writer seldom waits.
+ * <p>A background thread creates, renames and deletes the files, so that the writer seldom waits.
  */
 public final class SparePool implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SparePool.class);
   private static final int CHUNK_BYTES = 1 << 20;
-  // Forced in parts, so that the writer's groups need not wait long.
+  // A new file is fsynced in steps of this size, so that it does not delay the journal's own fsyncs
+  // for long.
   private static final int FORCE_BYTES = 8 << 20;
-  private static final int MAX_CHORES = 1024;
+  private static final int MAX_QUEUED_TASKS = 1024;
   private static final long RETRY_AFTER_NANOS = 10_000_000_000L;
 
   private final JournalFiles files;
@@ -39,14 +41,14 @@ public final class SparePool implements AutoCloseable {
   private boolean preparing;
   private long notBefore = System.nanoTime();
 
-  // When the queue is full, the caller does the work itself.
-  private final ThreadPoolExecutor chores =
+  // Runs the background file operations. When its queue is full, the caller runs the task itself.
+  private final ThreadPoolExecutor executor =
       new ThreadPoolExecutor(
           1,
           1,
           0,
           TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(MAX_CHORES),
+          new ArrayBlockingQueue<>(MAX_QUEUED_TASKS),
           Daemons.named("aitta-journal-files"),
           new ThreadPoolExecutor.CallerRunsPolicy());
 
@@ -57,7 +59,10 @@ public final class SparePool implements AutoCloseable {
     this.maxSpares = settings.spareSegments();
   }
 
-  /** Takes over existing spare files; deletes those that cannot be used. */
+  /**
+   * Adds the existing spare files to the pool, and deletes those that are incomplete, surplus or of
+   * the wrong size.
+   */
   public synchronized void open() throws IOException {
     for (Path path : files.unfinished()) {
       disk.delete(path);
@@ -78,11 +83,11 @@ public final class SparePool implements AutoCloseable {
   }
 
   /**
-   * Removes a file from the pool for the next segment, or makes one if none is free. The caller
-   * renames it.
+   * Removes a file from the pool for the next segment, or creates one if none is available. The
+   * caller renames the file.
    *
-   * @param lastResort whether the reserved spare may be taken
-   * @throws JournalException if there is no room for another file
+   * @param lastResort whether the spare file reserved for deletions may be taken
+   * @throws JournalException if the disk has no space for another file
    */
   public Path take(boolean lastResort) throws IOException {
     synchronized (this) {
@@ -93,7 +98,7 @@ public final class SparePool implements AutoCloseable {
     return create();
   }
 
-  /** Makes spare files in the background until there are {@code wanted}. */
+  /** Preallocates files in the background until the pool has {@code wanted} of them. */
   public void prepare(int wanted) {
     int target = Math.min(wanted, maxSpares);
     synchronized (this) {
@@ -102,7 +107,7 @@ public final class SparePool implements AutoCloseable {
       }
       preparing = true;
     }
-    chores.execute(() -> prepareNow(target));
+    executor.execute(() -> prepareNow(target));
   }
 
   private void prepareNow(int target) {
@@ -114,7 +119,7 @@ public final class SparePool implements AutoCloseable {
         add(spare);
       }
     } catch (IOException | JournalException e) {
-      log.warn("no spare segment could be prepared: {}", e.getMessage());
+      log.warn("Cannot preallocate a journal segment: {}", e.getMessage());
       synchronized (this) {
         notBefore = System.nanoTime() + RETRY_AFTER_NANOS;
       }
@@ -128,7 +133,7 @@ public final class SparePool implements AutoCloseable {
   /** Turns old segment files into spares, or deletes them, in the background. */
   public void recycle(List<Long> generations) {
     if (!generations.isEmpty()) {
-      chores.execute(() -> recycleNow(generations));
+      executor.execute(() -> recycleNow(generations));
     }
   }
 
@@ -149,13 +154,14 @@ public final class SparePool implements AutoCloseable {
       }
       disk.forceDirectory(files.dir());
     } catch (IOException e) {
-      log.warn("old segments stay until the next start: {}", e.toString());
+      log.warn(
+          "Cannot remove old journal segments; will retry at the next startup: {}", e.toString());
     }
   }
 
-  /** Truncates a finished segment in the background, to free its unused rest. */
+  /** Truncates a sealed segment in the background to free its unused space. */
   public void trim(long generation, int end) {
-    chores.execute(
+    executor.execute(
         () -> {
           Path segment = files.segment(generation);
           if (!Files.exists(segment)) {
@@ -164,7 +170,8 @@ public final class SparePool implements AutoCloseable {
           try (Disk.Handle file = disk.write(segment)) {
             file.truncate(end);
           } catch (IOException e) {
-            log.warn("{} keeps its unused rest: {}", segment, e.toString());
+            log.warn(
+                "Cannot free the unused space of journal segment {}: {}", segment, e.toString());
           }
         });
   }
@@ -214,10 +221,10 @@ public final class SparePool implements AutoCloseable {
   /** Waits up to 30 seconds for background work. */
   @Override
   public void close() {
-    chores.shutdown();
+    executor.shutdown();
     try {
-      if (!chores.awaitTermination(30, TimeUnit.SECONDS)) {
-        log.warn("files in {} are still being prepared or deleted", files.dir());
+      if (!executor.awaitTermination(30, TimeUnit.SECONDS)) {
+        log.warn("Timed out waiting for background file operations in {} to finish", files.dir());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -4,17 +4,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Thrown when data on disk is damaged or missing. No damaged data was returned.
+ * Thrown when data on disk is corrupt or missing. No corrupt data has been returned.
  *
- * <p>From a read: {@link #tables()} has the table that was read; others are unaffected. From a
- * write or flush: compaction found damage, and RocksDB takes no more writes until the store is
- * opened again; {@link #tables()} has those that the damaged file may hold.
+ * <p>If a read throws it, {@link #tables()} contains the table that was read, and other tables are
+ * unaffected. If a write or flush throws it, compaction has found corruption, and RocksDB rejects
+ * writes until the store is reopened; {@link #tables()} contains the tables that may have rows in
+ * the corrupt file.
  *
- * <p>Either way, drop these tables ({@link aitta.server.persistence.state.StateStore#drop}) and
- * fill them again from other nodes. After a failed write also close and reopen the store, before or
- * after that.
+ * <p>In both cases, drop these tables ({@link aitta.server.persistence.state.StateStore#drop}) and
+ * refill them from other nodes. After a failed write, also reopen the store.
  *
- * <p>From opening the store: the whole directory is unusable.
+ * <p>If opening the store throws it, the whole directory is unusable.
  */
 public final class CorruptionException extends StorageException {
   private final String file;
@@ -33,17 +33,17 @@ public final class CorruptionException extends StorageException {
     this.tables = Set.copyOf(tables);
   }
 
-  /** Name of the damaged or missing file, if known. */
+  /** Returns the name of the corrupt or missing file, if it is known. */
   public Optional<String> file() {
     return Optional.ofNullable(file);
   }
 
-  /** Whether all writes fail until the store is opened again. */
+  /** Returns whether all writes will fail until the store is reopened. */
   public boolean stopsWrites() {
     return stopsWrites;
   }
 
-  /** Tables known to be affected; empty when the whole store is. */
+  /** Returns the tables known to be affected, or an empty set if the whole store is affected. */
   public Set<TableId> tables() {
     return tables;
   }

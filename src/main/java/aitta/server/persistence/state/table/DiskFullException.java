@@ -1,8 +1,8 @@
 package aitta.server.persistence.state.table;
 
 /**
- * Thrown when the disk is full. Reads still work; writes work again a few seconds after there is
- * room. The refused write was not applied.
+ * Thrown when the disk is full. The rejected write was not applied. Reads still work, and writes
+ * succeed again a few seconds after space is freed.
  */
 public final class DiskFullException extends StorageException {
   public DiskFullException(String message, Throwable cause) {

@@ -9,7 +9,7 @@ package aitta.server.persistence.state.table;
  */
 public record DiskSpace(long usableBytes, long totalBytes, long reserveBytes) {
 
-  /** Whether to refuse new data, so that compaction and deletes still have room. */
+  /** Returns whether new data must be rejected, so that compaction and deletes still have space. */
   public boolean full() {
     return usableBytes < reserveBytes;
   }

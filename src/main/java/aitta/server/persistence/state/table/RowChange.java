@@ -1,10 +1,10 @@
 package aitta.server.persistence.state.table;
 
 /**
- * Change of one row: a write or a delete. Arrays are shared, not copied, and must not be modified.
+ * A put or a delete of one row. Arrays are shared, not copied, and must not be modified.
  *
- * @param row 1 to {@link #MAX_ROW_BYTES} bytes; rows are ordered by unsigned bytes
- * @param value null deletes the row
+ * @param row the row key, 1 to {@link #MAX_ROW_BYTES} bytes; keys are ordered as unsigned bytes
+ * @param value the new value, or null to delete the row
  */
 public record RowChange(byte[] row, byte[] value) {
   public static final int MAX_ROW_BYTES = 4096;
@@ -15,7 +15,8 @@ public record RowChange(byte[] row, byte[] value) {
 
   public static RowChange put(byte[] row, byte[] value) {
     if (value == null) {
-      throw new IllegalArgumentException("a row that is put has a value");
+      throw new IllegalArgumentException(
+          "a put needs a non-null value; use delete to remove a row");
     }
     return new RowChange(row, value);
   }
@@ -31,7 +32,7 @@ public record RowChange(byte[] row, byte[] value) {
   public static void checkRow(byte[] row) {
     if (row.length < 1 || row.length > MAX_ROW_BYTES) {
       throw new IllegalArgumentException(
-          "a row's name has 1 to " + MAX_ROW_BYTES + " bytes, not " + row.length);
+          "a row key must have 1 to " + MAX_ROW_BYTES + " bytes, not " + row.length);
     }
   }
 }

@@ -3,29 +3,31 @@ package aitta.server.persistence.state.table;
 import java.util.Arrays;
 
 /**
- * Iterates over rows in order, as they were when the scan began. For one thread at a time; close it
- * soon.
+ * Iterates over rows in order, as they were when the scan was opened. A scan is not thread-safe and
+ * should be closed promptly.
  */
 public interface RowScan extends AutoCloseable {
   /**
-   * Goes to the next row. The first call goes to the first row.
+   * Moves to the next row. The first call moves to the first row.
    *
-   * @return false behind the last row
-   * @throws CorruptionException if data on the way there is damaged
+   * @return false if there are no more rows
+   * @throws CorruptionException if the scan encounters corrupt data; a scan that starts at a later
+   *     key may still work
    */
   boolean next();
 
   /**
-   * Goes to the row before the current one; behind the last row, to that one.
+   * Moves to the previous row. If the scan is past the end, moves to the last row.
    *
-   * @return false before the first row; {@link #next} then goes to it
-   * @throws CorruptionException if data on the way there is damaged
+   * @return false if there is no previous row; {@link #next} then moves to the first row
+   * @throws CorruptionException if the scan encounters corrupt data
    */
   boolean previous();
 
   /**
-   * Makes the next call of {@link #next} go to the first row from {@code row} on, forward or back,
-   * or one of {@link #previous} to the last row before it.
+   * Positions the scan just before the key {@code row}, which may be ahead of or before the current
+   * position. {@link #next} then moves to the first row at or after that key, and {@link #previous}
+   * to the last row before it.
    */
   void seek(byte[] row);
 
@@ -45,18 +47,18 @@ public interface RowScan extends AutoCloseable {
   }
 
   /**
-   * Value of any row as it was when the scan began; null if there is none. {@link #seek} before
-   * going on.
+   * Returns the value that any row had when the scan was opened, or null if it did not exist. This
+   * may move the scan, so call {@link #seek} before iterating further.
    */
   default byte[] get(byte[] row) {
     seek(row);
     return next() && Arrays.equals(row(), row) ? value() : null;
   }
 
-  /** Name of the current row. */
+  /** Returns the key of the current row. */
   byte[] row();
 
-  /** Value of the current row. */
+  /** Returns the value of the current row. */
   byte[] value();
 
   @Override

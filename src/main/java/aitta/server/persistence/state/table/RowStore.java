@@ -8,10 +8,13 @@ import java.util.Optional;
  * which keeps them on disk, for details and exceptions.
  */
 public interface RowStore extends TableRows {
-  /** Applies event {@code seqNr} to the table. */
+  /** Atomically applies the row changes of event {@code seqNr} and advances the table's mark. */
   void apply(TableId table, long seqNr, List<RowChange> changes, byte[] note);
 
-  /** Mark of the last event applied to the table; empty before the first. */
+  /**
+   * Returns the table's last applied sequence number and its actor's state, or empty if no event
+   * was applied.
+   */
   Optional<TableMark> mark(TableId table);
 
   /** Waits until everything applied is on disk. */

@@ -3,8 +3,9 @@ package aitta.server.persistence.state.table;
 import aitta.core.model.ExplainedFailure;
 
 /**
- * Thrown when the state cannot be read or written. Subclasses are for causes after which something
- * must be done. Otherwise RocksDB retries by itself; if writes keep failing, open the store again.
+ * Thrown when the store cannot be read or written. Subclasses represent causes that the caller must
+ * handle. For other causes, RocksDB retries automatically; if writes keep failing, reopen the
+ * store.
  */
 public sealed class StorageException extends RuntimeException implements ExplainedFailure
     permits CorruptionException, DiskFullException, StoreClosedException {

@@ -4,27 +4,33 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Identifies a table: the rows of one event-sourced writer since this node took over the range.
+ * Identifies a table: the rows that one event-sourced actor has written since this node took over
+ * the range.
  *
- * <p>Ordered by kind, range, taken, like the tables in the store.
+ * <p>Ids are ordered by their components, like the tables in the store.
  *
- * @param kind type of the rows: {@link #RANGE}, {@link #HINTS}, or another number above 0
- * @param range index of the key range; 0 for kinds with one table per node
- * @param taken epoch of the replica set in which this node took over the range, times {@link
- *     #TABLES_PER_EPOCH}, plus the number of earlier tables in that epoch. Taking a range again
- *     makes a new table, so rows left over from before are garbage.
+ * @param kind the type of the rows: {@link #RANGE}, {@link #HINTS}, {@link #LOG}, or another
+ *     positive number
+ * @param range the index of the key range, or 0 for kinds with one table per node
+ * @param taken distinguishes successive tables of a range: the replica set epoch in which this node
+ *     took over the range, times {@link #TABLES_PER_EPOCH}, plus the number of earlier tables in
+ *     that epoch. Taking over a range again creates a new table, so leftover rows from earlier
+ *     tables are garbage.
  */
 public record TableId(byte kind, int range, int taken) implements Comparable<TableId> {
-  /** Keys of one range and their versions. */
+  /** The kind of table that stores the keys of one range and their versions. */
   public static final byte RANGE = 1;
 
-  /** Hints: versions stored for other nodes. */
+  /** The kind of table that stores hints, which are writes kept for delivery to other nodes. */
   public static final byte HINTS = 2;
 
-  /** Log of a range, with the objects of strong buckets. */
+  /** The kind of table that stores a range's Raft log and the objects of strong buckets. */
   public static final byte LOG = 3;
 
-  /** Most tables of a range in one epoch. Each one after the first replaces a damaged one. */
+  /**
+   * The maximum number of tables that a range can have in one epoch. Each table after the first
+   * replaces a corrupt one.
+   */
   public static final int TABLES_PER_EPOCH = 1 << 16;
 
   private static final Pattern NAME =
@@ -33,7 +39,14 @@ public record TableId(byte kind, int range, int taken) implements Comparable<Tab
   public TableId {
     if (kind <= 0 || range < 0 || taken < 0) {
       throw new IllegalArgumentException(
-          "no table has kind " + kind + ", range " + range + ", taken " + taken);
+          "invalid table id: kind must be positive, and range and taken must not be negative"
+              + " (kind="
+              + kind
+              + ", range="
+              + range
+              + ", taken="
+              + taken
+              + ")");
     }
   }
 
@@ -41,16 +54,16 @@ public record TableId(byte kind, int range, int taken) implements Comparable<Tab
     return new TableId(RANGE, range, taken);
   }
 
-  /** First table of a range in an epoch of its replica set. */
+  /** Returns a range's first table in the given epoch of its replica set. */
   public static TableId inEpoch(int range, int epoch) {
     return range(range, Math.multiplyExact(epoch, TABLES_PER_EPOCH));
   }
 
-  /** Table that replaces this one in the same epoch. */
+  /** Returns the table that replaces this one within the same epoch. */
   public TableId next() {
     if ((taken + 1) % TABLES_PER_EPOCH == 0) {
       throw new IllegalStateException(
-          this + " is the last of " + TABLES_PER_EPOCH + " tables that one epoch may have");
+          "cannot replace " + this + ": the limit is " + TABLES_PER_EPOCH + " tables per epoch");
     }
     return new TableId(kind, range, taken + 1);
   }
@@ -59,12 +72,15 @@ public record TableId(byte kind, int range, int taken) implements Comparable<Tab
     return new TableId(HINTS, 0, taken);
   }
 
-  /** First table of a range's log. */
+  /** Returns the first table of a range's Raft log. */
   public static TableId log(int range) {
     return new TableId(LOG, range, 0);
   }
 
-  /** Persistence id of the writer: {@code range-17-1}, {@code hints-0-0}. */
+  /**
+   * Returns the persistence id of the table's actor, such as {@code range-17-1} or {@code
+   * hints-0-0}.
+   */
   public String persistenceId() {
     return kindName() + "-" + range + "-" + taken;
   }
@@ -85,10 +101,10 @@ public record TableId(byte kind, int range, int taken) implements Comparable<Tab
           return table;
         }
       } catch (NumberFormatException e) {
-        throw new IllegalArgumentException("'" + text + "' holds a number too large", e);
+        throw new IllegalArgumentException("'" + text + "' contains a number that is too large", e);
       }
     }
-    throw new IllegalArgumentException("'" + text + "' does not name a table");
+    throw new IllegalArgumentException("'" + text + "' is not a table name such as range-17-1");
   }
 
   private String kindName() {

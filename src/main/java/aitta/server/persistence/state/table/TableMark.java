@@ -4,39 +4,45 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Position of a table in its event history: the rows are the result of all events up to {@code
- * seqNr}.
+ * Records how far a table has applied its events: the rows are the result of all events up to
+ * {@code seqNr}.
  *
- * @param seqNr sequence number of the last event applied, 0 before the first
- * @param note data of the writer, such as counters, opaque here; at most {@link #MAX_NOTE_BYTES}
- *     bytes. Shared, not copied.
+ * @param seqNr the sequence number of the last applied event, or 0 if there is none
+ * @param note opaque state of the table's actor, such as counters; at most {@link #MAX_NOTE_BYTES}
+ *     bytes. The array is shared, not copied.
  */
 public record TableMark(long seqNr, byte[] note) {
   /**
-   * Largest note. Keep notes far smaller: every batch writes the note again, and every table holds
-   * it in memory.
+   * The maximum size of a note. Keep notes far smaller, because every batch rewrites the note and
+   * every table keeps it in memory.
    */
   public static final int MAX_NOTE_BYTES = 64 << 10;
 
-  /** Version of a table's format; the first byte of a stored mark. */
+  /** The version of the table format, stored as the first byte of the encoded mark. */
   private static final byte FORMAT = 1;
 
   private static final int HEAD_BYTES = 9;
 
-  /** Mark of a table before its first event. */
+  /** The mark of a table that has not applied any event. */
   public static final TableMark NONE = new TableMark(0, new byte[0]);
 
   public TableMark {
     if (seqNr < 0) {
-      throw new IllegalArgumentException("no event has the number " + seqNr);
+      throw new IllegalArgumentException("a sequence number must not be negative: " + seqNr);
     }
     if (note.length > MAX_NOTE_BYTES) {
       throw new IllegalArgumentException(
-          "a note has at most " + MAX_NOTE_BYTES + " bytes, not " + note.length);
+          "the actor state stored with a table must have at most "
+              + MAX_NOTE_BYTES
+              + " bytes, not "
+              + note.length);
     }
   }
 
-  /** Format (1 byte), sequence number (8), note. RocksDB adds checksums. */
+  /**
+   * Encodes the format version (1 byte), the sequence number (8 bytes) and the note. RocksDB adds
+   * checksums.
+   */
   public byte[] encode() {
     return ByteBuffer.allocate(HEAD_BYTES + note.length)
         .put(FORMAT)
@@ -46,12 +52,14 @@ public record TableMark(long seqNr, byte[] note) {
   }
 
   /**
+   * Decodes the result of {@link #encode}.
+   *
    * @throws IllegalArgumentException if the format is unknown
    */
   public static TableMark decode(byte[] stored) {
     if (stored.length < HEAD_BYTES || stored[0] != FORMAT) {
       throw new IllegalArgumentException(
-          "this version reads format "
+          "this version reads table format "
               + FORMAT
               + ", but "
               + (stored.length == 0 ? "nothing" : "format " + stored[0])

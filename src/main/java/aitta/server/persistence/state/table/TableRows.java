@@ -1,14 +1,14 @@
 package aitta.server.persistence.state.table;
 
-/** Reads the rows of tables: those of a running node, or of a checkpoint. */
+/** Provides read access to the tables of a running node or of a checkpoint. */
 public interface TableRows {
-  /** Value of the row; null if there is none. */
+  /** Returns the row's value, or null if the row does not exist. */
   byte[] get(TableId table, byte[] row);
 
   /**
-   * Scans rows in order.
+   * Opens a scan over the rows within the bounds, in key order.
    *
-   * @param toExclusive null for the end of the table
+   * @param toExclusive the upper bound, or null to scan to the end of the table
    */
   RowScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive);
 }

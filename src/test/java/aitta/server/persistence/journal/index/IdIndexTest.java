@@ -16,7 +16,7 @@ class IdIndexTest {
 
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2, 3})
-  void agreesWithASortedMap(long seed) {
+  void randomAddsAndDeletesMatchSortedMapModel(long seed) {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     TreeMap<Long, String> expected = new TreeMap<>();
     long last = 0;
@@ -53,7 +53,7 @@ class IdIndexTest {
   }
 
   @Test
-  void aViewDoesNotChangeWithTheIndex() {
+  void viewIsUnaffectedByLaterAddsAndDeletes() {
     for (int i = 1; i <= 5; i++) {
       index.add(1, i, i * 100, 64);
     }

@@ -39,7 +39,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void everyChangedBitIsNoticed() {
+  void detectsEverySingleBitFlip() {
     RecordCodec codec = new RecordCodec(SALT);
     ByteBuffer bytes = encoded();
     for (int bit = 0; bit < bytes.limit() * 8; bit++) {
@@ -52,7 +52,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void aRecordBeyondTheEndIsRefused() {
+  void rejectsRecordThatExtendsPastSegmentEnd() {
     RecordCodec codec = new RecordCodec(SALT);
     assertThat(codec.decode(encoded(), 0, OFFSET, OFFSET + 163)).isNull();
     assertThat(codec.decode(encoded(), 0, OFFSET, OFFSET + 164)).isNotNull();
@@ -61,7 +61,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void zerosAreNoRecord() {
+  void zeroBytesDoNotDecodeAsARecord() {
     assertThat(new RecordCodec(0).decode(ByteBuffer.allocate(200), 0, 0, END)).isNull();
   }
 

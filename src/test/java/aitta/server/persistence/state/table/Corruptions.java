@@ -2,11 +2,11 @@ package aitta.server.persistence.state.table;
 
 import java.util.Set;
 
-/** Makes what only the store can throw, for disks that stand in for it. */
+/** Creates corruption exceptions for fake stores in tests. */
 public final class Corruptions {
   private Corruptions() {}
 
-  /** Failure of a read that has met a damaged block. */
+  /** Returns the exception that a read throws when it encounters a corrupt block. */
   public static CorruptionException of(TableId table) {
     return new CorruptionException(
         "a block of " + table + " is damaged", null, Set.of(table), null);

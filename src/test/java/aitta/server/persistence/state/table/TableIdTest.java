@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TableIdTest {
-  /** Sorted tables. */
+  /** Sample table ids in ascending order. */
   private static final List<TableId> TABLES =
       List.of(
           TableId.range(0, 0),
@@ -55,12 +55,12 @@ class TableIdTest {
         "range-9999999999-1",
         "range-1-1 "
       })
-  void otherNamesAreRefused(String text) {
+  void malformedNamesAreRejected(String text) {
     assertThatThrownBy(() -> TableId.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void keysSortLikeTheirTables() {
+  void rocksDbKeysSortInTableIdOrder() {
     for (int i = 0; i < TABLES.size(); i++) {
       byte[] start = RowKeys.start(TABLES.get(i));
       byte[] end = RowKeys.end(TABLES.get(i));
