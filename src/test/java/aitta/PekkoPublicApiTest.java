@@ -58,7 +58,10 @@ class PekkoPublicApiTest {
         .check(withPekko(importer -> importer.importUrl(mainClasses)));
   }
 
-  /** Uses each kind of internal API once, and some public API. */
+  /**
+   * A class that violates the rule once for each kind of internal API, and also uses some public
+   * API.
+   */
   static final class Offender extends AbstractActor {
     @Override
     public Receive createReceive() {
@@ -92,7 +95,10 @@ class PekkoPublicApiTest {
     expected.forEach(name -> assertThat(uses).anyMatch(use -> use.contains(name)));
   }
 
-  /** Also imports the Pekko classes that are referenced, for their members and annotations. */
+  /**
+   * Imports classes together with the Pekko classes that they reference, so that ArchUnit can
+   * inspect Pekko's members and annotations.
+   */
   private static JavaClasses withPekko(Function<ClassFileImporter, JavaClasses> importing) {
     return ArchConfiguration.withThreadLocalScope(
         configuration -> {
@@ -148,8 +154,9 @@ class PekkoPublicApiTest {
   }
 
   /**
-   * {@code @InternalStableApi} alone does not count, because Pekko also puts it on hooks that its
-   * documentation tells users to override, such as {@code onPersistFailure}.
+   * Returns whether an element is annotated with {@code @InternalApi}. {@code @InternalStableApi}
+   * does not count, because Pekko also puts it on hooks that users are meant to override, such as
+   * {@code onPersistFailure}.
    */
   private static boolean isAnnotatedAsInternal(CanBeAnnotated element) {
     return element.isAnnotatedWith(InternalApi.class.getName());

@@ -6,7 +6,7 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.SplittableRandom;
 
-/** Makes typical siblings for benchmarks. */
+/** Creates typical siblings for benchmarks. */
 final class BenchSiblings {
   static final long FIRST = Dot.FIRST_RANDOM + 1;
   static final long SECOND = Dot.FIRST_RANDOM + 2;
@@ -14,7 +14,10 @@ final class BenchSiblings {
 
   private BenchSiblings() {}
 
-  /** One version of a key that {@code writers} have written many times in turn. */
+  /**
+   * Returns a key with a single version, whose context has an entry for each of {@code writers}
+   * writers.
+   */
   static Siblings one(int writers, long counter) {
     Siblings siblings = Siblings.EMPTY;
     for (int i = 0; i < writers; i++) {
@@ -26,7 +29,7 @@ final class BenchSiblings {
     return siblings;
   }
 
-  /** Two concurrent versions. */
+  /** Returns a key with two concurrent versions. */
   static Siblings two() {
     Siblings one = one(1, 300);
     return one.write(Context.EMPTY, version(new Dot(SECOND, 7)));

@@ -12,7 +12,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Measures the Merkle tree of a range: each write changes it, each exchange reads its root. */
+/**
+ * Measures the Merkle tree of a range. Every write updates a leaf, and every anti-entropy exchange
+ * reads the root.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Measures the ring: each request hashes its key and finds the owners. */
+/** Measures ring lookups. Every request hashes its key and looks up the owners. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -39,13 +39,16 @@ public class RingBenchmark {
   private final byte[] name = "some-key-of-usual-length".getBytes();
   private int range;
 
-  /** Finds the owners of a new key each time, since a key caches its hash. */
+  /** Creates a new key for each lookup, because a key caches its hash. */
   @Benchmark
   public ReplicaSet ownersOfKey() {
     return ring.replicaSetOf(ring.rangeOf(new Key("bucket", name)));
   }
 
-  /** Finds the fallback nodes of a range. Done once per range and view of the cluster. */
+  /**
+   * Computes the fallback nodes of a range, which a node does once per range after each change of
+   * its cluster view.
+   */
   @Benchmark
   public List<NodeId> fallbacks() {
     range = (range + 1) % ring.ranges();

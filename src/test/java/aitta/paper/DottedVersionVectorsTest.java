@@ -16,8 +16,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Claims of Preguiça, Baquero, Almeida, Fonte, Gonçalves, <em>Brief Announcement: Efficient
- * Causality Tracking in Distributed Storage Systems With Dotted Version Vectors</em>, PODC 2012.
+ * Verifies the claims of Preguiça, Baquero, Almeida, Fonte and Gonçalves, <em>Brief Announcement:
+ * Efficient Causality Tracking in Distributed Storage Systems With Dotted Version Vectors</em>,
+ * PODC 2012.
  */
 class DottedVersionVectorsTest {
   private static final long A = 0x10000;
@@ -26,7 +27,7 @@ class DottedVersionVectorsTest {
   @Test
   void concurrentWritesAtOneServerWithOneContextBecomeSiblings() {
     Siblings first = write(Siblings.EMPTY, Context.EMPTY, A, 1);
-    Context both = first.context(); // read by two clients
+    Context both = first.context(); // Two clients read this context.
     Siblings left = write(first, both, A, 2);
     Siblings right = write(left, both, A, 3);
     assertThat(right.versions()).extracting(Version::dot).containsExactly(dot(A, 2), dot(A, 3));
@@ -40,7 +41,7 @@ class DottedVersionVectorsTest {
   }
 
   @Test
-  void theSizeDependsOnReplicasAndNotOnClients() {
+  void contextSizeDependsOnTheNumberOfReplicasNotClients() {
     long[] servers = {A, B, 0x30000};
     SplittableRandom random = new SplittableRandom(1);
     Siblings object = Siblings.EMPTY;
@@ -48,7 +49,8 @@ class DottedVersionVectorsTest {
     for (int i = 1; i <= 3000; i++) {
       object = write(object, object.context(), servers[random.nextInt(3)], i);
       perClient.merge(
-          random.nextLong(1000), 1L, Long::sum); // the alternative: one entry per client
+          // For comparison, a version vector with one entry per client.
+          random.nextLong(1000), 1L, Long::sum);
     }
     assertThat(object.context().size()).isEqualTo(3);
     assertThat(perClient.size()).isGreaterThan(900);
@@ -58,10 +60,10 @@ class DottedVersionVectorsTest {
   void aVersionIsObsoleteExactlyWhenItsDotIsInThePastOfAnother() {
     Siblings one = write(Siblings.EMPTY, Context.EMPTY, A, 1);
     Siblings two = write(one, one.context(), B, 1);
-    Siblings beside = write(one, Context.EMPTY, A, 2);
+    Siblings concurrent = write(one, Context.EMPTY, A, 2);
     assertThat(two.context().covers(dot(A, 1))).isTrue();
     assertThat(two.context().covers(dot(A, 2))).isFalse();
-    assertThat(two.join(beside).versions())
+    assertThat(two.join(concurrent).versions())
         .extracting(Version::dot)
         .containsExactly(dot(A, 2), dot(B, 1));
   }
@@ -69,7 +71,8 @@ class DottedVersionVectorsTest {
   @Test
   void aGapInTheContextDoesNotCoverMissingDots() {
     Siblings sparse =
-        write(Siblings.EMPTY, Context.ofDot(dot(A, 3)), B, 1); // has seen a3, but not a1 and a2
+        // The client has seen dot (A, 3), but not (A, 1) or (A, 2).
+        write(Siblings.EMPTY, Context.ofDot(dot(A, 3)), B, 1);
     Siblings earlier = write(Siblings.EMPTY, Context.EMPTY, A, 1);
     assertThat(sparse.join(earlier).versions())
         .extracting(Version::dot)

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Claims of Dynamo, SOSP 2007, section 4.4, on versions and their reconciliation. */
+/** Verifies the claims on versions and their reconciliation in Dynamo, SOSP 2007, section 4.4. */
 class Section44DataVersioningTest {
   private static final long SX = 0x10000;
   private static final long SY = 0x20000;
@@ -21,20 +21,21 @@ class Section44DataVersioningTest {
 
   @Test
   void section4_4_figure3_bothBranchesSurviveUntilReconciled() {
-    Siblings d1 = write(Siblings.EMPTY, Context.EMPTY, SX, 1, "D1"); // [Sx,1]
-    Siblings d2 = write(d1, d1.context(), SX, 2, "D2"); // [Sx,2]
+    // D1 has the vector clock [Sx,1].
+    Siblings d1 = write(Siblings.EMPTY, Context.EMPTY, SX, 1, "D1");
+    Siblings d2 = write(d1, d1.context(), SX, 2, "D2"); // D2 has the vector clock [Sx,2].
     assertThat(d1.join(d2)).as("D2 descends from D1").isEqualTo(d2);
 
-    Siblings d3 = write(d2, d2.context(), SY, 1, "D3"); // [Sx,2] [Sy,1]
-    Siblings d4 = write(d2, d2.context(), SZ, 1, "D4"); // [Sx,2] [Sz,1]
+    Siblings d3 = write(d2, d2.context(), SY, 1, "D3"); // D3 has [Sx,2] [Sy,1].
+    Siblings d4 = write(d2, d2.context(), SZ, 1, "D4"); // D4 has [Sx,2] [Sz,1].
     assertThat(d3.context()).isEqualTo(Context.upTo(SX, 2).join(Context.upTo(SY, 1)));
     assertThat(d4.context()).isEqualTo(Context.upTo(SX, 2).join(Context.upTo(SZ, 1)));
     assertThat(values(d1.join(d4))).as("a replica with D1 or D2 drops them").containsExactly("D4");
     assertThat(values(d2.join(d4))).containsExactly("D4");
     assertThat(values(d3.join(d4))).as("D3 and D4 are concurrent").containsExactly("D3", "D4");
 
-    Siblings read = d3.join(d4); // its context is the union: [Sx,2] [Sy,1] [Sz,1]
-    Siblings d5 = write(read, read.context(), SX, 3, "D5"); // [Sx,3] [Sy,1] [Sz,1]
+    Siblings read = d3.join(d4); // The read returns the union [Sx,2] [Sy,1] [Sz,1].
+    Siblings d5 = write(read, read.context(), SX, 3, "D5"); // D5 has [Sx,3] [Sy,1] [Sz,1].
     assertThat(d5.context())
         .isEqualTo(Context.upTo(SX, 3).join(Context.upTo(SY, 1)).join(Context.upTo(SZ, 1)));
     for (Siblings older : new Siblings[] {d1, d2, d3, d4, read}) {
@@ -74,7 +75,7 @@ class Section44DataVersioningTest {
     Siblings added = write(cart, cart.context(), SY, 1, "bread eggs milk");
     Siblings removed = write(cart, cart.context(), SZ, 1, "bread");
     Siblings diverged = added.join(removed);
-    TreeSet<String> union = new TreeSet<>(); // how the paper's shopping cart merges
+    TreeSet<String> union = new TreeSet<>(); // The paper's shopping cart merges siblings by union.
     values(diverged).forEach(value -> union.addAll(Arrays.asList(value.split(" "))));
     Siblings merged = write(diverged, diverged.context(), SX, 2, String.join(" ", union));
     assertThat(values(merged.join(added).join(removed))).containsExactly("bread eggs milk");

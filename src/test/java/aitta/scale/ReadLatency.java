@@ -12,14 +12,15 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
 /**
- * Simulates read latency with heavy-tailed delays of the replicas, using the read rounds and peer
- * health of production.
+ * Simulates the latency of reads when replicas respond with heavy-tailed delays, using the
+ * production code for read rounds and peer health.
  *
- * @param micros latency of each read, sorted
- * @param asked requests to replicas per read
+ * @param micros the latency of each read, sorted
+ * @param asked the mean number of replica requests per read
  */
 record ReadLatency(long[] micros, double asked) {
-  private static final long HEDGE_AFTER_MICROS = 10_000; // the setting's default
+  // The default hedging delay in the configuration.
+  private static final long HEDGE_AFTER_MICROS = 10_000;
   private static final List<NodeId> OWNERS =
       List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
 
@@ -76,7 +77,8 @@ record ReadLatency(long[] micros, double asked) {
   }
 
   /**
-   * Delay of one reply in µs: at least 500, with a Pareto tail and an occasional pause of the node.
+   * Returns the delay of one reply in µs. It is at least 500, has a Pareto tail, and occasionally
+   * includes a pause of the node.
    */
   private static long delay(SplittableRandom random) {
     double tail = 500 * Math.pow(1 - random.nextDouble(), -1 / 1.6);

@@ -20,16 +20,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Measures the costs of a ring of one size with the code of production.
+ * Measures the costs of a ring of a given size, using the production code.
  *
- * @param fullest ranges of the fullest node, divided by the mean
- * @param moved replicas that one joining node moves
- * @param leastMoved smallest possible number of moves: the new node's share
- * @param ringBytes size of the encoded ring
- * @param replicaSetMillis time to add one decided replica set to the ring
- * @param reportBytes size of the report that each node sends to each other one every two seconds
- * @param fallbackSkew hints on the busiest fallback node, divided by the mean, with one of three
- *     zones down
+ * @param fullest the number of ranges of the fullest node, divided by the mean
+ * @param moved the number of replicas that move when one node joins
+ * @param leastMoved the minimum possible number of moves, which is the new node's share
+ * @param ringBytes the size of the encoded ring
+ * @param replicaSetMillis the time to add one decided replica set to the ring
+ * @param reportBytes the size of the status report that each node sends to every other node every
+ *     two seconds
+ * @param fallbackSkew the number of hints on the busiest fallback node, divided by the mean, while
+ *     one of three zones is down
  */
 record RingStatistics(
     int nodes,
@@ -52,7 +53,7 @@ record RingStatistics(
 
   private record Timed<T>(T result, double millis) {}
 
-  /** Runs {@code what} a few times and returns the least CPU time. */
+  /** Runs {@code what} a few times and returns its result with the lowest CPU time measured. */
   private static <T> Timed<T> timed(Supplier<T> what) {
     ThreadMXBean processor = ManagementFactory.getThreadMXBean();
     long least = Long.MAX_VALUE;

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** Measures and calculates all values and writes a page with plots. */
+/**
+ * Computes the scalability estimates for clusters of 3 to 1000 nodes, and writes them as a Markdown
+ * page with plots.
+ */
 public final class ScaleRun {
   private static final int[][] SIZES = {
     {3, 128}, {10, 256}, {30, 1024}, {100, 4096}, {300, 16_384}, {1000, 16_384}, {1000, 65_536}
@@ -23,11 +26,13 @@ public final class ScaleRun {
   private ScaleRun() {}
 
   /**
-   * @param args output folder; created if missing
+   * Writes the page and its plots.
+   *
+   * @param args the output folder, which is created if it does not exist
    */
   public static void main(String[] args) throws IOException {
     Path folder = Files.createDirectories(Path.of(args[0]));
-    RingStatistics.of(100, 1024); // warms up the code
+    RingStatistics.of(100, 1024); // Warms up the JIT compiler.
     List<RingStatistics> all = new ArrayList<>();
     for (int[] size : SIZES) {
       all.add(RingStatistics.of(size[0], size[1]));

@@ -15,10 +15,10 @@ class ScaleTest {
   }
 
   @Test
-  void hedgingShortensTheTailWithFewMoreRequests() {
-    ReadLatency patient = ReadLatency.of(20_000, 2, false);
+  void hedgedReadsCutTailLatencyWithFewExtraRequests() {
+    ReadLatency unhedged = ReadLatency.of(20_000, 2, false);
     ReadLatency hedged = ReadLatency.of(20_000, 2, true);
-    assertThat(hedged.millisOf(0.999)).isLessThan(patient.millisOf(0.999) / 3);
+    assertThat(hedged.millisOf(0.999)).isLessThan(unhedged.millisOf(0.999) / 3);
     assertThat(hedged.asked()).isBetween(2.0, 2.2);
   }
 

@@ -17,8 +17,8 @@ public final class EventSamples {
   private EventSamples() {}
 
   /**
-   * Checks that the events, one of each permitted subtype, are written and read as in the file, and
-   * that components which a later version appends are ignored.
+   * Checks that the events, one of each permitted subtype, serialize to the bytes in the sample
+   * file and back, and that fields appended by a later version are ignored.
    */
   public static <E> void check(
       ManifestSerializer serializer, String file, Class<E> type, List<? extends E> events)

@@ -38,15 +38,18 @@ public final class ScalaVisibility {
 
   private final Set<String> topLevelClassesRead = new HashSet<>();
 
-  /** By the binary name of a class, followed by {@code #name} for a member. */
+  /**
+   * The visibility of each symbol, keyed by the binary name of its class, followed by {@code #name}
+   * for a member.
+   */
   private final Map<String, Boolean> isPrivate = new HashMap<>();
 
-  /** Whether a class, or a class or object that encloses it, is private to a scope. */
+  /** Returns whether a class, or a class or object that encloses it, is private to a scope. */
   public boolean isPrivate(String binaryName) {
     return lookUp(binaryName, "");
   }
 
-  /** Whether all methods of this name in a class are private to a scope. */
+  /** Returns whether all methods of this name in a class are private to a scope. */
   public boolean isPrivate(String binaryName, String method) {
     return lookUp(binaryName, "#" + method);
   }
@@ -134,7 +137,10 @@ public final class ScalaVisibility {
     return value;
   }
 
-  /** Unpacks the annotation's text, in which each character holds seven bits plus one. */
+  /**
+   * Decodes the Scala signature annotation of a class. Each of its characters holds a seven-bit
+   * value, incremented by one.
+   */
   private static ByteBuffer pickle(String className) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     int pending = 0;
@@ -151,7 +157,10 @@ public final class ScalaVisibility {
     return ByteBuffer.wrap(bytes.toByteArray());
   }
 
-  /** Returns an empty text for a class that was written in Java. */
+  /**
+   * Returns the Scala signature annotation of a class, or an empty string for a class that was
+   * written in Java.
+   */
   private static String signature(String className) {
     Class<?> type;
     try {

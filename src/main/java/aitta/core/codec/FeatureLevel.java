@@ -4,29 +4,35 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What all nodes of a cluster can read. Each build knows the levels up to its newest. The level of
- * a cluster rises once every member of the ring knows the next one, and never falls: from then on
- * nodes write what builds of lower levels cannot read, and those are refused.
+ * A numbered set of data formats that every node of a cluster can read.
  *
- * @param number from 1
- * @param build first version of Aitta that knows it
- * @param what names what earlier versions cannot read, for people
+ * <p>Each build supports all levels up to its newest one. The level of a cluster rises once every
+ * member of the ring supports the next level, and it never falls. From then on nodes write data
+ * that older builds cannot read, so those builds are refused.
+ *
+ * @param number the level, starting at 1
+ * @param build the first version of Aitta that supports the level
+ * @param what a human-readable description of the formats that earlier versions cannot read
  */
 public record FeatureLevel(int number, String build, String what) {
-  /** Levels that this build knows. A change that older builds cannot read adds one at the end. */
+  /**
+   * The levels that this build supports. Append a level for each format change that older builds
+   * cannot read.
+   */
   public static final List<FeatureLevel> KNOWN =
       List.of(new FeatureLevel(1, "1.0.0", "the formats of the first release"));
 
   public static final FeatureLevel FIRST = KNOWN.get(0);
 
-  /** Newest level that this build knows. */
+  /** The newest feature level that this build supports. */
   public static final FeatureLevel NEWEST = KNOWN.get(KNOWN.size() - 1);
 
   /**
-   * Returns the highest level that all members of a ring know.
+   * Returns the highest feature level that all members of a ring support.
    *
-   * @param known levels to choose from, ascending
-   * @param members number of the newest level that each member knows; 0 while it has not told
+   * @param known the levels to choose from, in ascending order
+   * @param members the number of the newest level that each member supports, or 0 for a member that
+   *     has not reported it yet
    */
   public static FeatureLevel ofAll(List<FeatureLevel> known, Collection<Integer> members) {
     FeatureLevel all = known.get(0);
@@ -36,17 +42,20 @@ public record FeatureLevel(int number, String build, String what) {
     return all;
   }
 
-  /** Returns the higher level. */
+  /** Returns the higher of the two levels. */
   public FeatureLevel join(FeatureLevel other) {
     return other.number > number ? other : this;
   }
 
-  /** Whether this build knows the level. */
+  /** Returns whether this build supports the level. */
   public boolean isKnown() {
     return number <= NEWEST.number;
   }
 
-  /** Tells an operator what a build that does not know the level cannot read, and which one can. */
+  /**
+   * Returns the part of an error message that names this unsupported level and the version of Aitta
+   * that it requires.
+   */
   public String needed() {
     return "feature level "
         + number

@@ -4,7 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
-/** Checksums and digests of the JDK, in one call each. */
+/** Convenience methods for the JDK's checksums and message digests. */
 public final class Hashes {
   private Hashes() {}
 
@@ -12,7 +12,7 @@ public final class Hashes {
     return crc32c(bytes, bytes.length);
   }
 
-  /** CRC-32C of the first bytes. */
+  /** Returns the CRC-32C of the first {@code length} bytes. */
   public static int crc32c(byte[] bytes, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, 0, length);
@@ -24,13 +24,16 @@ public final class Hashes {
   }
 
   /**
-   * @param algorithm one that every Java runtime has
+   * Creates a message digest without a checked exception.
+   *
+   * @param algorithm an algorithm that every Java runtime must provide, such as SHA-256
    */
   public static MessageDigest digest(String algorithm) {
     try {
       return MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has " + algorithm, e);
+      throw new IllegalStateException(
+          "this Java runtime lacks the required algorithm " + algorithm, e);
     }
   }
 }

@@ -5,9 +5,11 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Reads the bytes that {@link Output} wrote. Damaged bytes end a read with a {@link
- * MalformedException}; a length beyond the end is refused before anything is allocated for it.
- * Bytes that are left belong to later versions, and are passed over.
+ * Decodes the bytes that {@link Output} wrote. Not thread-safe.
+ *
+ * <p>Reading corrupt bytes throws a {@link MalformedException}. A length that exceeds the remaining
+ * input is rejected before any memory is allocated for it. Trailing bytes are ignored, because a
+ * later version may have appended fields.
  */
 public final class Input {
   private final byte[] bytes;
@@ -20,7 +22,9 @@ public final class Input {
   }
 
   /**
-   * @throws IndexOutOfBoundsException unless these {@code length} bytes are within the array
+   * Creates an input that reads a slice of an array.
+   *
+   * @throws IndexOutOfBoundsException if the slice is not within the array
    */
   public Input(byte[] bytes, int from, int length) {
     this.bytes = bytes;
@@ -29,24 +33,24 @@ public final class Input {
   }
 
   /**
-   * Reads the format byte.
+   * Reads the format version byte and checks that it is the expected one.
    *
-   * @param known the one format that this version reads
-   * @param what name of the content, for the message
-   * @throws MalformedException if the byte is another one
+   * @param known the only format version that this build reads
+   * @param what the name of the content, for the error message
+   * @throws MalformedException if the byte has another value
    */
   public Input expectFormat(int known, String what) {
     int format = getByte();
     if (format != known) {
       throw new MalformedException(
-          "format " + format + " of " + what + "; this version reads format " + known);
+          "unsupported format " + format + " of " + what + "; this version reads format " + known);
     }
     return this;
   }
 
   /**
-   * Lets the record end here, as earlier versions wrote it: components that are missing from now on
-   * are 0, or empty.
+   * Marks all remaining fields as optional, so that records written by earlier versions stay
+   * readable. From now on, a field that is missing at the end of the input reads as 0 or empty.
    */
   public Input optional() {
     restIsOptional = true;
@@ -83,7 +87,7 @@ public final class Input {
     return value;
   }
 
-  /** Reads a varint of at most ten bytes; only the shortest form is accepted. */
+  /** Reads a varint of at most ten bytes. Only the shortest encoding of a number is accepted. */
   public long getVarint() {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
@@ -96,19 +100,25 @@ public final class Input {
         return value;
       }
     }
-    throw new MalformedException("a number that is too long, or not in its short form");
+    throw new MalformedException(
+        "invalid varint: it exceeds 64 bits or is not in its shortest encoding");
   }
 
   /**
-   * Reads a varint that counts elements of at least {@code eachBytes} bytes each.
+   * Reads the element count of a collection whose elements take at least {@code eachBytes} bytes
+   * each.
    *
-   * @throws MalformedException if fewer bytes are left than that many elements need
+   * @throws MalformedException if the remaining input is too short for that many elements
    */
   public int getCount(int eachBytes) {
     long count = getVarint();
     if (count < 0 || count > remaining() / Math.max(1, eachBytes)) {
       throw new MalformedException(
-          "a count of " + Long.toUnsignedString(count) + " with " + remaining() + " bytes left");
+          "a count of "
+              + Long.toUnsignedString(count)
+              + " elements does not fit into the remaining "
+              + remaining()
+              + " bytes");
     }
     return (int) count;
   }
@@ -131,7 +141,10 @@ public final class Input {
     return value;
   }
 
-  /** Reads what {@link Output#endRecord} wrote, and passes over what later versions have there. */
+  /**
+   * Reads the record terminator that {@link Output#endRecord} wrote, and skips any fields that a
+   * later version has added to the record.
+   */
   public void endRecord() {
     int added = getCount(1);
     position += added;
@@ -144,7 +157,12 @@ public final class Input {
   private void need(int length) {
     if (length < 0 || end - position < length) {
       throw new MalformedException(
-          "cut short: " + length + " bytes wanted at " + position + " of " + end);
+          "truncated input: expected "
+              + length
+              + " bytes at offset "
+              + position
+              + ", but the input ends at "
+              + end);
     }
   }
 }

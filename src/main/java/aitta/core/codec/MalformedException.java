@@ -1,6 +1,6 @@
 package aitta.core.codec;
 
-/** Thrown for bytes that are cut short, damaged, or of an unknown format. */
+/** Thrown when encoded bytes are truncated, corrupt, or of an unknown format version. */
 public final class MalformedException extends RuntimeException {
 
   public MalformedException(String message) {

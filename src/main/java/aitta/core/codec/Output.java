@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Byte array that grows as it is written. For one thread.
+ * Encodes values into a byte array that grows as needed. Not thread-safe.
  *
- * <p>Each thread keeps one array for reuse; only {@link #toBytes} allocates one of the right
- * length.
+ * <p>To save allocations, each thread caches one buffer for reuse, and only {@link #toBytes}
+ * allocates an array of the exact length.
  */
 public final class Output {
   private static final int MAX_KEPT_BYTES = 64 << 10;
@@ -19,7 +19,7 @@ public final class Output {
   public Output(int expectedBytes) {
     byte[] kept = KEPT.get();
     if (kept != null && kept.length >= expectedBytes) {
-      KEPT.set(null); // a nested Output allocates its own
+      KEPT.set(null); // Take the buffer, so that a nested Output allocates its own.
       bytes = kept;
     } else {
       bytes = new byte[Math.max(16, expectedBytes)];
@@ -41,7 +41,7 @@ public final class Output {
     return this;
   }
 
-  /** Writes one to ten bytes, {@code value} taken as unsigned. */
+  /** Writes {@code value} as an unsigned varint of one to ten bytes. */
   public Output putVarint(long value) {
     ensure(10);
     long rest = value;
@@ -71,8 +71,8 @@ public final class Output {
   }
 
   /**
-   * Ends a record that others follow. Later versions write here what they add to it, with its
-   * length.
+   * Terminates a record that is followed by other data. The terminator is a length of zero, which
+   * lets later versions add length-prefixed fields here without breaking older readers.
    */
   public Output endRecord() {
     return putVarint(0);

@@ -16,12 +16,15 @@ import java.util.Map;
 import javax.crypto.Mac;
 
 /**
- * Encodes cursors as opaque texts of {@code A-Za-z0-9-_}, and checks and decodes them. A cursor
- * ends with a keyed checksum, which identifies the cluster, and a plain one, which detects damage
- * and a wrong bucket. Safe for use by many threads.
+ * Encodes change feed cursors as opaque strings of {@code A-Za-z0-9-_}, and validates and decodes
+ * them. This class is thread-safe.
  *
- * <p>Some 12 bytes a range. An id of a log start is written once, however many ranges have it. What
- * provisional places need follows at the end, and only if there are any.
+ * <p>A cursor ends with two checksums: a keyed one that identifies the cluster, and a CRC that
+ * detects corruption or use with the wrong bucket.
+ *
+ * <p>A cursor takes about 12 bytes per range. An incarnation id that several ranges share is
+ * written only once. The extra numbers of provisional positions are appended only if the cursor has
+ * such positions.
  */
 public final class FeedCursors {
   private static final int FORMAT = 2;
@@ -29,7 +32,9 @@ public final class FeedCursors {
   private final KeyedChecksum secret;
 
   /**
-   * @param secret of the cluster, at least 16 bytes
+   * Creates a cursor codec.
+   *
+   * @param secret the cluster secret, at least 16 bytes
    */
   public FeedCursors(byte[] secret) {
     this.secret = new KeyedChecksum(secret);
@@ -63,10 +68,11 @@ public final class FeedCursors {
   }
 
   /**
-   * Checks and decodes a cursor.
+   * Validates and decodes a cursor.
    *
-   * @throws InvalidCursorException unless {@link #encode} made the text for this bucket
-   * @throws OtherClusterException if it did so with another secret
+   * @throws InvalidCursorException if the text is not a cursor that {@link #encode} produced for
+   *     this bucket
+   * @throws OtherClusterException if the cursor is intact but was signed with another secret
    */
   public FeedCursor decode(String bucket, String text)
       throws InvalidCursorException, OtherClusterException {
@@ -85,7 +91,7 @@ public final class FeedCursors {
     byte[] keyed = Arrays.copyOfRange(signed, length, signed.length);
     byte[] plain = Arrays.copyOfRange(bytes, signed.length, bytes.length);
     if (!Arrays.equals(plainChecksum(bucket, signed), plain)) {
-      throw new InvalidCursorException("is damaged, or of another bucket");
+      throw new InvalidCursorException("is damaged or belongs to another bucket");
     }
     if (!KeyedChecksum.areEqual(checksum(bucket, content), keyed)) {
       throw new OtherClusterException();
@@ -124,7 +130,8 @@ public final class FeedCursors {
 
   private byte[] checksum(String bucket, byte[] content) {
     Mac mac = secret.begin();
-    mac.update((byte) 0); // no context of an object begins so
+    // The leading zero keeps this checksum distinct from that of a context token.
+    mac.update((byte) 0);
     mac.update(bucket.getBytes(StandardCharsets.US_ASCII));
     mac.update((byte) 0);
     return KeyedChecksum.end(mac, content);
@@ -140,14 +147,14 @@ public final class FeedCursors {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /** Thrown for an intact cursor that another cluster has issued. */
+  /** Thrown when a cursor is intact but was issued by another cluster. */
   public static final class OtherClusterException extends Exception {
     OtherClusterException() {
       super("the cursor is from another cluster", null, false, false);
     }
   }
 
-  /** Thrown for a text that is no cursor of this bucket. */
+  /** Thrown when a cursor is corrupt or belongs to another bucket. */
   public static final class InvalidCursorException extends Exception {
 
     InvalidCursorException(String message) {
@@ -156,11 +163,11 @@ public final class FeedCursors {
   }
 
   /**
-   * Where a client is in the changes of a bucket.
+   * A client's position in the change feed of a bucket.
    *
-   * @param strong whether that is a strong bucket: its places are of another kind
-   * @param part the ranges that the client follows
-   * @param places one for each of these, in their order
+   * @param strong whether the bucket is strong, in which case the positions refer to Raft logs
+   * @param part the subset of the bucket's ranges that the client follows
+   * @param places one position for each of these ranges, in range order
    */
   public record FeedCursor(boolean strong, FeedPart part, List<Place> places) {
     public FeedCursor {

@@ -3,29 +3,34 @@ package aitta.core.feed;
 import java.util.List;
 
 /**
- * Part of a bucket's ranges that one client follows, so that several can share a large bucket.
+ * The subset of a bucket's ranges whose changes one client follows. Parts let several clients share
+ * the change feed of a large bucket.
  *
- * @param number from 1 on
- * @param of number of all parts
+ * @param number the number of this part, starting at 1
+ * @param of the total number of parts
  */
 public record FeedPart(int number, int of) {
-  /** Most ranges of one part: a place for each is in every cursor. */
+  /**
+   * The maximum number of ranges in one part. It bounds the size of a cursor, which holds a
+   * position for each range.
+   */
   public static final int MAX_RANGES = 256;
 
   public static final FeedPart WHOLE = new FeedPart(1, 1);
 
   public FeedPart {
     if (number < 1 || number > of) {
-      throw new IllegalArgumentException("no part " + number + " of " + of);
+      throw new IllegalArgumentException(
+          "the feed part must be from 1 to " + of + ", not " + number);
     }
   }
 
-  /** Number of parts in which a bucket with so many ranges has to be followed at least. */
+  /** Returns the minimum number of parts needed to follow a bucket that spans this many ranges. */
   public static int leastFor(int ranges) {
     return (ranges + MAX_RANGES - 1) / MAX_RANGES;
   }
 
-  /** The ranges of this part; {@code ranges} are all that the bucket uses. */
+  /** Returns the ranges that belong to this part, given all ranges that the bucket uses. */
   public List<Integer> among(List<Integer> ranges) {
     long size = ranges.size();
     return ranges.subList((int) (size * (number - 1) / of), (int) (size * number / of));

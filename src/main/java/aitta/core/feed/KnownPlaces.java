@@ -10,34 +10,39 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What an owner of a range remembers to let readers go on that come from other owners, or from
- * before its own last start. It is on disk before anything is told that rests on it.
+ * The state that lets an owner of a range resume a change feed from a position that was issued by
+ * another owner, or by itself before a restart. The state is persisted before any response that
+ * depends on it is sent.
  *
- * <p>A number means something only under the start that told it: after a crash the last events may
- * be gone, and others get their numbers. So the log begins each start under a fresh id, and notes
- * up to where it had everything then.
+ * <p>A change number is valid only within the incarnation of the log that issued it, because a
+ * crash may lose the last events, whose numbers are then reused. Each start of the log therefore
+ * begins an incarnation with a fresh id and records the next change number at that time.
  *
- * @param starts starts of this owner's log, the present one last
- * @param matches with other owners, in the order of {@link Match#own}
- * @param floors by bucket: readers before this number may have missed deletes that are forgotten
- * @param floor the same for all other buckets
+ * @param starts the incarnations of this owner's log, the current one last
+ * @param matches the sync points with other owners, ordered by {@link Match#own}
+ * @param floors for each bucket, the change number below which a reader may have missed deletes
+ *     whose tombstones have been collected
+ * @param floor the floor of all buckets that have no entry in {@code floors}
  */
 public record KnownPlaces(
     List<Start> starts, List<Match> matches, Map<String, Long> floors, long floor) {
   /**
-   * A start of the log.
+   * One incarnation of the log, which lasts from a start of the replica to the next.
    *
-   * @param number of the next change then
+   * @param number the next change number at the time of the start
    */
   record Start(long id, long number) {}
 
-  /** What a table knows before its log has started. */
+  /** The state of a replica whose log has never been started. */
   public static final KnownPlaces NONE = new KnownPlaces(List.of(), List.of(), Map.of(), 0);
 
   static final int MAX_STARTS = 128;
   static final int MAX_MATCHES = 64;
 
-  /** Buckets with a floor of their own: those with the latest deletes. */
+  /**
+   * The maximum number of buckets with their own floor. The buckets with the most recently
+   * collected tombstones are kept.
+   */
   static final int MAX_FLOORS = 64;
 
   private static final int FORMAT = 1;
@@ -49,10 +54,10 @@ public record KnownPlaces(
   }
 
   /**
-   * Begins a start of the log.
+   * Returns this state with a new incarnation of the log.
    *
-   * @param id fresh and random
-   * @param next number of the next change
+   * @param id a fresh, random id for the incarnation
+   * @param next the number of the next change
    */
   public KnownPlaces started(long id, long next) {
     List<Start> all = new ArrayList<>(starts);
@@ -61,7 +66,10 @@ public record KnownPlaces(
         all.subList(Math.max(0, all.size() - MAX_STARTS), all.size()), matches, floors, floor);
   }
 
-  /** Notes a match; returns the same object if it says nothing new. */
+  /**
+   * Returns this state with a sync point added, or the same instance if a known sync point already
+   * implies it.
+   */
   public KnownPlaces with(Match match) {
     if (matches.stream().anyMatch(known -> known.covers(match))) {
       return this;
@@ -74,16 +82,16 @@ public record KnownPlaces(
     }
     all.add(at, match);
     if (all.size() > MAX_MATCHES) {
-      all.remove(leastMissed(all));
+      all.remove(indexToEvict(all));
     }
     return new KnownPlaces(starts, all, floors, floor);
   }
 
   /**
-   * Finds the match without which readers repeat the least, compared with what they repeat anyway:
-   * so there are ever fewer older ones.
+   * Returns the index of the sync point to evict: the one whose loss causes the fewest redelivered
+   * changes relative to its age. As a result, older sync points are spaced further apart.
    */
-  private static int leastMissed(List<Match> all) {
+  private static int indexToEvict(List<Match> all) {
     long newest = all.get(all.size() - 1).own();
     int least = 0;
     double fewest = Double.MAX_VALUE;
@@ -102,7 +110,10 @@ public record KnownPlaces(
     return least;
   }
 
-  /** Notes that the entry of a deleted key, which had this number, is forgotten. */
+  /**
+   * Records that the tombstone with this change number has been collected, which raises the floor
+   * of its bucket.
+   */
   public KnownPlaces forgotten(String bucket, long number) {
     if (number < floorOf(bucket)) {
       return this;
@@ -117,7 +128,10 @@ public record KnownPlaces(
     return new KnownPlaces(starts, matches, all, other);
   }
 
-  /** Notes that deletes of any bucket may be forgotten that had numbers up to this one. */
+  /**
+   * Records that tombstones of any bucket with change numbers up to {@code number} may have been
+   * collected.
+   */
   public KnownPlaces forgotten(long number) {
     return number < floor ? this : new KnownPlaces(starts, matches, floors, number + 1);
   }
@@ -126,26 +140,31 @@ public record KnownPlaces(
     return Math.max(floor, floors.getOrDefault(bucket, 0L));
   }
 
-  /** Readers of all buckets before this number may have missed deletes that are forgotten. */
+  /**
+   * Returns the highest floor of any bucket. A reader of all buckets whose position is below it may
+   * have missed deletes whose tombstones have been collected.
+   */
   public long highestFloor() {
     return floors.values().stream().reduce(floor, Math::max);
   }
 
   /**
-   * Returns the place behind all that this owner has.
+   * Returns the feed position after the last change of this owner.
    *
-   * @param next number of its next change
+   * @param next the number of this owner's next change
    */
   public Place end(long next) {
     return new Place(starts.get(starts.size() - 1).id(), next);
   }
 
   /**
-   * Returns where a reader of a bucket goes on at this owner.
+   * Translates a reader's position into the position from which this owner resumes the bucket's
+   * feed.
    *
-   * @param given where it is, as some owner has told it
-   * @param next number of this owner's next change
-   * @return null if it may have missed what is forgotten
+   * @param given the reader's position, which any owner may have issued
+   * @param next the number of this owner's next change
+   * @return the position, or null if the reader may have missed a delete whose tombstone has been
+   *     collected
    */
   public Place goOn(String bucket, Place given, long next) {
     long start = starts.get(starts.size() - 1).id();
@@ -162,12 +181,14 @@ public record KnownPlaces(
   }
 
   /**
-   * Returns the number from which on a reader has to be told changes that this owner itself has
-   * told everything before, but for what is forgotten.
+   * Returns the change number from which to resume a reader whose position this owner issued. The
+   * result is lower than {@code number} if a crash has lost the last events of that incarnation.
+   * Collected tombstones are not considered.
    *
-   * @param start under which it was told everything below {@code number}
-   * @param next number of the next change
-   * @return -1 if that was no start of this owner, or one long ago
+   * @param start the incarnation in which the reader received all changes below {@code number}
+   * @param next the number of this owner's next change
+   * @return the change number, or -1 if the incarnation belongs to another owner or is too old to
+   *     be remembered
    */
   public long toldUntil(long start, long number, long next) {
     for (int i = 0; i < starts.size(); i++) {
@@ -179,22 +200,25 @@ public record KnownPlaces(
   }
 
   /**
-   * Whether this log has issued a position and still has every change before it. If the log has
-   * issued it but no longer has it, the log was rolled back, and no change will report what the
-   * rollback has undone.
+   * Returns whether this log issued the position and still has every change before it. If the log
+   * issued the position but no longer contains it, the log was rolled back, and no change will
+   * report what the rollback has undone.
    *
-   * @param next number of the next change
+   * @param next the number of this owner's next change
    */
   public boolean contains(Place given, long next) {
     return toldUntil(given.start(), given.number(), next) == given.number();
   }
 
-  /** Whether the log has been started more than once. */
+  /** Returns whether the log has been started more than once. */
   public boolean hasRestarted() {
     return starts.size() > 1;
   }
 
-  /** Highest number here below which there is nothing that the reader has not been told. */
+  /**
+   * Translates a change number of any owner into the highest local number below which the reader is
+   * known to have received every change.
+   */
   private long ownNumber(long start, long number, long next) {
     long own = toldUntil(start, number, next);
     if (own >= 0) {
@@ -208,9 +232,9 @@ public record KnownPlaces(
   }
 
   /**
-   * Format 1: version byte, floor; number of starts, each with id and number; number of matches,
-   * each with the other owner's start and number, and the own one; number of buckets, each with its
-   * floor.
+   * Encodes this state in format 1: the version byte; the floor; the list of incarnations (id,
+   * change number); the list of sync points (peer's incarnation, peer's number, own number); and
+   * the list of floors (bucket, number). Each list is preceded by its length.
    */
   public byte[] encode() {
     Output out = new Output(32 + 16 * starts.size() + 24 * matches.size()).putByte(FORMAT);
@@ -228,7 +252,9 @@ public record KnownPlaces(
   }
 
   /**
-   * @param row null for {@link #NONE}
+   * Decodes the result of {@link #encode}.
+   *
+   * @param row the stored bytes, or null if nothing is stored, which decodes to {@link #NONE}
    */
   public static KnownPlaces decode(byte[] row) {
     if (row == null) {

@@ -1,16 +1,20 @@
 package aitta.core.feed;
 
 /**
- * What two owners of a range have found out by comparing their data: up to {@code peer}, the other
- * one had all that this one had up to {@code own}.
+ * A sync point between the change feeds of two owners of a range, established by an anti-entropy
+ * exchange. At position {@code peer}, the other owner had every change that this owner has below
+ * {@code own}.
  *
- * <p>So who has read the other one to that place, or further, misses nothing if it goes on here
- * from {@code own}.
+ * <p>A reader that has read the other owner up to {@code peer} or beyond can therefore resume at
+ * this owner from {@code own} without missing a change.
  *
- * @param own number of this owner's next change then
+ * @param own the number of this owner's next change at the time of the exchange
  */
 public record Match(Place peer, long own) {
-  /** Whether this match helps every reader as much as the other one does. */
+  /**
+   * Returns whether this sync point makes {@code other} redundant, because it lets every reader
+   * resume at least as far ahead.
+   */
   boolean covers(Match other) {
     return peer.start() == other.peer.start()
         && peer.number() <= other.peer.number()

@@ -5,33 +5,39 @@ import aitta.core.model.NodeId;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Where a reader is in the changes of one range: it has been told all that are numbered below
- * {@code number}. Only owners make places, and know what one of another owner means here.
+ * A reader's position in the change feed of one range: the reader has received all changes numbered
+ * below {@code number}. Only owners create positions and translate those of other owners.
  *
- * <p>Short of the end, that is less than all that the owner had at that number. Key K has number 5
- * at A, changes again, and moves to 90. A reader that has come from 0 to 50 knows nothing of K. If
- * 90 is lost with the disk of A, K is where it was, at all owners. So only the place at which the
- * reader was last at the end, {@link #complete}, counts under another start.
+ * <p>A reader that has not reached the end of the feed may lack keys that the owner already had at
+ * that number. For example, key K has number 5 at owner A, changes again, and moves to 90. A reader
+ * that has then read from 0 to 50 has not seen K. If change 90 is lost with A's disk, K is back at
+ * its old number on all owners. So at another owner, or after a restart, the reader resumes from
+ * {@link #complete}, the number at which it last reached the end.
  *
- * <p>In a strong bucket a reader always continues from {@link #complete}, and {@code number} is the
- * end of the history at the time of the response. It only serves to detect a rollback.
+ * <p>In a strong bucket a reader always resumes from {@link #complete}. There, {@code number} is
+ * the end of the history at the time of the response and only serves to detect a rollback.
  *
- * @param start id of the log start under which the owner has told the number; 0 for no owner
- * @param number of the next change there, see {@link #numberOf}
- * @param began of a first read, from {@link #BEGINNING} on: the next number when that began; 0 once
- *     it has reached the end
- * @param provisional distance from {@link #complete} to {@code number}
+ * @param start the id of the log incarnation that issued the position, or 0 if no owner issued it
+ * @param number the number of the next change to read, see {@link #numberOf}
+ * @param began during an initial read from {@link #BEGINNING}, the owner's next change number when
+ *     that read began; 0 once the reader has reached the end
+ * @param provisional the distance from {@link #complete} to {@code number}
  */
 public record Place(long start, long number, long began, long provisional) {
   private static final int POSITION_BITS = 20;
 
-  /** Bits of a start id below the hash of the node's name. */
+  /**
+   * The number of low bits in an incarnation id that are random. The bits above them hold a hash of
+   * the node's name.
+   */
   private static final int RANDOM_BITS = 40;
 
-  /** Before everything there is: who goes on from here is told of each key once. */
+  /** The position before all changes. A reader that starts here receives every key once. */
   public static final Place BEGINNING = new Place(0, 0);
 
-  /** Behind everything there is: who goes on from here is told what changes later. */
+  /**
+   * The position after all existing changes. A reader that starts here receives only later changes.
+   */
   public static final Place NOW = new Place(0, Long.MAX_VALUE);
 
   public Place(long start, long number) {
@@ -43,14 +49,14 @@ public record Place(long start, long number, long began, long provisional) {
   }
 
   /**
-   * Returns a start id from which {@link #isFrom} recognizes the node. The ids that follow it have
-   * the same property.
+   * Returns a random incarnation id that embeds a hash of the node's name, so that {@link #isFrom}
+   * recognizes the node. Incrementing the id preserves the hash.
    */
   public static long startOf(NodeId node, long random) {
     return (hashOf(node) << RANDOM_BITS) + 1 + Math.floorMod(random, 1L << (RANDOM_BITS - 1));
   }
 
-  /** Whether this node issued the position, according to a 24-bit hash of its name. */
+  /** Returns whether {@code node} issued this position, according to a 24-bit hash of its name. */
   public boolean isFrom(NodeId node) {
     return start != 0 && start >>> RANDOM_BITS == hashOf(node);
   }
@@ -59,40 +65,46 @@ public record Place(long start, long number, long began, long provisional) {
     return Hashes.crc32c(node.value().getBytes(StandardCharsets.US_ASCII)) & 0xFFFFFFL;
   }
 
-  /** Number at which the owner had nothing that is newer than what the reader was told. */
+  /** Returns the change number at which the reader was last fully caught up with the owner. */
   public long complete() {
     return number - provisional;
   }
 
-  /** Whether the reader would have to go back at another owner, or after a restart of this one. */
+  /**
+   * Returns whether the reader has not caught up yet, so that it would have to re-read changes at
+   * another owner or after a restart of this one.
+   */
   public boolean isProvisional() {
     return provisional > 0;
   }
 
-  /** As {@link #movedTo}, where changes follow that the owner may yet lose. */
+  /**
+   * Advances the position to {@code next} but leaves {@link #complete} unchanged. Use this instead
+   * of {@link #movedTo} when unread changes follow that the owner could still lose.
+   */
   public Place pausedAt(long next) {
     return new Place(start, next, began, next - complete());
   }
 
   /**
-   * Returns where the reader is once it has been told everything below {@code next}, and nothing
-   * follows, or only what is decided.
+   * Advances the position to {@code next} for a reader that has received every change below it. Use
+   * this only if no changes follow, or only committed ones that cannot be lost.
    */
   public Place movedTo(long next) {
     return new Place(start, next, next < began ? began : 0);
   }
 
   /**
-   * Numbers a change.
+   * Returns the change number for a change within a journal event.
    *
-   * @param event number of the event that has it
-   * @param position of the change in that event, from 0; below 2^20
+   * @param event the sequence number of the event that contains the change
+   * @param position the index of the change within the event, from 0 to 2^20 - 1
    */
   public static long numberOf(long event, int position) {
     return (event << POSITION_BITS) + position;
   }
 
-  /** Number of the next change once an event has been told as a whole. */
+  /** Returns the first change number after all changes of the given event. */
   public static long behind(long event) {
     return numberOf(event + 1, 0);
   }

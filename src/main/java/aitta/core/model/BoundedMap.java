@@ -3,27 +3,30 @@ package aitta.core.model;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Map that forgets its eldest entry when it gets one too many. For one thread. */
+/**
+ * A map with a maximum size, which evicts its eldest entry when an insertion exceeds that size. Not
+ * thread-safe.
+ */
 public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
-  private final int most;
+  private final int maxSize;
 
-  private BoundedMap(int most, boolean isByUse) {
-    super(16, 0.75f, isByUse);
-    this.most = most;
+  private BoundedMap(int maxSize, boolean accessOrder) {
+    super(16, 0.75f, accessOrder);
+    this.maxSize = maxSize;
   }
 
-  /** Keeps the entries that were added last. */
-  public static <K, V> Map<K, V> ofLastAdded(int most) {
-    return new BoundedMap<>(most, false);
+  /** Creates a map that keeps the most recently inserted entries (FIFO eviction). */
+  public static <K, V> Map<K, V> ofLastAdded(int maxSize) {
+    return new BoundedMap<>(maxSize, false);
   }
 
-  /** Keeps the entries that were used last. */
-  public static <K, V> Map<K, V> ofLastUsed(int most) {
-    return new BoundedMap<>(most, true);
+  /** Creates a map that keeps the most recently accessed entries (LRU eviction). */
+  public static <K, V> Map<K, V> ofLastUsed(int maxSize) {
+    return new BoundedMap<>(maxSize, true);
   }
 
   @Override
   protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-    return size() > most;
+    return size() > maxSize;
   }
 }

@@ -5,9 +5,15 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 
-/** Failure whose message is complete for users: it says what went wrong, and what helps. */
+/**
+ * Marks an exception whose message can be shown to users as it is, because it says what went wrong
+ * and how to fix it.
+ */
 public interface ExplainedFailure {
-  /** Describes a failure with a file, whose reason is often in the name of the exception alone. */
+  /**
+   * Returns a user-readable description of an I/O failure. Many file system exceptions state their
+   * reason only in their class name, so the description includes it.
+   */
   static String describe(IOException failure) {
     if (failure instanceof NoSuchFileException file) {
       return "there is no file " + file.getFile();
@@ -23,7 +29,9 @@ public interface ExplainedFailure {
         : failure.getClass().getSimpleName().replace("Exception", "") + ": " + failure.getMessage();
   }
 
-  /** Whether the request was invalid, rather than impossible at the moment. */
+  /**
+   * Returns whether the request itself was invalid, as opposed to valid but currently impossible.
+   */
   default boolean isWrongUse() {
     return false;
   }

@@ -11,16 +11,19 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * Name of an object, a bucket and 1 to 1024 bytes within it, or of one part of that object, such as
- * a field of a map. Parts have versions of their own, and the token of their object: so they lie on
- * the same nodes. Ordered by bucket, unsigned bytes, part.
+ * Identifies an object, or one part of an object such as a field of a map. An object is named by a
+ * bucket and 1 to 1024 bytes.
  *
- * <p>The arrays behind {@link #name()} and {@link #part()} are shared and must not be written to.
+ * <p>Parts have their own versions but share the token of their object, so they are stored on the
+ * same nodes. Keys are ordered by bucket, then by name as unsigned bytes, then by part.
+ *
+ * <p>The arrays returned by {@link #name()} and {@link #part()} are shared and must not be
+ * modified.
  */
 public final class Key implements Comparable<Key> {
   public static final int MAX_NAME_BYTES = 1024;
 
-  /** The highest possible limit for values, which also applies to the names of parts. */
+  /** The maximum length of a part's name. It equals the highest configurable limit for values. */
   public static final int MAX_PART_BYTES = 16 << 20;
 
   private static final int MAX_BUCKET_LENGTH = 128;
@@ -30,13 +33,15 @@ public final class Key implements Comparable<Key> {
 
   private final String bucket;
   private final byte[] name;
-  private final PartKind kind; // null for the object itself
+  private final PartKind kind; // Null if this key names a whole object.
   private final byte[] part;
   private Token token;
 
   /**
-   * @throws IllegalArgumentException if the bucket's name or the length of {@code name} is out of
-   *     bounds
+   * Creates the key of an object. The array is not copied.
+   *
+   * @throws IllegalArgumentException if the bucket name is invalid, or {@code name} does not have 1
+   *     to 1024 bytes
    */
   public Key(String bucket, byte[] name) {
     this(bucket, name, true);
@@ -50,7 +55,7 @@ public final class Key implements Comparable<Key> {
               + "' must be 1 to 128 characters of A-Z a-z 0-9 . _ - and not start with a dot");
     }
     if (checksLength && !isStorable(name)) {
-      throw new IllegalArgumentException("a key has 1 to 1024 bytes, not " + name.length);
+      throw new IllegalArgumentException("a key must have 1 to 1024 bytes, not " + name.length);
     }
     this.bucket = bucket;
     this.name = name;
@@ -75,7 +80,9 @@ public final class Key implements Comparable<Key> {
     return new Key(bucket, name, false);
   }
 
-  /** Whether an object can have this key. */
+  /**
+   * Returns whether the name has a legal length, so that an object can be stored under this key.
+   */
   public boolean isStorable() {
     return isStorable(name);
   }
@@ -90,17 +97,18 @@ public final class Key implements Comparable<Key> {
   }
 
   /**
-   * Bytes of a name that is text.
+   * Encodes a name as UTF-8.
    *
-   * @throws IllegalArgumentException if it has half of a surrogate pair, which has no bytes of its
-   *     own: different names would become one
+   * @throws IllegalArgumentException if the name contains an unpaired surrogate, which UTF-8 cannot
+   *     encode; replacing it would map different names to the same bytes
    */
   public static byte[] utf8(String name) {
     try {
       ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name));
       return Arrays.copyOf(bytes.array(), bytes.limit());
     } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("the key has half of a surrogate pair", e);
+      throw new IllegalArgumentException(
+          "the key is not valid Unicode: it contains an unpaired surrogate", e);
     }
   }
 
@@ -118,31 +126,31 @@ public final class Key implements Comparable<Key> {
     return name;
   }
 
-  /** Names a field of this object, which is a map. */
+  /** Returns the key of a field of the map that this key names. */
   public Key inMap(String field) {
     return part(PartKind.MAP, utf8(field));
   }
 
-  /** Names a member of this object, which is a set. */
+  /** Returns the key of a member of the set that this key names. */
   public Key inSet(String member) {
     return part(PartKind.SET, utf8(member));
   }
 
-  /** Names a member of this object, which is a ranking. */
+  /** Returns the key of a member of the sorted set that this key names. */
   public Key inRanking(String member) {
     return part(PartKind.RANKING, utf8(member));
   }
 
   /**
-   * Names a part of this object.
+   * Returns the key of a part of this object.
    *
-   * @param part up to {@link #MAX_PART_BYTES}
-   * @throws IllegalArgumentException if {@code part} is longer
+   * @param part the name of the part, at most {@link #MAX_PART_BYTES} long
+   * @throws IllegalArgumentException if {@code part} is too long
    */
   public Key part(PartKind ofKind, byte[] part) {
     if (part.length > MAX_PART_BYTES) {
       throw new IllegalArgumentException(
-          "the name of a field has at most " + MAX_PART_BYTES + " bytes, not " + part.length);
+          "the name of a field must have at most " + MAX_PART_BYTES + " bytes, not " + part.length);
     }
     return new Key(this, ofKind, part);
   }
@@ -151,24 +159,33 @@ public final class Key implements Comparable<Key> {
     return kind != null;
   }
 
-  /** Kind of the part; null for the object itself. */
+  /** Returns the kind of the part, or null if this key names a whole object. */
   public PartKind kind() {
     return kind;
   }
 
-  /** Name of the part within its object and kind; empty for the object itself. */
+  /**
+   * Returns the name of the part within its object, or an empty array if this key names a whole
+   * object.
+   */
   public byte[] part() {
     return part;
   }
 
-  /** The object of a part; this key if it is no part. */
+  /**
+   * Returns the key of the object that this part belongs to, or this key if it names a whole
+   * object.
+   */
   public Key object() {
     return kind == null ? this : new Key(this, null, NO_PART);
   }
 
-  /** Position on the ring: MD5 of bucket, a zero byte, name. Dynamo, SOSP 2007, section 4.1. */
+  /**
+   * Returns the key's position on the hash ring: the MD5 hash of the bucket, a zero byte and the
+   * name. Dynamo, SOSP 2007, section 4.1.
+   */
   public Token token() {
-    Token known = token; // racing threads compute the same value, so no lock is needed
+    Token known = token; // Racing threads compute the same value, so no lock is needed.
     if (known == null) {
       MessageDigest md5 = Md5.start();
       md5.update(bucket.getBytes(StandardCharsets.US_ASCII));
@@ -179,22 +196,22 @@ public final class Key implements Comparable<Key> {
     return known;
   }
 
-  /** Index of this key's range on a ring of {@code ranges} ranges. */
+  /** Returns the index of this key's range on a ring of {@code ranges} ranges. */
   public int range(int ranges) {
     return KeyRange.indexOf(token(), ranges);
   }
 
-  /** Name, encoded as by {@link #encoded}. */
+  /** Returns the percent-encoded name, see {@link #encoded}. */
   public String encodedName() {
     return encoded(name);
   }
 
-  /** Name of the part, encoded as by {@link #encoded}. */
+  /** Returns the percent-encoded name of the part, see {@link #encoded}. */
   public String encodedPart() {
     return encoded(part);
   }
 
-  /** Encodes every byte but {@code A-Za-z0-9-._~} as upper-case {@code %XX}. */
+  /** Percent-encodes every byte other than {@code A-Za-z0-9-._~} as upper-case {@code %XX}. */
   public static String encoded(byte[] name) {
     StringBuilder text = new StringBuilder(name.length + 16);
     for (byte b : name) {
@@ -218,8 +235,10 @@ public final class Key implements Comparable<Key> {
   }
 
   /**
-   * @throws MalformedException if the bytes are cut short, or of an unknown kind of part
-   * @throws IllegalArgumentException if the name is out of bounds
+   * Reads a key that {@link #writeTo} wrote.
+   *
+   * @throws MalformedException if the input is truncated or the kind of part is unknown
+   * @throws IllegalArgumentException if the bucket name or the length of the name is invalid
    */
   public static Key readFrom(Input in) {
     Key object = new Key(in.getString(), in.getBytes());
@@ -259,8 +278,8 @@ public final class Key implements Comparable<Key> {
   }
 
   /**
-   * Formats as {@code bucket/name}, for a part {@code bucket/name/kind/part}, for logs. A long part
-   * is shown by its sort key.
+   * Formats the key for logs as {@code bucket/name}, or as {@code bucket/name/kind/part} for a
+   * part. A long part name is replaced by its sort key.
    */
   @Override
   public String toString() {

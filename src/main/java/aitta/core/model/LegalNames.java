@@ -1,13 +1,16 @@
 package aitta.core.model;
 
 /**
- * Checks names of nodes, zones and buckets. Runs for each message and request, hence without a
- * regular expression.
+ * Validates the names of nodes, zones and buckets. The check runs for every message and request, so
+ * it avoids regular expressions.
  */
 final class LegalNames {
   private LegalNames() {}
 
-  /** Whether {@code name} is 1 to {@code maxLength} characters of {@code A-Z a-z 0-9 . _ -}. */
+  /**
+   * Returns whether {@code name} consists of 1 to {@code maxLength} characters of {@code A-Z a-z
+   * 0-9 . _ -}.
+   */
   static boolean areLegal(String name, int maxLength) {
     int length = name.length();
     if (length < 1 || length > maxLength) {

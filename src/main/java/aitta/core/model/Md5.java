@@ -3,7 +3,7 @@ package aitta.core.model;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** MD5 for hashing where speed matters and forgery does not. */
+/** Creates MD5 digests, for hashing that must be fast but need not be cryptographically secure. */
 public final class Md5 {
   private Md5() {}
 
@@ -12,7 +12,7 @@ public final class Md5 {
     try {
       return MessageDigest.getInstance("MD5");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has MD5", e);
+      throw new IllegalStateException("this Java runtime lacks the required algorithm MD5", e);
     }
   }
 }

@@ -4,16 +4,22 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Suggests the name that a mistyped one was meant to be. */
+/** Suggests a correction for a mistyped name. */
 public final class NearestName {
   private NearestName() {}
 
-  /** Suggestion {@code "; did you mean X?"}; empty if no known name is near. */
+  /**
+   * Returns {@code "; did you mean X?"} to append to an error message, or an empty string if no
+   * known name is similar.
+   */
   public static String hint(String name, Collection<String> known) {
     return nearest(name, known).map(near -> "; did you mean " + near + "?").orElse("");
   }
 
-  /** Nearest name by edit distance; a name whose last part is the same counts as one edit away. */
+  /**
+   * Returns the known name with the smallest edit distance, if it is close enough. Dotted names
+   * with the same last segment count as one edit apart.
+   */
   public static Optional<String> nearest(String name, Collection<String> known) {
     return known.stream()
         .min(
@@ -31,7 +37,10 @@ public final class NearestName {
     return name.substring(name.lastIndexOf('.') + 1);
   }
 
-  /** Number of letters to add, drop or replace, or neighbours to swap. */
+  /**
+   * Returns the edit distance: the number of insertions, deletions, substitutions and swaps of
+   * adjacent characters.
+   */
   private static int edits(String one, String other) {
     int[][] edits = new int[one.length() + 1][other.length() + 1];
     for (int i = 0; i <= one.length(); i++) {

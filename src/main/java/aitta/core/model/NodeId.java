@@ -1,7 +1,7 @@
 package aitta.core.model;
 
 /**
- * Stable name of a node. A node that comes back on another address is the same node, with the same
+ * The stable name of a node. A node that restarts on another address keeps its id, and with it its
  * data.
  *
  * @param value 1 to 64 characters of {@code A-Z a-z 0-9 . _ -}
@@ -16,7 +16,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
     }
   }
 
-  /** Whether {@code value} can name a node; zones follow the same rule. */
+  /** Returns whether {@code value} is a valid node id. Zone names follow the same rule. */
   public static boolean isLegal(String value) {
     return value != null && LegalNames.areLegal(value, MAX_LENGTH);
   }

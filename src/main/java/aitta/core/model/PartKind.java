@@ -4,19 +4,22 @@ import aitta.core.codec.MalformedException;
 import java.util.Locale;
 
 /**
- * Kind of a part of an object. Those of a map, ranking or set are its fields, and come first in the
- * order of their codes.
+ * The kind of collection element that a part of an object is. The parts of maps, sorted sets and
+ * sets are called fields, and their codes sort before those of the other kinds.
  */
 public enum PartKind {
-  /** Field of a map, with any value. */
+  /** A field of a map, with an arbitrary value. */
   MAP('m'),
-  /** Member of a ranking, with a number. */
+  /** A member of a sorted set, whose value is its score. */
   RANKING('r'),
-  /** Member of a set, with an empty value. */
+  /** A member of a set, whose value is empty. */
   SET('s'),
-  /** Element of a list, by its place in it: 8 bytes. */
+  /** An element of a list, named by its 8-byte position. */
   LIST('z'),
-  /** Entry of a stream, by its id: 16 bytes; none for what the stream knows beside them. */
+  /**
+   * An entry of a stream, named by its 16-byte id. The part with the empty name holds the stream's
+   * metadata.
+   */
   STREAM('y');
 
   private final char code;
@@ -25,13 +28,15 @@ public enum PartKind {
     this.code = code;
   }
 
-  /** Byte that stands for it on disk and between nodes. */
+  /** Returns the byte that represents this kind on disk and between nodes. */
   public byte code() {
     return (byte) code;
   }
 
   /**
-   * @throws MalformedException for an unknown code
+   * Returns the kind with the given {@link #code}.
+   *
+   * @throws MalformedException if the code is unknown
    */
   public static PartKind of(int code) {
     for (PartKind kind : values()) {
@@ -39,10 +44,10 @@ public enum PartKind {
         return kind;
       }
     }
-    throw new MalformedException("a part of unknown kind " + code);
+    throw new MalformedException("unknown code for the kind of an object part: " + code);
   }
 
-  /** Whether clients of the HTTP API change such parts by their names. */
+  /** Returns whether clients of the HTTP API can update parts of this kind by name. */
   public boolean isField() {
     return this == MAP || this == SET || this == RANKING;
   }

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * How the keys of a bucket are spread over the ring. What lies in one range can change together,
- * and is as fast and as large as the nodes that own it.
+ * Determines how the keys of a bucket are distributed over the ring. Keys in the same range can be
+ * updated atomically, but their throughput and total size are limited by the nodes that own that
+ * range.
  */
 public enum Spread {
-  /** Each key by itself. */
+  /** Each key is hashed independently, so the bucket spans all ranges. */
   APART {
     @Override
     public Token tokenOf(Key key) {
@@ -21,7 +22,10 @@ public enum Spread {
       return IntStream.range(0, ranges).boxed().toList();
     }
   },
-  /** Keys with a common part in braces together, in the slots of Redis Cluster. */
+  /**
+   * Keys are placed by their Redis Cluster hash slot, so keys with the same hash tag (the part in
+   * braces) are in the same range.
+   */
   BY_TAG {
     @Override
     public Token tokenOf(Key key) {
@@ -30,11 +34,12 @@ public enum Spread {
 
     @Override
     public List<Integer> rangesOf(String bucket, int ranges) {
-      int each = Math.max(1, ranges / SLOTS); // a slot lies in the first of several
+      // If a slot spans several ranges, its keys are all in the first one.
+      int each = Math.max(1, ranges / SLOTS);
       return IntStream.range(0, ranges / each).map(index -> index * each).boxed().toList();
     }
   },
-  /** All keys of the bucket together. */
+  /** All keys of the bucket are in a single range. */
   TOGETHER {
     @Override
     public Token tokenOf(Key key) {
@@ -47,31 +52,32 @@ public enum Spread {
     }
   };
 
-  /** Slots into which clients of a Redis cluster sort their keys. */
+  /** The number of hash slots in Redis Cluster. */
   public static final int SLOTS = 1 << 14;
 
   private static final int SLOT_SHIFT = 50;
-  private static final long BEHIND_SLOT = (1L << 48) - 1; // two zero bits come between
+  // Two zero bits separate these 48 bits from the 14 bits of the slot.
+  private static final long HASH_MASK = (1L << 48) - 1;
 
-  /** Position of a key on the ring. */
+  /** Returns the position of a key on the ring. */
   public abstract Token tokenOf(Key key);
 
-  /** Indexes of the ranges in which keys of a bucket can lie, ascending. */
+  /** Returns the indexes of the ranges that can contain keys of the bucket, in ascending order. */
   public abstract List<Integer> rangesOf(String bucket, int ranges);
 
-  /** Index of a key's range on a ring of {@code ranges} ranges. */
+  /** Returns the index of a key's range on a ring of {@code ranges} ranges. */
   public int rangeOf(Key key, int ranges) {
     return KeyRange.indexOf(tokenOf(key), ranges);
   }
 
   private static Token inSlot(int slot, Key key) {
     Token apart = key.token();
-    return new Token((long) slot << SLOT_SHIFT | apart.high() & BEHIND_SLOT, apart.low());
+    return new Token((long) slot << SLOT_SHIFT | apart.high() & HASH_MASK, apart.low());
   }
 
   /**
-   * Slot of a name: that of the part between its first {@code {} and the next {@code }}, if there
-   * is something in it. As the specification of Redis Cluster has it.
+   * Returns the hash slot of a name, as specified by Redis Cluster. If the name has a non-empty
+   * hash tag between its first opening brace and the next closing brace, only the tag is hashed.
    */
   public static int slotOf(byte[] name) {
     int end = endOfTag(name);
@@ -87,19 +93,26 @@ public enum Spread {
     return crc & SLOTS - 1;
   }
 
-  /** Whether a name has a part in braces that decides its slot, whatever follows. */
+  /**
+   * Returns whether a name contains a hash tag, in which case the rest of the name does not affect
+   * its slot.
+   */
   public static boolean hasTag(byte[] name) {
     return endOfTag(name) >= 0;
   }
 
-  /** Place of the brace that closes a name's tag; -1 if it has none. */
+  /**
+   * Returns the index of the brace that closes the name's hash tag, or -1 if the name has no tag.
+   */
   private static int endOfTag(byte[] name) {
     int from = indexOf('{', name, 0) + 1;
     int end = from == 0 ? -1 : indexOf('}', name, from);
     return end > from ? end : -1;
   }
 
-  /** Place of the first such byte from a place on; -1 for none. */
+  /**
+   * Returns the index of the first occurrence of {@code wanted} at or after {@code from}, or -1.
+   */
   private static int indexOf(char wanted, byte[] name, int from) {
     for (int i = from; i < name.length; i++) {
       if (name[i] == wanted) {

@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Point on the hash ring: an unsigned 128-bit number. The ring wraps behind the largest.
+ * A position on the hash ring, as an unsigned 128-bit number. The ring wraps around after the
+ * largest token.
  *
  * @param high the upper 64 bits, unsigned
  * @param low the lower 64 bits, unsigned
@@ -12,10 +13,10 @@ import java.util.HexFormat;
 public record Token(long high, long low) implements Comparable<Token> {
   private static final HexFormat HEX = HexFormat.of();
 
-  /** Reads 16 bytes, most significant first. */
+  /** Creates a token from a 16-byte digest in big-endian order. */
   public static Token of(byte[] digest) {
     if (digest.length != 16) {
-      throw new IllegalArgumentException("a token has 16 bytes, not " + digest.length);
+      throw new IllegalArgumentException("a token must have 16 bytes, not " + digest.length);
     }
     ByteBuffer bytes = ByteBuffer.wrap(digest);
     return new Token(bytes.getLong(), bytes.getLong());

@@ -1,10 +1,11 @@
 /**
- * Basic values that all other packages use: node ids, keys, tokens on the hash ring, key ranges.
+ * The basic value types that all other packages use: node ids, keys, tokens on the hash ring, and
+ * key ranges.
  *
- * <p>Invariants: all values are immutable; byte arrays handed in and out are shared, not copied,
- * and must not be written to.
+ * <p>These values are immutable. Byte arrays that are passed in or returned are shared rather than
+ * copied, and must not be modified.
  *
- * <p>Dynamo (DeCandia et al., SOSP 2007), sections 4.1 and 6.2: MD5 hashes keys to 128 bits, and
- * the ring is divided into Q equal ranges that never change (strategy 3).
+ * <p>As in Dynamo (DeCandia et al., SOSP 2007), sections 4.1 and 6.2, keys are hashed to 128 bits
+ * with MD5, and the ring is divided into Q fixed, equal-sized ranges (strategy 3).
  */
 package aitta.core.model;

@@ -3,39 +3,49 @@ package aitta.core.ring;
 import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 
 /**
- * Paxos acceptor of one owner, for the next replica set of its range. Immutable; the state in
- * {@link Answered} must be on disk before its reply is sent.
+ * The Paxos acceptor with which an owner votes on the next replica set of its range. Instances are
+ * immutable. The state in {@link Answered} must be persisted before its reply is sent.
  *
  * @param replicaSet the newest decided replica set that this owner knows
- * @param promised proposals below it are refused; null for none
- * @param accepted the next replica set accepted last; null for none. With one, the owner is sealed
+ * @param promised the highest promised proposal, below which proposals are rejected, or null
+ * @param accepted the most recently accepted successor of {@code replicaSet}, or null. An owner
+ *     that has accepted a successor is {@linkplain #isSealed sealed}
  */
 public record Acceptor(
     ReplicaSet replicaSet, ProposalNumber promised, AcceptedReplicaSet accepted) {
 
-  /** Reply to a proposer. */
+  /** An acceptor's reply to a proposer. */
   public sealed interface Reply {}
 
   /**
-   * Promise to refuse lower proposals.
+   * The acceptor promises to reject lower proposals (Paxos phase 1b).
    *
-   * @param accepted what was accepted before; null for none
+   * @param accepted the replica set that the acceptor accepted earlier, or null
    */
   public record Promised(AcceptedReplicaSet accepted) implements Reply {}
 
-  /** The replica set is accepted; the owner is sealed. */
+  /**
+   * The acceptor has accepted the proposed replica set (Paxos phase 2b), and stops serving its
+   * range until it learns the decision.
+   */
   public record Sealed() implements Reply {}
 
-  /** A higher proposal was promised before. */
+  /** The acceptor has already promised a higher proposal. */
   public record Rejected(ProposalNumber promised) implements Reply {}
 
-  /** The question is about an epoch that has a successor already. */
+  /**
+   * The successor of the requested epoch has already been decided. The reply carries the newest
+   * replica set that the acceptor knows.
+   */
   public record Decided(ReplicaSet replicaSet) implements Reply {}
 
-  /** This owner does not know the epoch in question, is no owner in it, or has lost data. */
+  /**
+   * The node cannot vote, because it does not know the requested epoch, is not an owner in that
+   * epoch, or has lost data.
+   */
   public record Unaware(int epoch) implements Reply {}
 
-  /** New state, and the reply to send once it is on disk. */
+  /** The acceptor's new state, and the reply to send once that state is persisted. */
   public record Answered(Acceptor state, Reply reply) {}
 
   public Acceptor {
@@ -44,21 +54,28 @@ public record Acceptor(
             || accepted.proposal().compareTo(promised) > 0
             || accepted.next().epoch() != replicaSet.epoch() + 1)) {
       throw new IllegalArgumentException(
-          "accepted " + accepted + " under promise " + promised + " after " + replicaSet);
+          "inconsistent acceptor state: the accepted proposal must not exceed the promise and must be for the next epoch (accepted=%s, promised=%s, current=%s)"
+              .formatted(accepted, promised, replicaSet));
     }
   }
 
-  /** Creates the state of an owner that has just learnt of {@code replicaSet}. */
+  /**
+   * Creates the state of an owner that has just learned of {@code replicaSet} and has not voted on
+   * its successor.
+   */
   public static Acceptor of(ReplicaSet replicaSet) {
     return new Acceptor(replicaSet, null, null);
   }
 
-  /** Whether reads and writes under {@link #replicaSet} have ended. */
+  /**
+   * Returns whether this owner has accepted a successor, and so no longer serves reads and writes
+   * under {@link #replicaSet}.
+   */
   public boolean isSealed() {
     return accepted != null;
   }
 
-  /** Answers phase 1 of Paxos for the successor of {@code epoch}. */
+  /** Handles a prepare request (Paxos phase 1) for the successor of {@code epoch}. */
   public Answered prepare(int epoch, ProposalNumber proposal) {
     if (epoch != replicaSet.epoch()) {
       return new Answered(this, elsewhere(epoch));
@@ -69,7 +86,7 @@ public record Acceptor(
     return new Answered(new Acceptor(replicaSet, proposal, accepted), new Promised(accepted));
   }
 
-  /** Answers phase 2 of Paxos. */
+  /** Handles an accept request (Paxos phase 2). */
   public Answered accept(ProposalNumber proposal, ReplicaSet next) {
     if (next.epoch() != replicaSet.epoch() + 1) {
       return new Answered(this, elsewhere(next.epoch() - 1));
@@ -81,12 +98,17 @@ public record Acceptor(
         new Acceptor(replicaSet, proposal, new AcceptedReplicaSet(proposal, next)), new Sealed());
   }
 
-  /** Promise and acceptance under {@link #replicaSet}. */
+  /**
+   * Returns what this acceptor has promised and accepted for the successor of {@link #replicaSet}.
+   */
   public AcceptorState state() {
     return new AcceptorState(promised, accepted);
   }
 
-  /** Takes over the promise and acceptance of another owner, if they are of the same epoch. */
+  /**
+   * Merges the acceptor state of another owner into this one. A state from a different epoch is
+   * ignored.
+   */
   public Acceptor adopt(int epoch, AcceptorState state) {
     if (epoch != replicaSet.epoch() || state.equals(AcceptorState.NONE)) {
       return this;
@@ -95,7 +117,9 @@ public record Acceptor(
     return new Acceptor(replicaSet, both.promised(), both.accepted());
   }
 
-  /** Adopts a decided replica set if it is newer. Ends a seal. */
+  /**
+   * Adopts a decided replica set if it is newer than the known one, which also unseals the owner.
+   */
   public Acceptor learn(ReplicaSet decided) {
     return decided.epoch() > replicaSet.epoch() ? of(decided) : this;
   }

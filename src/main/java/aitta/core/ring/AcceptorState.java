@@ -4,11 +4,12 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * Promise and acceptance of an owner for the next replica set. An owner that lost its own state
- * takes over those of the others: of every majority that it was part of, one is among them.
+ * What an owner has promised and accepted in the Paxos vote on the next replica set. An owner that
+ * has lost its own state merges those of the other owners, because every majority that it belonged
+ * to includes one of them.
  *
- * @param promised proposals below it are refused; null for none
- * @param accepted the next replica set accepted last; null for none
+ * @param promised the highest promised proposal, below which proposals are rejected, or null
+ * @param accepted the most recently accepted next replica set, or null
  */
 public record AcceptorState(ProposalNumber promised, AcceptedReplicaSet accepted) {
   public static final AcceptorState NONE = new AcceptorState(null, null);
@@ -17,9 +18,11 @@ public record AcceptorState(ProposalNumber promised, AcceptedReplicaSet accepted
       Comparator.comparing(AcceptedReplicaSet::proposal);
 
   /**
-   * Combines both states: the higher promise and the higher acceptance. Accepting what another
-   * owner accepted is safe: if a different replica set was decided by a lower proposal, this one
-   * names the same, and if by a higher one, that one is found.
+   * Merges two states by taking the higher promise and the higher accepted proposal.
+   *
+   * <p>Adopting a proposal that another owner accepted is safe. If a lower proposal was decided,
+   * the adopted one has the same value. If a higher proposal was decided, a later proposer finds
+   * and prefers it.
    */
   AcceptorState join(AcceptorState other) {
     return new AcceptorState(
@@ -28,9 +31,9 @@ public record AcceptorState(ProposalNumber promised, AcceptedReplicaSet accepted
   }
 
   private static <T> T higher(T one, T other, Comparator<T> order) {
-    return Stream.of(one, other).filter(word -> word != null).max(order).orElse(null);
+    return Stream.of(one, other).filter(value -> value != null).max(order).orElse(null);
   }
 
-  /** Next replica set that an owner has accepted, with the proposal it came in. */
+  /** A proposed next replica set that an owner has accepted, with the number of the proposal. */
   public record AcceptedReplicaSet(ProposalNumber proposal, ReplicaSet next) {}
 }

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Assigns owners to every range so that no node exceeds its bound.
+ * Assigns owners to every range so that no node exceeds its maximum number of ranges.
  *
- * <p>Every range starts with its nearest candidates. A node at its bound keeps its nearest ranges
- * and rejects the farthest, which tries the next candidate. This stable matching (Gale and Shapley,
- * 1962, here with several owners and zone rules) does not depend on the order of the ranges, so one
- * node more or less changes little. Ranges that end up short are completed along shortest
- * augmenting paths.
+ * <p>Every range first claims its nearest candidate nodes. A node that exceeds its bound keeps its
+ * nearest ranges and rejects the farthest one, which then tries its next candidate. This is a
+ * stable matching (Gale and Shapley, 1962), extended to several owners and to zone constraints. It
+ * does not depend on the order of the ranges, so adding or removing a node changes few assignments.
+ * Ranges that still lack owners are completed along shortest augmenting paths.
  */
 final class BoundedMatching {
-  /** Assignment of a range to one of its candidates. */
-  private record Place(int range, int candidate, double distance) {}
+  /** The assignment of a range to one of its candidate nodes. */
+  private record Assignment(int range, int candidate, double distance) {}
 
   private final int wanted;
   private final int extras;
@@ -30,17 +30,19 @@ final class BoundedMatching {
   private final int[][] owners;
   private final int[] owned;
   private final int[] load;
-  private final List<PriorityQueue<Place>> held = new ArrayList<>();
+  private final List<PriorityQueue<Assignment>> held = new ArrayList<>();
 
   /**
-   * @param wanted owners of each range
-   * @param extras how many of them may share a zone with an earlier one
-   * @param zones zone of each node
-   * @param bounds maximum number of ranges of each node; sufficient for all ranges under the zone
-   *     rules
-   * @param candidates nodes per range, nearest first
-   * @param distances per range and candidate
-   * @param beyond whether ranges that run out of candidates may be given to any other node
+   * Creates a matching problem.
+   *
+   * @param wanted the number of owners per range
+   * @param extras how many owners of a range may be in the same zone as an earlier owner
+   * @param zones the zone of each node
+   * @param bounds the maximum number of ranges of each node, which must suffice to place all ranges
+   *     under the zone constraints
+   * @param candidates the candidate nodes of each range, nearest first
+   * @param distances the distance from each range to each of its candidates
+   * @param beyond whether a range that runs out of candidates may be assigned to any other node
    */
   BoundedMatching(
       int wanted,
@@ -62,22 +64,24 @@ final class BoundedMatching {
     this.owned = new int[candidates.length];
     this.load = new int[bounds.length];
     for (int node = 0; node < bounds.length; node++) {
-      held.add(new PriorityQueue<>(Comparator.comparingDouble(Place::distance).reversed()));
+      held.add(new PriorityQueue<>(Comparator.comparingDouble(Assignment::distance).reversed()));
     }
   }
 
   /**
-   * @return owners per range, in no particular order
-   * @throws IllegalStateException if the bounds do not suffice
+   * Computes the matching.
+   *
+   * @return the owners of each range, in no particular order
+   * @throws IllegalStateException if the bounds are too low to place all ranges
    */
   int[][] solve() {
-    ArrayDeque<Integer> walking = new ArrayDeque<>();
+    ArrayDeque<Integer> pending = new ArrayDeque<>();
     for (int range = 0; range < owners.length; range++) {
       closed[range] = new boolean[candidates[range].length];
-      walking.add(range);
+      pending.add(range);
     }
-    while (!walking.isEmpty()) {
-      walk(walking.remove(), walking);
+    while (!pending.isEmpty()) {
+      walk(pending.remove(), pending);
     }
     for (int range = 0; range < owners.length; range++) {
       while (owned[range] < wanted) {
@@ -87,29 +91,33 @@ final class BoundedMatching {
     return owners;
   }
 
-  /** Takes the nearest open candidates until the range has its owners or runs out of candidates. */
-  private void walk(int range, ArrayDeque<Integer> walking) {
+  /**
+   * Assigns the range to its nearest candidates that have not rejected it, until it has enough
+   * owners or runs out of candidates. Displaced ranges are added to {@code pending}.
+   */
+  private void walk(int range, ArrayDeque<Integer> pending) {
     for (int i = 0; i < candidates[range].length && owned[range] < wanted; i++) {
       int node = candidates[range][i];
       if (closed[range][i] || !fits(range, -1, node)) {
         continue;
       }
       owners[range][owned[range]++] = node;
-      held.get(node).add(new Place(range, i, distances[range][i]));
+      held.get(node).add(new Assignment(range, i, distances[range][i]));
       if (++load[node] > bounds[node]) {
-        Place farthest = held.get(node).remove();
+        Assignment farthest = held.get(node).remove();
         load[node]--;
         closed[farthest.range()][farthest.candidate()] = true;
         replace(farthest.range(), node, -1);
         if (farthest.range() != range) {
-          walking.add(farthest.range());
+          pending.add(farthest.range());
         }
       }
     }
   }
 
   /**
-   * Whether {@code in} may join the owners of {@code range} when {@code out} (or -1) leaves them.
+   * Returns whether node {@code in} can become an owner of {@code range} under the zone constraints
+   * if owner {@code out} is removed. An {@code out} of -1 removes no owner.
    */
   private boolean fits(int range, int out, int in) {
     int[] mine = owners[range];
@@ -135,7 +143,10 @@ final class BoundedMatching {
     return kept < wanted && shared + (zoneTaken ? 1 : 0) <= extras;
   }
 
-  /** Replaces {@code out} by {@code in}; -1 leaves the place empty. */
+  /**
+   * Replaces owner {@code out} of a range with node {@code in}, or only removes it if {@code in} is
+   * -1.
+   */
   private void replace(int range, int out, int in) {
     int[] mine = owners[range];
     for (int i = 0; i < owned[range]; i++) {
@@ -148,9 +159,11 @@ final class BoundedMatching {
   }
 
   /**
-   * Finds one more owner for {@code range}: a node with room, or one that passes another range on
-   * to a node with room, and so forth. Breadth first: only a shortest path is sure to respect the
-   * zones of a range that it touches twice.
+   * Finds one more owner for {@code range} along an augmenting path: either a node below its bound,
+   * or a chain of nodes that each pass a range to the next and that ends at such a node.
+   *
+   * <p>The search is breadth-first, because only a shortest path is guaranteed to respect the zone
+   * constraints of a range that it visits twice.
    */
   private void augment(int range) {
     int nodes = bounds.length;

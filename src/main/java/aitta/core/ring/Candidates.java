@@ -3,10 +3,11 @@ package aitta.core.ring;
 import java.util.Arrays;
 
 /**
- * Candidate owners of each range: the nodes whose tokens it meets first, nearest first.
+ * The candidate owners of each range, ordered by the distance from the range to the node's token.
  *
- * <p>Looks only at tokens within a horizon, set so that a range meets several times as many nodes
- * as it needs. The cost is one cheap hash per node and range.
+ * <p>Only tokens within a maximum distance (the horizon) are considered. The horizon is chosen so
+ * that a range has several times as many candidates as it needs owners. The computation costs one
+ * cheap hash per node and range.
  */
 final class Candidates {
   private final int[][] nodes;
@@ -20,9 +21,12 @@ final class Candidates {
   }
 
   /**
-   * @param rates of the nodes; they add up to {@code wanted} or more
-   * @param wanted owners of each range
-   * @param extras how many of them may share a zone with another
+   * Computes the candidates of all ranges.
+   *
+   * @param rates the placement rate of each node, see {@link PlacementRates}; the rates add up to
+   *     at least {@code wanted}
+   * @param wanted the number of owners per range
+   * @param extras how many owners of a range may be in the same zone as an earlier owner
    */
   static Candidates of(
       Tokens[] tokens, double[] rates, int[] zones, int ranges, int wanted, int extras) {
@@ -32,7 +36,7 @@ final class Candidates {
       zoneRates[zones[node]] += rates[node];
     }
     for (int node = 0; node < rates.length; node++) {
-      // A range meets about rate × horizon tokens.
+      // The expected number of tokens within the horizon of a range is about rate × horizon.
       double horizon =
           Math.min((16 + 4.0 * wanted) / wanted, (16 + 8.0 * extras) / zoneRates[zones[node]]);
       candidates.addAll(node, tokens[node], rates[node], horizon);
@@ -65,7 +69,7 @@ final class Candidates {
     far[at] = distance;
   }
 
-  /** Candidates per range, nearest first. */
+  /** Returns the candidate nodes of each range, nearest first. */
   int[][] nodes() {
     int[][] cut = new int[nodes.length][];
     for (int range = 0; range < cut.length; range++) {
@@ -74,7 +78,10 @@ final class Candidates {
     return cut;
   }
 
-  /** Distances in the order of {@link #nodes}; rows may be longer. */
+  /**
+   * Returns the distances that correspond to {@link #nodes}. A row may have unused trailing
+   * elements.
+   */
   double[][] distances() {
     return distances;
   }

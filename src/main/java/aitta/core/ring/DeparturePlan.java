@@ -10,19 +10,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a node may leave or be removed, and computes the ring after it. Judged on one
- * node's view of the ring.
+ * Decides whether a node may leave or be removed from the cluster, and computes the resulting ring.
+ * The decision is based on one node's view of the ring.
  */
 public final class DeparturePlan {
   /**
-   * Epochs skipped by a forced reconfiguration, so that it never has the epoch of one that was
-   * decided.
+   * The number of epochs that a forced reconfiguration skips, so that its epoch does not collide
+   * with one that the lost owners may have decided.
    */
   static final int FORCED_BEYOND = 16;
 
   private DeparturePlan() {}
 
-  /** Decision on a departure. */
+  /** The decision on a request to let a node leave or to remove it. */
   public sealed interface Verdict {}
 
   /** The ring has no such node. */
@@ -33,16 +33,16 @@ public final class DeparturePlan {
   /**
    * The departure is refused.
    *
-   * @param reason for the operator: what prevents it, and what can be done
+   * @param reason a message for the operator that says what prevents the departure and what to do
    */
   public record Refused(String reason) implements Verdict {}
 
   /**
    * The departure is allowed.
    *
-   * @param moves ranges that move
-   * @param forced ranges that have lost a majority of their owners and need a forced
-   *     reconfiguration; empty without force
+   * @param moves the replicas that must move to other nodes
+   * @param forced the ranges that have lost a majority of their owners and need a forced
+   *     reconfiguration; empty unless the departure is forced
    */
   public record Granted(List<Moves.Move> moves, List<Integer> forced) implements Verdict {
     public Granted {
@@ -51,45 +51,47 @@ public final class DeparturePlan {
     }
   }
 
-  /** Judges whether {@code node} may hand off its data and leave. */
+  /** Decides whether {@code node} may hand off its data and leave the cluster. */
   public static Verdict judgeLeave(Ring ring, NodeId node, boolean force) {
     if (!ring.members().containsKey(node)) {
       return Unknown.INSTANCE;
     }
     Ring next = leaving(ring, node, force);
-    String tooFew = tooFew(ring, staying(next), node, force);
-    return tooFew.isEmpty()
+    String tooFewNodesReason = tooFewNodesReason(ring, staying(next), node, force);
+    return tooFewNodesReason.isEmpty()
         ? new Granted(Moves.between(ring, next), List.of())
-        : new Refused(tooFew);
+        : new Refused(tooFewNodesReason);
   }
 
-  /** Returns the ring with {@code node} leaving. */
+  /** Returns the ring with {@code node} marked as leaving. */
   public static Ring leaving(Ring ring, NodeId node, boolean force) {
     return force ? ring.withLeavingByForce(node) : ring.withLeaving(node);
   }
 
   /**
-   * Withdraws the departure of {@code node} if this ring would not allow it. Two departures
-   * requested at the same time are each judged without the other. Each requester checks again once
-   * gossip has spread, so at least one of them sees both.
+   * Re-checks a granted departure against the current ring, and reverts it if it is no longer
+   * allowed.
    *
-   * @param told the ring now
-   * @param before the ring in which the departure was granted, without force
+   * <p>Two concurrent departures are each granted without knowledge of the other. Each requester
+   * checks again after gossip has spread, so at least one of them sees both.
+   *
+   * @param current the current ring
+   * @param before the ring in which the departure was granted without force
    */
-  public static Ring unlessTooMany(Ring told, Ring before, NodeId node) {
-    Ring without = told.withEntryOf(node, before);
-    boolean removed = told.isRemoved(node);
+  public static Ring unlessTooMany(Ring current, Ring before, NodeId node) {
+    Ring without = current.withEntryOf(node, before);
+    boolean removed = current.isRemoved(node);
     Verdict again =
         removed
             ? judgeRemoval(without, node, other -> !other.equals(node), false)
             : judgeLeave(without, node, false);
-    return again instanceof Refused ? without : told;
+    return again instanceof Refused ? without : current;
   }
 
   /**
-   * Judges whether {@code node} may be declared gone for good.
+   * Decides whether {@code node} may be removed permanently, without handing off its data.
    *
-   * @param reachable nodes that answer now
+   * @param reachable tests whether a node is currently reachable
    */
   public static Verdict judgeRemoval(
       Ring ring, NodeId node, Predicate<NodeId> reachable, boolean force) {
@@ -98,50 +100,53 @@ public final class DeparturePlan {
       return Unknown.INSTANCE;
     }
     Ring next = ring.withoutMember(node);
-    String tooFew = member ? tooFew(ring, staying(next), node, force) : "";
-    if (!tooFew.isEmpty()) {
-      return new Refused(tooFew);
+    String tooFewNodesReason = member ? tooFewNodesReason(ring, staying(next), node, force) : "";
+    if (!tooFewNodesReason.isEmpty()) {
+      return new Refused(tooFewNodesReason);
     }
     if (reachable.test(node) && !force) {
       return new Refused(
           "node "
               + node
-              + " is alive: have it leave instead, so that it hands off its data; or repeat"
-              + " this with force=true, and what only it knows is given up");
+              + " is alive. Use leave instead, so that it hands off its data, or repeat"
+              + " this with force=true to discard the data that only this node has");
     }
     List<ReplicaSet> withoutMajority = withoutMajority(next);
     if (!withoutMajority.isEmpty() && !force) {
       return new Refused(reason(next, withoutMajority));
     }
-    Set<NodeId> away = awayWith(ring, node, reachable);
+    Set<NodeId> away = unreachableCoOwners(ring, node, reachable);
     if (member && !away.isEmpty() && !force) {
       return new Refused(
-          "ranges of node "
+          "the ranges of node "
               + node
-              + " can't get new owners while "
+              + " cannot get new owners while "
               + names(away)
-              + " can't be reached, either, as a majority of their owners has to decide. Start "
+              + " can't be reached, because a majority of their owners must agree. Start "
               + names(away)
-              + " again, then repeat this; or if that is gone for good, too, remove both with"
-              + " force=true");
+              + " and retry, or remove all permanently lost nodes with force=true");
     }
     return new Granted(
         Moves.between(ring, next), withoutMajority.stream().map(ReplicaSet::range).toList());
   }
 
-  /** Returns the ring without {@code node}; ranges without a majority keep their owners. */
+  /**
+   * Returns the ring with {@code node} marked as removed. Replica sets stay unchanged, even those
+   * that have lost a majority of their owners.
+   */
   public static Ring removed(Ring ring, NodeId node) {
     return ring.withoutMember(node);
   }
 
   /**
-   * Returns the ring without {@code node}, with a forced reconfiguration of each range that has
-   * lost a majority of its owners: to the owners that are left, or where there are none, to those
-   * of the target. Writes that only the lost owners had are given up once an operator accepts the
-   * loss.
+   * Returns the ring with {@code node} removed and with a forced reconfiguration of each range that
+   * has lost a majority of its owners. Such a range keeps its surviving owners, or gets its target
+   * owners if none survive. Writes that only the lost owners had are abandoned once an operator
+   * accepts the loss.
    *
-   * <p>Skips {@value #FORCED_BEYOND} epochs: the lost owners may have decided the next ones
-   * unheard, and may still do so if they are alive after all.
+   * <p>A forced reconfiguration skips {@value #FORCED_BEYOND} epochs. The lost owners may have
+   * decided further epochs without this node's knowledge, and may still do so if they are in fact
+   * alive.
    */
   public static Ring removedByForce(Ring ring, NodeId node) {
     Ring next = ring.withoutMember(node);
@@ -162,8 +167,8 @@ public final class DeparturePlan {
   }
 
   /**
-   * Replica sets that have lost a majority of their owners for good, and can decide nothing any
-   * more.
+   * Returns the replica sets that have permanently lost a majority of their owners, and so cannot
+   * decide a successor.
    */
   private static List<ReplicaSet> withoutMajority(Ring ring) {
     return ring.replicaSets().stream()
@@ -173,10 +178,11 @@ public final class DeparturePlan {
   }
 
   /**
-   * Other members that can't be reached, and without which ranges of {@code node} have no majority
-   * to decide on new owners.
+   * Returns the unreachable nodes that are needed to remove {@code node}: without them, some of its
+   * ranges have no majority to decide on new owners.
    */
-  private static Set<NodeId> awayWith(Ring ring, NodeId node, Predicate<NodeId> reachable) {
+  private static Set<NodeId> unreachableCoOwners(
+      Ring ring, NodeId node, Predicate<NodeId> reachable) {
     Set<NodeId> away = new HashSet<>();
     for (ReplicaSet replicaSet : ring.replicaSets()) {
       List<NodeId> silent =
@@ -197,17 +203,21 @@ public final class DeparturePlan {
     return staying;
   }
 
-  /** Reason why too few nodes would be left; empty if there are enough. */
-  private static String tooFew(Ring before, Set<NodeId> left, NodeId node, boolean force) {
+  /**
+   * Returns the refusal message if too few nodes would remain after the departure, or an empty
+   * string if enough would remain.
+   */
+  private static String tooFewNodesReason(
+      Ring before, Set<NodeId> left, NodeId node, boolean force) {
     if (left.isEmpty()) {
-      return "without node " + node + " no node is left that could take what the ring holds";
+      return "without node " + node + " no node is left to hold the data; add another node first";
     }
     if (left.size() >= before.replicas() || left.size() == staying(before).size() || force) {
       return "";
     }
     return String.format(
-        "without node %s there are %s nodes left (%s), and %s replicas need as many nodes; start"
-            + " another node first, or repeat this with force=true and go on with fewer replicas",
+        "without node %s there would be %s nodes left (%s), too few for %s replicas. Add another"
+            + " node first, or repeat this with force=true to continue with fewer replicas",
         node, left.size(), names(left), before.replicas());
   }
 
@@ -218,18 +228,21 @@ public final class DeparturePlan {
         + ring.ranges()
         + " ranges have lost a majority of their owners, such as range "
         + one.range()
-        + " of "
+        + " with owners "
         + names(one.owners())
-        + ": what was acknowledged by the others alone would be lost. Start one of these nodes"
-        + " again, or repeat this with force=true to go on with what is left; strict requests then"
-        + " wait until a repair with accept-loss=true";
+        + ". Writes that only the lost owners acknowledged would be lost. Restart one of those"
+        + " nodes, or repeat this with force=true to continue with the remaining data; strict"
+        + " requests are then unavailable until you run a repair with accept-loss=true";
   }
 
   private static String names(Collection<NodeId> nodes) {
     return nodes.stream().map(NodeId::value).sorted().collect(Collectors.joining(", "));
   }
 
-  /** Whether the node is leaving and the ring does not need it any more. */
+  /**
+   * Returns whether a leaving node can shut down, because it neither owns a range nor is needed to
+   * keep N replicas.
+   */
   public static boolean mayGo(Ring ring, NodeId self) {
     return ring.isLeaving(self)
         && ring.rangesOwnedBy(self).isEmpty()

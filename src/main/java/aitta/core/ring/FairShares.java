@@ -5,15 +5,19 @@ import java.util.function.DoubleUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Number of replicas that each node should hold, and may hold at most.
+ * Computes how many replicas each node should hold (its share) and may hold at most (its bound).
  *
- * <p>There are Q × n replicas, n = min(N, nodes). A node's fair share is proportional to its
- * weight, but never above Q; the rest goes to the others by weight.
+ * <p>A ring of Q ranges has Q × n replicas, where n = min(N, number of nodes). A node's fair share
+ * is proportional to its weight but capped at Q, and any excess is distributed over the other nodes
+ * by weight.
  *
- * <p>Zones can rule that out: with n zones or more, no zone may hold a range twice; with fewer,
- * each zone must hold it once. So replicas are first shared among zones within these limits, then
- * within each zone by weight. The bounds are 1.05 × the fair share where the zones allow it, else
- * 1.06 × (or one more), else 1.05 × the share by zones: availability goes before balance.
+ * <p>Zone constraints can make fair shares impossible. With at least n zones, no zone may hold a
+ * range twice. With fewer zones, every zone must hold every range. Replicas are therefore first
+ * divided among the zones within these limits, and then within each zone by weight.
+ *
+ * <p>The bound is 1.05 × the fair share if the zones allow it. Otherwise it is 1.06 × the fair
+ * share or one range more, and failing that 1.05 × the zone-constrained share. Availability takes
+ * precedence over balance.
  */
 final class FairShares {
   /** Tolerance for rounding errors in a sum of shares. */
@@ -28,8 +32,10 @@ final class FairShares {
   private final int[] bounds;
 
   /**
-   * @param wanted n: owners of each range, at most the number of nodes
-   * @param zones zone of each node, numbered from 0 without gaps
+   * Computes the shares and bounds of all nodes.
+   *
+   * @param wanted the number of owners per range, at most the number of nodes
+   * @param zones the zone of each node, numbered from 0 without gaps
    */
   FairShares(int ranges, int wanted, double[] weights, int[] zones) {
     int zoneCount = count(zones);
@@ -43,36 +49,47 @@ final class FairShares {
     this.bounds = chooseBounds(fair);
   }
 
-  /** Number of owners of a range that may share a zone with an earlier owner. */
+  /**
+   * Returns how many owners of a range may be in the same zone as an earlier owner. This is 0
+   * unless there are fewer zones than owners per range.
+   */
   int extras() {
     return extras;
   }
 
-  /** Maximum number of ranges of each node; sufficient for all ranges under the zone rules. */
+  /**
+   * Returns the maximum number of ranges of each node. The bounds suffice to place all ranges under
+   * the zone constraints.
+   */
   int[] bounds() {
     return bounds.clone();
   }
 
-  /** Share of the node under the zone rules, in ranges. */
+  /**
+   * Returns the number of ranges that the node should own, taking zone constraints into account.
+   */
   double share(int node) {
     return shares[node];
   }
 
-  /** Rates of the nodes in the race for ranges, so that they win about their shares. */
+  /**
+   * Returns the {@linkplain PlacementRates placement rate} of each node, chosen so that the node
+   * gets about its share of the ranges.
+   */
   double[] rates() {
     double[] parts = Arrays.stream(shares).map(share -> share / ranges).toArray();
     return PlacementRates.of(parts, zones, wanted, extras == 0);
   }
 
-  /** Number of zones, numbered from 0 without gaps. */
+  /** Returns the number of zones, given the zone of each node, numbered from 0 without gaps. */
   static int count(int[] zones) {
     return Arrays.stream(zones).max().orElse(-1) + 1;
   }
 
-  private double[] among(double[] weights, double places) {
+  private double[] among(double[] weights, double replicaCount) {
     double[] most = new double[weights.length];
     Arrays.fill(most, ranges);
-    return ProportionalShares.shares(weights, new double[weights.length], most, places);
+    return ProportionalShares.shares(weights, new double[weights.length], most, replicaCount);
   }
 
   private double[] amongZones(double[] fair, int zoneCount) {
@@ -123,38 +140,40 @@ final class FairShares {
   }
 
   /**
-   * Whether these bounds suffice for all ranges under the zone rules. All ranges are alike, so
-   * where the sums suffice, spreading every zone evenly is a fractional solution, and a network
-   * with integer capacities then has an integer one.
+   * Returns whether the bounds suffice to place all ranges under the zone constraints.
+   *
+   * <p>Checking the sum per zone is enough. All ranges have the same constraints, so spreading each
+   * zone evenly over them gives a fractional flow, and a network with integer capacities then also
+   * has an integer flow.
    */
   private boolean suffice(int[] bounds) {
     long[] perZone = new long[zoneShares.length];
     for (int v = 0; v < bounds.length; v++) {
       perZone[zones[v]] += bounds[v];
     }
-    long places = 0;
+    long replicaCount = 0;
     for (long sum : perZone) {
       if (extras > 0 && sum < ranges) {
         return false;
       }
-      places += Math.min(sum, (long) ranges * (extras + 1));
+      replicaCount += Math.min(sum, (long) ranges * (extras + 1));
     }
-    return places >= (long) ranges * wanted;
+    return replicaCount >= (long) ranges * wanted;
   }
 
   /** Divides a total in proportion to weights, within bounds. */
   private static final class ProportionalShares {
-    /** Bisections that exhaust the precision of a double. */
+    /** The number of bisection steps, which is enough to exhaust the precision of a double. */
     private static final int HALVINGS = 120;
 
     private ProportionalShares() {}
 
     /**
-     * Finds a level so that {@code level × weight}, limited to {@code least} and {@code most}, adds
-     * up to {@code total}, or comes as near as the bounds allow.
+     * Finds by bisection a level at which the shares {@code level × weight}, each clamped between
+     * {@code least} and {@code most}, add up to {@code total} or come as close as the bounds allow.
      *
-     * @param weights all above 0
-     * @return the shares in the order of the weights; identical bits for identical arguments
+     * @param weights positive weights
+     * @return the shares in the order of the weights; the result is deterministic to the last bit
      */
     static double[] shares(double[] weights, double[] least, double[] most, double total) {
       double low = 0;

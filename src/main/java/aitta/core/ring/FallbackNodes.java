@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Order of the fallback nodes of each range. Dynamo, SOSP 2007, section 4.6. */
+/**
+ * Orders the fallback nodes of each range, which store hinted writes for unreachable owners.
+ * Dynamo, SOSP 2007, section 4.6.
+ */
 final class FallbackNodes {
   private record Walker(RingMember member, double distance) {}
 
@@ -18,7 +21,10 @@ final class FallbackNodes {
 
   private final Map<RingMember, Tokens> tokens = new LinkedHashMap<>();
 
-  /** Cache per range; racing threads compute the same lists, so there is no lock. */
+  /**
+   * Caches the order of the members for each range. Racing threads compute the same lists, so no
+   * lock is needed.
+   */
   private final List<RingMember>[] walks;
 
   @SuppressWarnings({"unchecked", "rawtypes"})
@@ -30,9 +36,11 @@ final class FallbackNodes {
   }
 
   /**
-   * @param owners of the range; never fallback nodes
-   * @param takenZones zones of the owners that can be reached
-   * @param down nodes that cannot be reached
+   * Returns the fallback nodes of a range in preference order.
+   *
+   * @param owners the owners of the range, which are excluded
+   * @param takenZones the zones of the reachable owners; nodes in these zones come last
+   * @param down the unreachable nodes, which are excluded
    */
   List<NodeId> of(int range, Collection<NodeId> owners, Set<String> takenZones, Set<NodeId> down) {
     Map<String, Integer> rounds = new HashMap<>();
@@ -47,7 +55,7 @@ final class FallbackNodes {
     return choices.stream().map(choice -> choice.member().id()).toList();
   }
 
-  /** All members, in the order in which the range meets their tokens. */
+  /** Returns all members, ordered by the distance from the range to their tokens. */
   private List<RingMember> walk(int range) {
     List<RingMember> known = walks[range];
     if (known == null) {

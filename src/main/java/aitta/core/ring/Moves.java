@@ -4,22 +4,23 @@ import aitta.core.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Ranges that move when the members change. */
+/** Computes which replicas must move when the membership changes. */
 public final class Moves {
   private Moves() {}
 
   /**
-   * New owner for a range.
+   * The move of one replica of a range to a new owner.
    *
-   * @param from the owner that {@code to} replaces; null if it is gone, so that the range is copied
-   *     from its other owners
+   * @param from the owner that {@code to} replaces, or null if there is none or it was removed, in
+   *     which case the range is copied from its other owners
    */
   public record Move(int range, NodeId from, NodeId to) {}
 
   /**
-   * Compares the targets of two rings. Fewer owners or another order alone move nothing.
+   * Returns the moves that turn the target placement of one ring into that of another. Dropping an
+   * owner or reordering the owners does not count as a move.
    *
-   * @return moves in the order of the ranges
+   * @return the moves, ordered by range
    */
   public static List<Move> between(Ring before, Ring after) {
     List<List<NodeId>> old = before.target();

@@ -8,16 +8,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Nodes without which ranges can't move to where the ring wants them. */
+/** Determines which nodes block the handoff or repair of ranges while they are unavailable. */
 public final class NeededNodes {
   private NeededNodes() {}
 
   /**
-   * Counts the ranges whose next replica set waits for a node: their owners all have to answer, and
-   * so does the new one.
+   * Counts, for each node, the ranges that need the node for their next change of owners. A change
+   * needs all current owners that were not removed, and the new owner.
    *
-   * @param which nodes to count for
-   * @return without nodes for which no range waits
+   * @param which selects the nodes to count for
+   * @return the number of ranges per node, omitting nodes that no range needs
    */
   public static Map<NodeId, Integer> ofMoves(Ring ring, Predicate<NodeId> which) {
     List<List<NodeId>> target = ring.target();
@@ -37,9 +37,10 @@ public final class NeededNodes {
   }
 
   /**
-   * Counts the ranges that no two owners can compare, for each unreachable owner.
+   * Counts, for each unreachable owner, its ranges that anti-entropy cannot repair because fewer
+   * than two of their owners are reachable.
    *
-   * @param ranges to look at
+   * @param ranges the replica sets of the ranges to consider
    */
   public static Map<NodeId, Integer> ofComparisons(
       List<ReplicaSet> ranges, Predicate<NodeId> reachable) {

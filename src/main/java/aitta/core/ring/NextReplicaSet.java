@@ -7,20 +7,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Steps from a range's replica set to the one that the ring wants, one owner at a time. */
+/**
+ * Computes the steps from a range's current replica set to its target placement, changing one owner
+ * at a time.
+ */
 public final class NextReplicaSet {
   private NextReplicaSet() {}
 
   /**
-   * Computes the next replica set.
+   * Computes the next replica set on the way to the target.
    *
-   * <p>First, owners that have left the ring are replaced; then missing owners are added, owners
-   * outside the target replaced, and surplus ones removed; the order comes last. Until then a new
-   * owner stands last, since the first owner should have the data.
+   * <p>Owners that were removed from the ring are replaced first. Then missing owners are added,
+   * owners outside the target are replaced, and surplus owners are dropped. The owners are
+   * reordered last. Until then a new owner stays at the end of the list, because the primary should
+   * have the data.
    *
-   * @param target owners in preference order
-   * @param gone nodes that are no longer members
-   * @return empty if the range has reached its target
+   * @param target the target owners in preference order
+   * @param gone the nodes that are no longer members
+   * @return the next replica set, or empty if the range has reached its target
    */
   public static Optional<ReplicaSet> towards(
       ReplicaSet replicaSet, List<NodeId> target, Set<NodeId> gone) {
@@ -37,7 +41,7 @@ public final class NextReplicaSet {
     if (!missing.isEmpty() && dead.isEmpty() && replicaSet.n() < target.size()) {
       next.add(missing.get(0));
     } else {
-      if (replicaSet.n() > 1) { // a lone owner goes once another has its data
+      if (replicaSet.n() > 1) { // A sole owner is removed only after another owner has its data.
         next.remove(dead.orElseGet(() -> surplus.get(surplus.size() - 1)));
       }
       missing.stream().findFirst().ifPresent(next::add);
@@ -45,14 +49,17 @@ public final class NextReplicaSet {
     return Optional.of(successor(replicaSet, next));
   }
 
-  /** Next epoch with the same owners: ends a seal without a change. */
+  /**
+   * Returns the next epoch with the same owners. Deciding it lets owners that are sealed by an
+   * unfinished change serve requests again.
+   */
   public static ReplicaSet unchanged(ReplicaSet replicaSet) {
     return successor(replicaSet, replicaSet.owners());
   }
 
   /**
-   * Whether {@code next} may follow {@code replicaSet}: the next epoch, with at most one owner
-   * added and at most one removed.
+   * Returns whether {@code next} is a valid successor of {@code replicaSet}: it has the next epoch,
+   * adds at most one owner, removes at most one, and keeps at least one.
    */
   public static boolean isStep(ReplicaSet replicaSet, ReplicaSet next) {
     Set<NodeId> added = new HashSet<>(next.owners());

@@ -10,26 +10,29 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Replica sets of all ranges as this node knows them, and which nodes can be reached. Knows
- * decisions before they are in the ring. Safe for use by many threads.
+ * This node's view of the owners of all ranges and of the reachability of nodes. The view includes
+ * replica sets that have been decided but have not yet arrived in the gossiped ring. This class is
+ * thread-safe.
  */
 public final class Owners {
   private final NodeId self;
   private final Supplier<Ring> ring;
   private final Predicate<NodeId> reachable;
-  private final AtomicReferenceArray<ReplicaSet> heard;
+  private final AtomicReferenceArray<ReplicaSet> learned;
   private final AtomicLong news = new AtomicLong();
   private volatile Consumer<ReplicaSet> listener = replicaSet -> {};
 
   /**
+   * Creates the view of node {@code self}.
+   *
    * @param ring supplies the newest ring that this node knows
-   * @param reachable whether a node can be reached
+   * @param reachable tests whether a node is currently reachable
    */
   public Owners(NodeId self, Supplier<Ring> ring, Predicate<NodeId> reachable) {
     this.self = self;
     this.ring = ring;
     this.reachable = reachable;
-    this.heard = new AtomicReferenceArray<>(ring.get().ranges());
+    this.learned = new AtomicReferenceArray<>(ring.get().ranges());
   }
 
   public NodeId self() {
@@ -40,33 +43,33 @@ public final class Owners {
     return ring.get();
   }
 
-  /** Q. */
+  /** Returns the number of ranges (Q). */
   public int ranges() {
-    return heard.length();
+    return learned.length();
   }
 
   public boolean isReachable(NodeId node) {
     return reachable.test(node);
   }
 
-  /** All members of the ring. */
+  /** Returns the ids of all members of the ring, including those that are leaving. */
   public Set<NodeId> members() {
     return ring().members().keySet();
   }
 
-  /** All members but this node, sorted. */
+  /** Returns all members except this node, sorted by id. */
   public List<NodeId> otherMembers() {
     return members().stream().filter(node -> !node.equals(self)).sorted().toList();
   }
 
-  /** Newest replica set of the range that this node knows. */
+  /** Returns the newest replica set of the range that this node knows. */
   public ReplicaSet replicaSet(int range) {
     ReplicaSet inRing = ring().replicaSetOf(range);
-    ReplicaSet replicaSet = heard.get(range);
+    ReplicaSet replicaSet = learned.get(range);
     return replicaSet != null && replicaSet.epoch() > inRing.epoch() ? replicaSet : inRing;
   }
 
-  /** Owners of the range in preference order. */
+  /** Returns the owners of the range in preference order. */
   public List<NodeId> of(int range) {
     return replicaSet(range).owners();
   }
@@ -75,30 +78,33 @@ public final class Owners {
     return replicaSet(range).isOwner(self);
   }
 
-  /** Owners of the range without this node. */
+  /** Returns the owners of the range other than this node. */
   public List<NodeId> othersOf(int range) {
     return of(range).stream().filter(node -> !node.equals(self)).toList();
   }
 
   /**
-   * Owners with which this node starts exchanges: those behind it in preference order, so that each
-   * pair has one initiator.
+   * Returns the owners with which this node initiates anti-entropy exchanges. These are the owners
+   * after it in preference order, so that each pair of owners has exactly one initiator.
    */
   public List<NodeId> partnersIn(int range) {
     List<NodeId> owners = of(range);
-    int place = owners.indexOf(self);
-    return place < 0 ? List.of() : owners.subList(place + 1, owners.size());
+    int index = owners.indexOf(self);
+    return index < 0 ? List.of() : owners.subList(index + 1, owners.size());
   }
 
   /**
-   * Whether this node is the only owner after a forced reconfiguration. Only an operator can then
-   * say that its replica is all there is.
+   * Returns whether a forced reconfiguration has left this node as the only owner of the range.
+   * Only an operator can then declare its replica authoritative.
    */
   public boolean isLeftAlone(int range) {
     return othersOf(range).isEmpty() && isForced(replicaSet(range));
   }
 
-  /** Whether the replica set is the current one and comes from a forced reconfiguration. */
+  /**
+   * Returns whether the replica set is the current one of its range and results from a forced
+   * reconfiguration.
+   */
   public boolean isForced(ReplicaSet replicaSet) {
     Ring now = ring();
     int range = replicaSet.range();
@@ -106,32 +112,37 @@ public final class Owners {
   }
 
   /**
-   * Sets the listener for new replica sets.
+   * Sets the listener for newly learned replica sets.
    *
-   * @param listener called on the thread that learns of one; must not block
+   * @param listener runs on the thread that calls {@link #learn}, and must not block
    */
   public void tell(Consumer<ReplicaSet> listener) {
     this.listener = listener;
   }
 
-  /** Records a decided replica set; ignored unless it is newer than the known one. */
+  /**
+   * Records a decided replica set and notifies the listener. A replica set that is not newer than
+   * the known one is ignored.
+   */
   public void learn(ReplicaSet replicaSet) {
     int range = replicaSet.range();
-    if (range >= heard.length() || replicaSet.epoch() <= replicaSet(range).epoch()) {
+    if (range >= learned.length() || replicaSet.epoch() <= replicaSet(range).epoch()) {
       return;
     }
-    ReplicaSet before = heard.get(range);
+    ReplicaSet before = learned.get(range);
     if ((before == null || before.epoch() < replicaSet.epoch())
-        && heard.compareAndSet(
+        && learned.compareAndSet(
             range,
             before,
-            replicaSet)) { // another thread was first otherwise, and has told the listener
+            // If the compare-and-set fails, another thread has won the race and notifies the
+            // listener.
+            replicaSet)) {
       news.incrementAndGet();
       listener.accept(replicaSet);
     }
   }
 
-  /** Number of new replica sets learnt so far. */
+  /** Returns how many new replica sets {@link #learn} has recorded so far. */
   public long news() {
     return news.get();
   }

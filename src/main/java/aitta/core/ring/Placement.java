@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Computes which nodes should own which range. A pure function of the members, Q and N, so that
- * every node computes the same ring. Properties: see the package.
+ * Computes which nodes should own each range. The result is a pure function of the members, the
+ * number of ranges (Q) and the replication factor (N), so every node computes the same placement.
+ * The package documentation describes its properties.
  */
 public final class Placement {
-  /** Largest N. */
+  /** The highest supported replication factor (N). */
   public static final int MAX_REPLICAS = 16;
 
   private final int ranges;
@@ -40,10 +41,10 @@ public final class Placement {
   /**
    * Computes the owners of every range in preference order, the primary first.
    *
-   * @param members in any order
-   * @param ranges Q, a power of two from 16 to 65,536
-   * @param replicas N, 1 to 16
-   * @return per range min(N, members) different nodes, in as many zones as there are, up to N
+   * @param members the members, in any order
+   * @param ranges the number of ranges (Q), a power of two from 16 to 65,536
+   * @param replicas the replication factor (N), 1 to 16
+   * @return for each range, min(N, members) distinct nodes in as many different zones as possible
    * @throws IllegalArgumentException if an argument is out of bounds or two members have the same
    *     id
    */
@@ -58,12 +59,14 @@ public final class Placement {
   }
 
   /**
-   * @throws IllegalArgumentException unless {@code replicas} can be N
+   * Validates a replication factor.
+   *
+   * @throws IllegalArgumentException unless {@code replicas} is from 1 to {@link #MAX_REPLICAS}
    */
   static void checkReplicas(int replicas) {
     if (replicas < 1 || replicas > MAX_REPLICAS) {
       throw new IllegalArgumentException(
-          "the number of replicas is from 1 to " + MAX_REPLICAS + ", not " + replicas);
+          "the number of replicas must be from 1 to " + MAX_REPLICAS + ", not " + replicas);
     }
   }
 
@@ -80,9 +83,9 @@ public final class Placement {
   }
 
   /**
-   * Orders the owners of each range by how low its token is among those that the node needs for its
-   * share. Then moves a primary to the front so that every node is primary of about one n-th of its
-   * ranges.
+   * Puts the owners of each range into preference order. Owners are first sorted by the rank of
+   * their token relative to their share. Then a primary is moved to the front, chosen so that every
+   * node is the primary of about 1/n of the ranges that it owns.
    */
   private void putInOrder(int[][] owners) {
     if (wanted < 2) {
@@ -116,8 +119,9 @@ public final class Placement {
   }
 
   /**
-   * Maximum number of ranges of which a node is primary: 1.1 × the even part, so that primaries
-   * change seldom, and never below what is always possible.
+   * Returns the maximum number of ranges for which a node that owns {@code load} ranges may be the
+   * primary. The bound allows 10 % more than an even share, so that primaries seldom change. It is
+   * at least the even share rounded up, so that a solution always exists.
    */
   private int primariesAtMost(int load) {
     return Math.max((load + wanted - 1) / wanted, (int) (1.1 * load / wanted));

@@ -1,29 +1,39 @@
 package aitta.core.ring;
 
 /**
- * Rates at which nodes race for ranges, chosen so that each wins about its fair share even without
- * bounds. Bounds then seldom apply; they are what moves ranges that no join or leave concerns.
+ * Computes the placement rate of each node. The distance from a range to a node is exponentially
+ * distributed with the node's rate, and the nearest nodes become the owners.
+ *
+ * <p>The rates are chosen so that each node gets about its fair share even without load bounds. The
+ * bounds then seldom apply, which matters because they cause moves between nodes that neither join
+ * nor leave.
  */
 final class PlacementRates {
-  /** Practically certain; the logarithm of certainty would be infinite. */
+  /** The cap on probabilities. A probability of exactly 1 would need an infinite rate. */
   private static final double CERTAIN = 1 - 0x1p-20;
 
-  /** Zones with a higher share are in nearly every range, and say nothing about the rates. */
+  /**
+   * A zone with a higher share than this holds nearly every range, so it is left out of the mean
+   * correction.
+   */
   private static final double FULL = 0.97;
 
   /**
-   * Difference between zones of different size that is left to the bounds. Following it exactly
-   * would change every node's rate at each join, and move about half as much again.
+   * The part of a zone's rate correction, on a logarithmic scale, that is skipped and left to the
+   * load bounds. An exact correction would change every node's rate on each join and move about 50
+   * % more replicas.
    */
   private static final double IGNORED = 0.1;
 
   private PlacementRates() {}
 
   /**
-   * @param share of each node, as a part of all ranges
-   * @param zones zone of each node, numbered from 0 without gaps
-   * @param wanted owners of each range
-   * @param distinct whether a range takes at most one node of a zone
+   * Returns the placement rate of each node.
+   *
+   * @param share the fraction of all ranges that each node should own
+   * @param zones the zone of each node, numbered from 0 without gaps
+   * @param wanted the number of owners per range
+   * @param distinct whether a range has at most one owner per zone
    */
   static double[] of(double[] share, int[] zones, int wanted, boolean distinct) {
     double[] rates = new double[share.length];
@@ -37,14 +47,18 @@ final class PlacementRates {
   }
 
   /**
-   * Rate that wins with probability {@code chance}: proportional for the first place; about 1 −
-   * e^-rate for one of the first n.
+   * Returns the rate at which a node becomes an owner of a range with probability {@code chance}.
+   * With one owner the probability is proportional to the rate, and with several it is about 1 −
+   * e^-rate.
    */
   private static double toWin(double chance, int wanted) {
     return wanted == 1 ? chance : -StrictMath.log1p(-Math.min(chance, CERTAIN));
   }
 
-  /** Adjusts the rates so that zones win their shares, and nodes theirs within each zone. */
+  /**
+   * Adjusts the rates so that each zone gets its share of the ranges, and each node gets its share
+   * within its zone.
+   */
   private static void raceByZone(double[] rates, double[] share, int[] zones, int wanted) {
     double[] alone = sums(rates, zones);
     double[] zoneShare = sums(share, zones);

@@ -4,9 +4,10 @@ import aitta.core.model.NodeId;
 import java.util.Comparator;
 
 /**
- * Paxos proposal number. Higher ones win; all are distinct, since each proposer uses a round once.
+ * A Paxos proposal number, ordered by round and then by proposer. Numbers are unique, because a
+ * proposer never reuses a round.
  *
- * @param round from 1 on
+ * @param round the round, starting at 1
  */
 public record ProposalNumber(long round, NodeId proposer) implements Comparable<ProposalNumber> {
   private static final Comparator<ProposalNumber> ORDER =
@@ -14,7 +15,9 @@ public record ProposalNumber(long round, NodeId proposer) implements Comparable<
 
   public ProposalNumber {
     if (round < 1 || proposer == null) {
-      throw new IllegalArgumentException("round " + round + " of proposer " + proposer);
+      throw new IllegalArgumentException(
+          "invalid proposal number: round must be at least 1 and proposer must not be null (round=%s, proposer=%s)"
+              .formatted(round, proposer));
     }
   }
 

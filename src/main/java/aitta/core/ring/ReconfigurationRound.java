@@ -7,29 +7,38 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Paxos proposer for the next replica set of a range. Ends with the replica set that was decided,
- * which may differ from the wanted one: what a majority may have accepted before is completed. For
- * one thread.
+ * The Paxos proposer for the next replica set of a range. Not thread-safe.
+ *
+ * <p>The decided replica set may differ from the wanted one, because the proposer must complete any
+ * earlier proposal that a majority may have accepted.
  */
 public final class ReconfigurationRound {
-  /** Next action of the proposer. */
+  /** The action that the caller must perform next. */
   public sealed interface Step {}
 
-  /** Ask these owners of the old replica set for their promise. */
+  /**
+   * The caller must send a prepare request (Paxos phase 1) to these owners of the old replica set.
+   */
   public record Prepare(List<NodeId> to, int epoch, ProposalNumber proposal) implements Step {}
 
-  /** Ask these owners of the old replica set to accept. */
+  /**
+   * The caller must send an accept request (Paxos phase 2) to these owners of the old replica set.
+   */
   public record Accept(List<NodeId> to, ProposalNumber proposal, ReplicaSet next) implements Step {}
 
-  /** The replica set is decided, by this attempt or an earlier one. Spread it. */
+  /**
+   * The replica set has been decided, by this attempt or an earlier one. The caller must announce
+   * it.
+   */
   public record Done(ReplicaSet replicaSet) implements Step {}
 
   /**
-   * Too many owners refused. Try again after a random delay, with a proposal above {@code highest}.
+   * Too many owners refused or failed. The caller should retry after a random delay, with a
+   * proposal number above {@code highest}.
    */
   public record GiveUp(ProposalNumber highest) implements Step {}
 
-  /** No action until the next reply. */
+  /** There is nothing to do until the next reply arrives. */
   public enum Wait implements Step {
     INSTANCE
   }
@@ -43,22 +52,25 @@ public final class ReconfigurationRound {
 
   private final ReplicaSet replicaSet;
   private final ProposalNumber proposal;
-  private final Set<NodeId> agreed = new HashSet<>(); // owners that agreed to the last question
+  // The owners that agreed in the current phase.
+  private final Set<NodeId> agreed = new HashSet<>();
   private final Set<NodeId> refused = new HashSet<>();
   private ReplicaSet next;
-  private AcceptedReplicaSet found; // the highest accepted by any owner
+  private AcceptedReplicaSet found; // The highest proposal that any owner has accepted.
   private ReplicaSet decided;
   private ProposalNumber highest;
   private Phase phase = Phase.START;
 
   /**
+   * Creates a proposer for one attempt.
+   *
    * @param replicaSet the newest decided replica set
-   * @param wanted its successor, unless an owner has accepted another one
+   * @param wanted the successor to propose, unless an owner has already accepted another one
    * @throws IllegalArgumentException unless {@link NextReplicaSet#isStep} allows {@code wanted}
    */
   public ReconfigurationRound(ReplicaSet replicaSet, ReplicaSet wanted, ProposalNumber proposal) {
     if (!NextReplicaSet.isStep(replicaSet, wanted)) {
-      throw new IllegalArgumentException(wanted + " is no step from " + replicaSet);
+      throw new IllegalArgumentException(wanted + " is not a valid successor of " + replicaSet);
     }
     this.replicaSet = replicaSet;
     this.next = wanted;
@@ -66,7 +78,7 @@ public final class ReconfigurationRound {
     this.highest = proposal;
   }
 
-  /** Records a reply to the last question. */
+  /** Records an owner's reply to the most recent prepare or accept request. */
   public void replied(NodeId from, Acceptor.Reply reply) {
     if (!replicaSet.isOwner(from)) {
       return;
@@ -89,12 +101,15 @@ public final class ReconfigurationRound {
     }
   }
 
-  /** Records that an owner cannot be reached, or did not answer in time. */
+  /** Records that an owner is unreachable or did not reply in time. */
   public void failed(NodeId from) {
     refused.add(from);
   }
 
-  /** Next action, given all replies so far. Each question is returned once. */
+  /**
+   * Returns the next action, given all replies so far. Each {@link Prepare} or {@link Accept} is
+   * returned only once.
+   */
   public Step step() {
     if (phase == Phase.OVER) {
       return Wait.INSTANCE;

@@ -5,15 +5,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Owners of one range in one epoch. Only a majority of the owners can decide the next epoch, so an
- * epoch of a range names one replica set for ever.
+ * The owners of one range during one epoch. Only a majority of the owners can decide the next
+ * epoch, so a range and an epoch identify one replica set permanently.
  *
- * @param range index of the range, from 0
- * @param epoch counts the replica sets of the range, from 1
- * @param owners in preference order, the primary first; 1 to 16 different nodes. Their number is
- *     the n of quorums
- * @param before owners of the epoch before, as far as they are left; empty for none. They follow
- *     from the epoch, so two sets are equal without a look at them
+ * @param range the index of the range, starting at 0
+ * @param epoch the sequence number of this replica set within its range, starting at 1
+ * @param owners 1 to 16 distinct nodes in preference order, the primary first. Their number is the
+ *     n of quorums
+ * @param before the owners of the previous epoch (after a forced reconfiguration, only the
+ *     surviving ones), or an empty list. The epoch determines them, so {@code equals} ignores them
  */
 public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId> before) {
   private static final Comparator<ReplicaSet> ORDER =
@@ -24,33 +24,41 @@ public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId>
     before = List.copyOf(before);
     if (range < 0 || epoch < 1) {
       throw new IllegalArgumentException(
-          "range " + range + " and epoch " + epoch + " start at 0 and 1");
+          "the range must be at least 0 and the epoch at least 1, but got range "
+              + range
+              + " and epoch "
+              + epoch);
     }
     if (owners.isEmpty() || owners.size() > Placement.MAX_REPLICAS) {
       throw new IllegalArgumentException(
-          "range " + range + " has 1 to " + Placement.MAX_REPLICAS + " owners, not " + owners);
+          "range "
+              + range
+              + " must have 1 to "
+              + Placement.MAX_REPLICAS
+              + " owners, not "
+              + owners);
     }
     if (owners.stream().distinct().count() != owners.size()) {
       throw new IllegalArgumentException("range " + range + " names an owner twice: " + owners);
     }
   }
 
-  /** Replica set without one before it. */
+  /** Creates a replica set that has no previous owners. */
   public ReplicaSet(int range, int epoch, List<NodeId> owners) {
     this(range, epoch, owners, List.of());
   }
 
-  /** The first owner, which is asked first. */
+  /** Returns the first owner in preference order. */
   public NodeId primary() {
     return owners.get(0);
   }
 
-  /** n: number of replicas of the range. */
+  /** Returns the number of replicas of the range. */
   public int n() {
     return owners.size();
   }
 
-  /** Smallest number of owners that is more than half of them. */
+  /** Returns the smallest number of owners that form a majority. */
   public int majority() {
     return n() / 2 + 1;
   }
@@ -60,20 +68,21 @@ public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId>
   }
 
   /**
-   * Whether a forced reconfiguration may lie between {@code before} and this replica set, judged by
-   * the distance of their epochs.
+   * Returns whether a forced reconfiguration may have happened between {@code before} and this
+   * replica set. A forced reconfiguration skips epochs, so a large gap indicates one.
    */
   public boolean mayBeForcedAfter(ReplicaSet before) {
     return epoch - before.epoch >= DeparturePlan.FORCED_BEYOND;
   }
 
   /**
-   * Returns the newer replica set. Two of one epoch cannot both have been decided; should it
-   * happen, every node picks the same one.
+   * Returns the replica set with the higher epoch. Two different replica sets should never have the
+   * same epoch, but if they do, every node picks the same one.
    */
   ReplicaSet join(ReplicaSet other) {
     if (range != other.range) {
-      throw new IllegalArgumentException("replica sets of ranges " + range + " and " + other.range);
+      throw new IllegalArgumentException(
+          "cannot merge replica sets of different ranges: " + range + " and " + other.range);
     }
     return ORDER.compare(this, other) >= 0 ? this : other;
   }

@@ -10,15 +10,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Newest replica set of each range, and which of them were forced. Immutable; {@link #join} is
- * commutative, associative and idempotent.
+ * The newest replica set of each range, and the ranges that were reconfigured by force. Instances
+ * are immutable, and {@link #join} is commutative, associative and idempotent.
  *
  * @param byRange one replica set per range, in ring order
- * @param forced ranges whose current replica set comes from a forced reconfiguration
+ * @param forced the ranges whose current replica set results from a forced reconfiguration
  */
 record ReplicaSets(List<ReplicaSet> byRange, Set<Integer> forced) {
   /**
-   * @throws IllegalArgumentException unless there is one replica set per range, in order
+   * Validates the replica sets.
+   *
+   * @throws IllegalArgumentException unless there is exactly one replica set per range, in ring
+   *     order
    */
   ReplicaSets {
     byRange = List.copyOf(byRange);
@@ -27,12 +30,18 @@ record ReplicaSets(List<ReplicaSet> byRange, Set<Integer> forced) {
     for (int range = 0; range < byRange.size(); range++) {
       if (byRange.get(range).range() != range) {
         throw new IllegalArgumentException(
-            "the replica set of range " + byRange.get(range).range() + " is at place " + range);
+            "the replica set of range "
+                + byRange.get(range).range()
+                + " is out of order, at index "
+                + range);
       }
     }
   }
 
-  /** Adds those of {@code replicaSets} that are newer; the same object if none is. */
+  /**
+   * Returns a copy that includes the given replica sets where they are newer, or this instance if
+   * none is newer.
+   */
   ReplicaSets with(Collection<ReplicaSet> replicaSets) {
     List<ReplicaSet> changed = new ArrayList<>(byRange);
     Set<Integer> marks = new HashSet<>(forced);
@@ -46,7 +55,10 @@ record ReplicaSets(List<ReplicaSet> byRange, Set<Integer> forced) {
     return changed.equals(byRange) ? this : new ReplicaSets(changed, marks);
   }
 
-  /** Adds forced replica sets. */
+  /**
+   * Like {@link #with}, but also marks the ranges of the given replica sets as reconfigured by
+   * force.
+   */
   ReplicaSets withForced(Collection<ReplicaSet> replicaSets) {
     ReplicaSets changed = with(replicaSets);
     Set<Integer> marks = new HashSet<>(changed.forced);
@@ -56,7 +68,10 @@ record ReplicaSets(List<ReplicaSet> byRange, Set<Integer> forced) {
     return new ReplicaSets(changed.byRange, marks);
   }
 
-  /** Combines both: the newer replica set of each range, forced if either side says so. */
+  /**
+   * Merges two instances by taking the newer replica set of each range. A replica set is marked as
+   * forced if either side has marked it.
+   */
   ReplicaSets join(ReplicaSets other) {
     List<ReplicaSet> replicaSets =
         IntStream.range(0, byRange.size())

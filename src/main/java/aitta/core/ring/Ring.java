@@ -18,11 +18,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The agreed ring: its members, and the replica set of each range. Ranges whose owners differ from
- * {@link #target} still have to move.
+ * The cluster's ring: its members and the current replica set of each range. Ranges whose owners
+ * differ from the {@link #target} still have to move.
  *
- * <p>Immutable. Spreads by gossip: {@link #merge} is commutative, associative and idempotent. Does
- * not know which nodes can be reached.
+ * <p>A ring is immutable and spreads by gossip, so {@link #merge} is commutative, associative and
+ * idempotent. It holds no information on the reachability of nodes.
  */
 public final class Ring {
   private final String id;
@@ -35,7 +35,9 @@ public final class Ring {
   private volatile List<List<NodeId>> target;
 
   /**
-   * @throws IllegalArgumentException if the parts are inconsistent
+   * Creates a ring from its components.
+   *
+   * @throws IllegalArgumentException if the components are inconsistent
    */
   Ring(
       String id, int ranges, int replicas, Collection<RingEntry> entries, ReplicaSets replicaSets) {
@@ -47,7 +49,11 @@ public final class Ring {
     Placement.checkReplicas(replicas);
     if (replicaSets.byRange().size() != ranges) {
       throw new IllegalArgumentException(
-          replicaSets.byRange().size() + " replica sets for " + ranges + " ranges");
+          "a ring needs one replica set per range, but got "
+              + replicaSets.byRange().size()
+              + " replica sets for "
+              + ranges
+              + " ranges");
     }
     this.id = id;
     this.ranges = ranges;
@@ -58,12 +64,14 @@ public final class Ring {
   }
 
   /**
-   * Creates a ring. Every range starts in epoch 1, with the owners of {@link Placement}.
+   * Creates the ring of a new cluster. Every range starts in epoch 1 with the owners that {@link
+   * Placement} computes.
    *
-   * @param id random, so that no two rings have the same; 1 to 64 characters like a node id
-   * @param members at least one
-   * @param ranges Q, a power of two from 16 to 65,536
-   * @param replicas N, 1 to 16
+   * @param id a random id that distinguishes this ring from all others, with the same syntax as a
+   *     node id
+   * @param members at least one member
+   * @param ranges the number of ranges (Q), a power of two from 16 to 65,536
+   * @param replicas the replication factor (N), 1 to 16
    * @throws IllegalArgumentException if an argument is out of bounds or two members have the same
    *     id
    */
@@ -86,36 +94,40 @@ public final class Ring {
     return id;
   }
 
-  /** Q. */
+  /** Returns the number of ranges (Q). */
   public int ranges() {
     return ranges;
   }
 
-  /** N. */
+  /** Returns the replication factor (N). */
   public int replicas() {
     return replicas;
   }
 
   /**
-   * Version for people, not for decisions: grows with every change to a member or a replica set,
-   * but different rings may have the same version while gossip is under way.
+   * Returns a version number for display, which grows with every change to a member or replica set.
+   * Do not base decisions on it, because different rings can have the same version while gossip is
+   * converging.
    */
   public long version() {
     return entries.values().stream().mapToLong(RingEntry::version).sum()
         + replicaSets().stream().mapToLong(replicaSet -> replicaSet.epoch() - 1).sum();
   }
 
-  /** Members, including those that are leaving, in the order of their ids. */
+  /** Returns the members, including those that are leaving, sorted by id. */
   public Map<NodeId, RingMember> members() {
     return members;
   }
 
-  /** All entries, including those of removed nodes, in the order of their ids. */
+  /** Returns all entries, including those of removed nodes, sorted by id. */
   public Collection<RingEntry> entries() {
     return entries.values();
   }
 
-  /** Entry of {@code node}, also of a removed one; empty if it never was a member. */
+  /**
+   * Returns the entry of a current or removed member, or empty if {@code node} has never been a
+   * member.
+   */
   public Optional<RingEntry> entryOf(NodeId node) {
     return Optional.ofNullable(entries.get(node));
   }
@@ -129,24 +141,28 @@ public final class Ring {
   }
 
   /**
-   * Owners in {@code replicaSet} that were removed from the ring. An unknown owner has joined, but
-   * its entry has not arrived yet.
+   * Returns the owners in {@code replicaSet} that have been removed from the ring. An owner without
+   * an entry does not count as removed, because it has joined recently and its entry has not
+   * arrived yet.
    */
   public Set<NodeId> goneFrom(ReplicaSet replicaSet) {
     return replicaSet.owners().stream().filter(this::isRemoved).collect(Collectors.toSet());
   }
 
-  /** Replica sets of all ranges, in ring order. */
+  /** Returns the replica sets of all ranges, in ring order. */
   public List<ReplicaSet> replicaSets() {
     return replicaSets.byRange();
   }
 
   /**
-   * @throws IllegalArgumentException unless {@code range} is one of 0 to Q − 1
+   * Returns the current replica set of a range.
+   *
+   * @throws IllegalArgumentException if the ring has no range with this index
    */
   public ReplicaSet replicaSetOf(int range) {
     if (range < 0 || range >= ranges) {
-      throw new IllegalArgumentException("range " + range + " is not one of 0 to " + (ranges - 1));
+      throw new IllegalArgumentException(
+          "the range index must be from 0 to " + (ranges - 1) + ", not " + range);
     }
     return replicaSets().get(range);
   }
@@ -156,23 +172,24 @@ public final class Ring {
   }
 
   /**
-   * Ranges whose current replica set comes from a forced reconfiguration: a majority of the owners
-   * before is gone for good, and the present ones go on with the data they have.
+   * Returns the ranges whose current replica set results from a forced reconfiguration. Such a
+   * range has permanently lost a majority of its previous owners, and its current owners continue
+   * with the data that they have.
    */
   public Set<Integer> forced() {
     return replicaSets.forced();
   }
 
-  /** Ranges that {@code node} owns, in ring order. */
+  /** Returns the ranges that {@code node} owns, in ring order. */
   public List<Integer> rangesOwnedBy(NodeId node) {
     return replicaSets().stream().filter(o -> o.isOwner(node)).map(ReplicaSet::range).toList();
   }
 
   /**
-   * Owners that each range should have with the present members, the primary first. Leaving nodes
-   * get no ranges unless there are no others.
+   * Returns the owners that each range should have, given the current members, with the primary
+   * first. Leaving nodes get ranges only if they are among the {@link #placed} members.
    *
-   * @throws IllegalStateException if all members were removed
+   * @throws IllegalStateException if all members have been removed
    */
   public List<List<NodeId>> target() {
     List<List<NodeId>> known = target;
@@ -181,15 +198,17 @@ public final class Ring {
         throw new IllegalStateException("all members of " + this + " were removed");
       }
       known = Placement.owners(placed(), ranges, replicas);
-      target = known; // racing threads compute the same, so no lock is needed
+      target = known; // Racing threads compute the same value, so no lock is needed.
     }
     return known;
   }
 
   /**
-   * Members that ranges are placed on: those that stay. If they are fewer than N, leaving nodes
-   * make up for it, so that leaves granted on two sides of a partition never cut the ring below N
-   * nodes: one of them waits for another node to join. A forced leave never waits.
+   * Returns the members on which ranges are placed, normally those that are not leaving.
+   *
+   * <p>If these are fewer than N, leaving nodes fill the gap and must wait for another node to
+   * join. This keeps two leaves that were granted on different sides of a partition from shrinking
+   * the ring below N nodes. A forced leave never waits.
    */
   public Collection<RingMember> placed() {
     List<RingEntry> staying = entries.values().stream().filter(RingEntry::isPresent).toList();
@@ -204,17 +223,22 @@ public final class Ring {
     return placed.isEmpty() ? members.values() : placed;
   }
 
-  /** Whether {@code node} is leaving, and has to wait until another node joins. */
+  /**
+   * Returns whether {@code node} is leaving but must wait for another node to join, because too few
+   * nodes would remain.
+   */
   public boolean isHeldBack(NodeId node) {
     return isLeaving(node) && placed().stream().anyMatch(member -> member.id().equals(node));
   }
 
   /**
-   * Fallback nodes for owners in {@code replicaSet} that cannot be reached, in the order to try. It
-   * may be newer than this ring's own. These are members that are no owners and not {@code down}:
-   * first those in zones without a reachable owner, one of each zone before a second one, otherwise
-   * as the range meets their tokens. So the ranges of a dead node spread over all others. Leaving
-   * nodes come last.
+   * Returns the fallback nodes that take writes for unreachable owners of {@code replicaSet}, in
+   * the order in which to try them. The replica set may be newer than this ring's.
+   *
+   * <p>Fallback nodes are the members that are neither owners nor {@code down}. Nodes in zones
+   * without a reachable owner come first, and each zone supplies one node before any supplies a
+   * second. Ties are broken by token distance, so the ranges of a dead node spread over all other
+   * nodes. Leaving nodes come last.
    *
    * <p>Nodes that disagree on {@code down} may get different results. Dynamo, SOSP 2007, sections
    * 4.3 and 4.6.
@@ -228,7 +252,7 @@ public final class Ring {
     FallbackNodes known = fallbacks;
     if (known == null) {
       known = new FallbackNodes(members.values(), ranges);
-      fallbacks = known; // racing threads compute the same, so no lock is needed
+      fallbacks = known; // Racing threads compute the same value, so no lock is needed.
     }
     List<NodeId> order = known.of(replicaSet.range(), replicaSet.owners(), takenZones, down);
     return order.stream().anyMatch(this::isLeaving)
@@ -236,20 +260,26 @@ public final class Ring {
         : order;
   }
 
-  /** Returns this ring with {@code replicaSet}, if that is newer. */
+  /**
+   * Returns a ring that includes {@code replicaSet}, or this ring if the replica set is not newer
+   * than the known one.
+   */
   public Ring withReplicaSets(ReplicaSet replicaSet) {
     return withReplicaSets(List.of(replicaSet));
   }
 
-  /** Returns this ring with those of the replica sets that are newer. */
+  /**
+   * Returns a ring that includes the given replica sets where they are newer than the known ones.
+   */
   public Ring withReplicaSets(Collection<ReplicaSet> newer) {
-    newer.forEach(
-        replicaSet -> replicaSetOf(replicaSet.range())); // throws for a range outside this ring
+    newer.forEach(replicaSet -> replicaSetOf(replicaSet.range())); // Validates the range index.
     ReplicaSets changed = replicaSets.with(newer);
     return changed == replicaSets ? this : with(changed);
   }
 
-  /** Returns this ring with forced replica sets. */
+  /**
+   * Returns a ring that includes the given replica sets and marks them as forced reconfigurations.
+   */
   Ring withForced(Collection<ReplicaSet> newer) {
     return with(replicaSets.withForced(newer));
   }
@@ -258,7 +288,10 @@ public final class Ring {
     return new Ring(id, ranges, replicas, entries.values(), changed).placedAs(this);
   }
 
-  /** Keeps what was computed from the members alone. */
+  /**
+   * Reuses the cached placement and fallback order of {@code other} if both rings have the same
+   * entries.
+   */
   private Ring placedAs(Ring other) {
     if (entries.equals(other.entries)) {
       target = other.target;
@@ -268,8 +301,8 @@ public final class Ring {
   }
 
   /**
-   * Returns this ring with {@code member} added or changed; a leaving one goes on leaving. Moves no
-   * range by itself.
+   * Returns a ring in which {@code member} is added or updated. A leaving member remains leaving.
+   * Replica sets stay unchanged.
    */
   public Ring withMember(RingMember member) {
     RingEntry old = entries.get(member.id());
@@ -282,13 +315,18 @@ public final class Ring {
     return with(old.next(member, old.isLeaving() ? old.state() : State.PRESENT));
   }
 
-  /** Returns this ring with {@code node} leaving, if it is a member. Moves no range by itself. */
+  /**
+   * Returns a ring in which {@code node} is marked as leaving, if it is a member. Replica sets stay
+   * unchanged.
+   */
   public Ring withLeaving(NodeId node) {
     RingEntry old = entries.get(node);
     return old == null || !old.isPresent() ? this : with(old.next(old.member(), State.LEAVING));
   }
 
-  /** Returns this ring with {@code node} leaving, however few nodes are left. */
+  /**
+   * Returns a ring in which {@code node} is marked as leaving even if fewer than N nodes remain.
+   */
   public Ring withLeavingByForce(NodeId node) {
     RingEntry old = entries.get(node);
     return old == null || old.isRemoved() || old.isForced()
@@ -296,7 +334,10 @@ public final class Ring {
         : with(old.next(old.member(), State.LEAVING_BY_FORCE));
   }
 
-  /** Returns this ring with {@code node} in the state that it has in {@code before}. */
+  /**
+   * Returns a ring in which the entry of {@code node} is reverted to its state in {@code before},
+   * under a new version.
+   */
   Ring withEntryOf(NodeId node, Ring before) {
     RingEntry old = entries.get(node);
     RingEntry then = before.entries.get(node);
@@ -305,7 +346,7 @@ public final class Ring {
         : with(old.next(then.member(), then.state()));
   }
 
-  /** Returns this ring with {@code node} marked as removed. Moves no range by itself. */
+  /** Returns a ring in which {@code node} is marked as removed. Replica sets stay unchanged. */
   public Ring withoutMember(NodeId node) {
     RingEntry old = entries.get(node);
     return old == null || old.isRemoved() ? this : with(old.next(old.member(), State.REMOVED));
@@ -317,15 +358,19 @@ public final class Ring {
     return new Ring(id, ranges, replicas, all.values(), replicaSets);
   }
 
-  /** Whether {@link #merge} accepts {@code other}: same id, Q and N. */
+  /**
+   * Returns whether {@code other} has the same id, number of ranges and replication factor, which
+   * {@link #merge} requires.
+   */
   public boolean isSameRing(Ring other) {
     return id.equals(other.id) && ranges == other.ranges && replicas == other.replicas;
   }
 
   /**
-   * Merges both rings: the newer entry of each member, the newer replica set of each range.
+   * Merges two rings by taking the newer entry of each member and the newer replica set of each
+   * range.
    *
-   * @throws IllegalArgumentException unless {@link #isSameRing}
+   * @throws IllegalArgumentException unless {@link #isSameRing} holds
    */
   public Ring merge(Ring other) {
     if (!isSameRing(other)) {
@@ -338,7 +383,7 @@ public final class Ring {
     return merged.placedAs(other).placedAs(this);
   }
 
-  /** Id, Q and N for messages. */
+  /** Returns the ring's id, number of ranges and replication factor, for error messages. */
   String name() {
     return id + " (Q=" + ranges + ", N=" + replicas + ")";
   }
@@ -347,7 +392,8 @@ public final class Ring {
     SortedMap<NodeId, RingEntry> byId = new TreeMap<>();
     for (RingEntry entry : entries) {
       if (byId.put(entry.id(), entry) != null) {
-        throw new IllegalArgumentException("two entries for member " + entry.id());
+        throw new IllegalArgumentException(
+            "the ring has duplicate entries for member " + entry.id());
       }
     }
     return byId;

@@ -4,21 +4,24 @@ import aitta.core.model.NodeId;
 import java.util.Comparator;
 
 /**
- * Entry of a node in the ring. Entries of removed nodes stay, so that a node that missed a removal
- * cannot undo it.
+ * The versioned membership record of one node. The entry of a removed node is kept as a tombstone,
+ * so that gossip from a node that missed the removal cannot undo it.
  *
- * @param version counts the changes to this entry, from 1
+ * @param version the number of changes to this entry, starting at 1
  */
 public record RingEntry(RingMember member, int version, State state) {
-  /** State of a node. Of two changes with the same version, the later constant wins. */
+  /**
+   * The membership state of a node. If two entries have the same version, the state that is
+   * declared later wins.
+   */
   public enum State {
-    /** Member that ranges are placed on. */
+    /** A regular member, on which ranges are placed. */
     PRESENT,
-    /** Member that hands off its ranges, as long as enough others are left. */
+    /** A member that hands off its ranges, provided that at least N other nodes remain. */
     LEAVING,
-    /** Member that hands off its ranges, however few others are left. */
+    /** A member that hands off its ranges even if fewer than N other nodes remain. */
     LEAVING_BY_FORCE,
-    /** No longer a member. */
+    /** A node that is no longer a member. */
     REMOVED
   }
 
@@ -30,7 +33,9 @@ public record RingEntry(RingMember member, int version, State state) {
 
   public RingEntry {
     if (member == null || version < 1) {
-      throw new IllegalArgumentException("version " + version + " of " + member + " is below 1");
+      throw new IllegalArgumentException(
+          "a ring entry needs a member and a version of at least 1 (member=%s, version=%s)"
+              .formatted(member, version));
     }
     if (state == null) {
       throw new IllegalArgumentException("the entry of " + member + " has no state");
@@ -49,7 +54,7 @@ public record RingEntry(RingMember member, int version, State state) {
     return state == State.LEAVING || state == State.LEAVING_BY_FORCE;
   }
 
-  /** Whether it leaves even if fewer than N nodes are left. */
+  /** Returns whether the node is leaving even if fewer than N nodes remain. */
   public boolean isForced() {
     return state == State.LEAVING_BY_FORCE;
   }
@@ -64,13 +69,14 @@ public record RingEntry(RingMember member, int version, State state) {
   }
 
   /**
-   * Returns the newer entry. Of concurrent changes, a removal wins over a leave, and both over any
-   * other change; then the larger zone name, then the larger weight: an arbitrary rule, but the
-   * same everywhere.
+   * Returns the entry with the higher version. Among concurrent changes, a removal wins over a
+   * leave, and both win over any other change. Remaining ties go to the larger zone name and then
+   * the larger weight, which is arbitrary but the same on every node.
    */
   RingEntry join(RingEntry other) {
     if (!id().equals(other.id())) {
-      throw new IllegalArgumentException("entries of " + id() + " and " + other.id());
+      throw new IllegalArgumentException(
+          "cannot merge the entries of different nodes: " + id() + " and " + other.id());
     }
     return ORDER.compare(this, other) >= 0 ? this : other;
   }

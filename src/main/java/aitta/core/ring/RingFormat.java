@@ -16,37 +16,40 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Encoding of a ring, on disk and between nodes. Numbers are big-endian; a varint has seven bits a
- * byte, the lowest first; a text has its length as a varint first.
+ * Encodes a ring for storage and gossip. Fixed-size numbers are big-endian. A varint has seven bits
+ * per byte, least significant first. A text is preceded by its length as a varint.
  *
  * <pre>
  * byte     format version: 1
  * text     ring id
  * byte     log2 Q
  * byte     N
- * varint   number of node ids, then each as text; below a node is its index in this list
- * varint   number of members, then of each:
+ * varint   number of node ids, then each id as text; "node" below is an index into this list
+ * varint   number of members, then for each member:
  *            varint node, text zone, 8 bytes weight (IEEE 754), varint version,
- *            byte 0 present, 1 removed, 2 leaving, 3 leaving by force, end of the record
- * Q times  varint epoch, byte 1 if forced, else 0, byte n, n varints: the owners, end of the record
- * 4 bytes  CRC32C of all before
+ *            byte state (0 present, 1 removed, 2 leaving, 3 leaving by force), record terminator
+ * Q times  varint epoch, byte forced (0 or 1), byte n, n varints (the owners),
+ *            varint length, then the previous owners, if any, encoded like the owners
+ * 4 bytes  CRC32C of all preceding bytes
  * </pre>
  *
- * Every later format keeps the first byte and the last four. What is added needs a higher feature
- * level, since an older node that merges two rings would drop it.
+ * Later formats must keep the first byte and the last four. A new field needs a higher feature
+ * level, because an older node would drop the field when it merges two rings.
  */
 public final class RingFormat {
   private static final int FORMAT = 1;
   private static final int CRC_BYTES = 4;
   private static final int MAX_LOG_RANGES = 16;
 
-  /** States by the byte that encodes them. */
+  /** The member states, indexed by the byte that encodes them. */
   private static final List<State> STATES =
       List.of(State.PRESENT, State.REMOVED, State.LEAVING, State.LEAVING_BY_FORCE);
 
   private RingFormat() {}
 
-  /** Encodes a ring: about 7 bytes a range with N = 3, and 40 a member. */
+  /**
+   * Encodes a ring. The result takes about 7 bytes per range (with N = 3) and 40 bytes per member.
+   */
   public static byte[] encode(Ring ring) {
     Output out = new Output(256 + 10 * ring.ranges()).putByte(FORMAT).putString(ring.id());
     out.putByte(Integer.numberOfTrailingZeros(ring.ranges())).putByte(ring.replicas());
@@ -81,7 +84,10 @@ public final class RingFormat {
     nodes.forEach(node -> out.putVarint(index.get(node)));
   }
 
-  /** Writes the node ids: all entries, and owners whose entry has not arrived yet. */
+  /**
+   * Writes the table of node ids and returns the index of each id. The table includes owners whose
+   * entry has not arrived yet.
+   */
   private static Map<NodeId, Integer> writeNodes(Ring ring, Output out) {
     List<NodeId> nodes =
         Stream.concat(
@@ -101,26 +107,29 @@ public final class RingFormat {
   }
 
   /**
-   * @throws MalformedException if the bytes are damaged, incomplete, of another format, or describe
-   *     no possible ring; the message says which
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws MalformedException if the bytes are corrupt, truncated, of another format, or describe
+   *     an invalid ring
    */
   public static Ring decode(byte[] bytes) {
     int length = bytes.length - CRC_BYTES;
     if (length <= 0) {
-      throw new MalformedException("a ring has more than " + bytes.length + " bytes");
+      throw new MalformedException(
+          "the ring is truncated: expected more than " + bytes.length + " bytes");
     }
     int stored = ByteBuffer.wrap(bytes).getInt(length);
     int computed = Hashes.crc32c(bytes, length);
     if (stored != computed) {
       throw new MalformedException(
-          "the checksum of the ring is %08x, not %08x as stored: its %d bytes are damaged"
+          "the ring is damaged: computed checksum %08x, but stored checksum %08x (%d bytes)"
               .formatted(computed, stored, bytes.length));
     }
     Input in = new Input(bytes, 0, length).expectFormat(FORMAT, "a ring");
     try {
       return read(in);
     } catch (IllegalArgumentException | IndexOutOfBoundsException | ArithmeticException e) {
-      throw new MalformedException("no possible ring: " + e.getMessage());
+      throw new MalformedException("the bytes describe an invalid ring: " + e.getMessage());
     }
   }
 
@@ -128,7 +137,8 @@ public final class RingFormat {
     String id = in.getString();
     int logRanges = in.getByte();
     if (logRanges > MAX_LOG_RANGES) {
-      throw new MalformedException("no ring has 2^" + logRanges + " ranges");
+      throw new MalformedException(
+          "a ring can have at most 2^" + MAX_LOG_RANGES + " ranges, not 2^" + logRanges);
     }
     int replicas = in.getByte();
     List<NodeId> nodes = new ArrayList<>();

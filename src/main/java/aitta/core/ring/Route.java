@@ -6,34 +6,35 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Owners and fallback nodes of a key, as this node knows them now.
+ * The owners and fallback nodes of a key, according to this node's current view.
  *
- * @param owners of its range, the first owner first
- * @param epoch of the replica set
- * @param reachable all nodes that can be reached, this one included
- * @param fallbacks nodes that can be reached and are no owners, in the order in which a sloppy
+ * @param owners the owners of the key's range, in preference order
+ * @param epoch the epoch of the range's replica set
+ * @param reachable all reachable nodes, including this one
+ * @param fallbacks the reachable nodes that are not owners, in the order in which a sloppy quorum
  *     write uses them
  */
 public record Route(
     int range, List<NodeId> owners, int epoch, Set<NodeId> reachable, List<NodeId> fallbacks) {
 
-  /** Finds routes; called for each request. */
+  /** Looks up the route of a key. It is called for every request. */
   @FunctionalInterface
   public interface Routes {
     Route of(Key key);
 
-    /** All nodes that can be reached; the same set as long as nothing has changed. */
+    /** Returns all reachable nodes. The same set is returned until reachability changes. */
     default Set<NodeId> reachable() {
       return Set.of();
     }
 
-    /** Records a decided replica set; later routes follow it. */
+    /** Records a decided replica set, so that later routes use its owners. */
     default void learn(ReplicaSet replicaSet) {}
   }
 
   /**
-   * Owner that {@code node} asks first: the next one after itself. One node asks the same owner for
-   * all keys of a range, so that their questions travel together; another node asks another one.
+   * Returns the owner that coordinator {@code node} contacts first: the owner after itself or, if
+   * it is not an owner, one chosen by its hash. A coordinator thus picks the same owner for all
+   * keys of a range, which lets it batch requests, while different coordinators spread the load.
    */
   public NodeId first(NodeId node) {
     int own = owners.indexOf(node);

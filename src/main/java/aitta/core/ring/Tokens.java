@@ -6,11 +6,11 @@ import aitta.core.model.Token;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Tokens (virtual nodes) of one node: one on each range, numbered in an order derived from the
- * node's id. They never move when others join or leave.
+ * The tokens (virtual nodes) of one node. The node has one token on each range, and ranks them in a
+ * pseudo-random order derived from its id. Ranks do not change when other nodes join or leave.
  *
- * <p>The numbering is a permutation, so every node has the same number of low tokens. Random tokens
- * would vary in density, and the load with them.
+ * <p>The ranking is a permutation, so every node has the same number of low-ranked tokens.
+ * Independent random tokens would vary in density, and so would the load.
  */
 final class Tokens {
   private static final int ROUNDS = 4;
@@ -23,7 +23,9 @@ final class Tokens {
   private final int[] multiply = new int[ROUNDS];
 
   /**
-   * @param ranges Q, a power of two
+   * Derives the tokens of a node from its id.
+   *
+   * @param ranges the number of ranges (Q), a power of two
    */
   Tokens(NodeId id, int ranges) {
     Token hash = md5(id);
@@ -33,11 +35,14 @@ final class Tokens {
     for (int i = 0; i < ROUNDS; i++) {
       long key = mix(hash.high() + GOLDEN * (i + 1));
       add[i] = (int) key;
-      multiply[i] = (int) (key >>> 32) | 1; // an odd factor has an inverse modulo a power of two
+      multiply[i] = (int) (key >>> 32) | 1; // An odd factor is invertible modulo a power of two.
     }
   }
 
-  /** Number of the token on {@code range}: 0 to Q − 1, each exactly once. */
+  /**
+   * Returns the rank of this node's token on {@code range}. Each rank from 0 to Q − 1 occurs
+   * exactly once.
+   */
   int number(int range) {
     int mask = ranges - 1;
     int x = range;
@@ -49,8 +54,8 @@ final class Tokens {
   }
 
   /**
-   * Relative position of the token on {@code range} among all tokens of this node, between 0 and 1.
-   * A random fraction keeps tokens of different nodes from tying.
+   * Returns the rank of this node's token on {@code range}, scaled to between 0 and 1. A
+   * pseudo-random fraction is added to avoid ties between nodes.
    */
   double place(int range) {
     double fraction = ((mix(seed + GOLDEN * range) >>> 11) + 0.5) * 0x1p-53;
@@ -58,20 +63,20 @@ final class Tokens {
   }
 
   /**
-   * Distance of a range to a token. Of many nodes, each is the nearest with a probability
-   * proportional to its {@code rate} (a race of exponential clocks).
+   * Returns the distance from a range to a token. Distances are exponentially distributed, so each
+   * node is the nearest one with a probability proportional to its {@code rate}.
    *
-   * @param place from {@link #place}
+   * @param place the scaled rank of the token, from {@link #place}
    */
   static double distance(double place, double rate) {
-    return -StrictMath.log1p(-place) / rate; // StrictMath: the same bits on every machine
+    return -StrictMath.log1p(-place) / rate; // StrictMath gives identical results on every machine.
   }
 
   private static Token md5(NodeId id) {
     return Token.of(Md5.start().digest(id.value().getBytes(StandardCharsets.US_ASCII)));
   }
 
-  /** Mixes every bit of {@code z} into all 64. */
+  /** Applies the SplitMix64 finalizer, in which every output bit depends on every input bit. */
   private static long mix(long z) {
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

@@ -1,18 +1,20 @@
 /**
  * Ownership of key ranges. {@link aitta.core.ring.Placement} computes the owners that each range
- * should have; {@link aitta.core.ring.Ring} holds the owners it has, as replica sets with an epoch.
- * Dynamo, SOSP 2007, sections 4.2, 4.3, 4.6 and 6.2 (strategy 3: Q equal ranges).
+ * should have. {@link aitta.core.ring.Ring} holds the owners that it currently has, as a replica
+ * set with an epoch. Dynamo, SOSP 2007, sections 4.2, 4.3, 4.6 and 6.2 (strategy 3: Q equal-sized
+ * ranges).
  *
  * <h2>Placement</h2>
  *
- * Each node has one token on every range, numbered in an order hashed from its id. A range takes
- * the N nodes with the lowest numbers relative to their weights, from different zones if possible,
- * and no node exceeds 1.05 × its fair share (1.06 × or one range more where zones require it).
- * Bounded loads: Mirrokni et al., <em>Consistent Hashing with Bounded Loads</em>, 2016. Dynamo's
- * random tokens would leave shares uneven, and move more: see the right-hand columns.
+ * Each node has one token on every range, and ranks its tokens in an order hashed from its id. A
+ * range is placed on the N nodes with the lowest ranks relative to their weights, in different
+ * zones if possible. No node exceeds 1.05 × its fair share (1.06 × or one range more if zones
+ * require it); see Mirrokni et al., <em>Consistent Hashing with Bounded Loads</em>, 2016. Dynamo's
+ * random tokens would leave shares uneven and move more data, as the right-hand columns below show.
  *
- * <p>Measured over 100 random rings of S nodes, for one join and one leave: ranges moved relative
- * to the minimum, the fullest node relative to its fair share, the busiest primary to Q / S.
+ * <p>The table was measured on 100 random rings of S nodes, for one join and one leave. It shows
+ * the moved replicas relative to the minimum, the load of the fullest node relative to its fair
+ * share, and the ranges of the busiest primary relative to Q / S.
  *
  * <pre>
  *                               moved         fullest  primary    moved with 64 hashed tokens
@@ -35,20 +37,23 @@
  *   50  1024  3              1.24   1.41        1.05     1.15
  * </pre>
  *
- * With all nodes in one zone, QN of 4 S² or more keeps the worst case below 1.25.
+ * With all nodes in one zone, the worst case stays below 1.25 if Q × N is at least 4 × S².
  *
- * <h2>Changes of a replica set</h2>
+ * <h2>Changing a replica set</h2>
  *
- * A majority of the owners in one epoch decides the next: Lamport, <em>Paxos Made Simple</em>,
- * 2001, one instance for each range and epoch. Dynamo (4.8) leaves this to gossip and operators.
+ * A majority of the owners in one epoch decides the owners of the next, with one Paxos instance per
+ * range and epoch (Lamport, <em>Paxos Made Simple</em>, 2001). Dynamo (section 4.8) leaves this to
+ * gossip and operators.
  *
  * <ul>
- *   <li>An epoch adds, replaces or removes one owner, so majorities of successive epochs overlap.
- *   <li>An owner that has accepted the next replica set is sealed: its replica takes no writes and
- *       counts for no strict read until it learns the decision. Anyone may complete the decision.
- *   <li>The next epoch is proposed only while no owner is catching up and all have exchanged.
- *   <li>An owner that may have lost data has no vote, and a new one does not count for strict
- *       reads, until it has caught up.
+ *   <li>Each epoch adds, replaces or removes one owner, so majorities of successive epochs overlap.
+ *   <li>An owner that has accepted the next replica set is <em>sealed</em>: until it learns the
+ *       decision, its replica accepts no writes and does not count for strict reads. Any node may
+ *       complete the decision.
+ *   <li>The next epoch is proposed only when no owner is catching up and all owners have
+ *       synchronized their data.
+ *   <li>Until it has caught up, an owner that may have lost data does not vote, and a new owner
+ *       does not count for strict reads.
  * </ul>
  */
 package aitta.core.ring;

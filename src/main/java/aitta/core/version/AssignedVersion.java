@@ -1,11 +1,12 @@
 package aitta.core.version;
 
 /**
- * New version of a key, not on disk yet. It may be only prepared, and never be stored.
+ * A new version of a key that has been assigned a dot but is not persisted yet. A version that is
+ * only prepared may never be stored.
  *
- * @param siblings all siblings of the key, to be sent to the other owners
- * @param superseded context that the write replaced
- * @param timestamp of the version: the node's clock must not fall behind it
+ * @param siblings all siblings of the key after the write, to be sent to the other owners
+ * @param superseded the causal context that the write replaced
+ * @param timestamp the version's hybrid logical time, to which the node must advance its clock
  */
 public record AssignedVersion(Siblings siblings, Dot dot, Context superseded, long timestamp)
     implements NextVersion {}

@@ -1,26 +1,28 @@
 package aitta.core.version;
 
 /**
- * The versions of a key that a client has seen: the content of a context token.
+ * The versions of a key that a client has seen, which is the content of a context token.
  *
- * <p>A stored context gains an entry for each writer id, and replicas draw new ids at every start.
- * To keep tokens small, a long context is <em>abbreviated</em>: it names only the versions that the
- * client was shown. Before a write with such a context, the coordinator asks the owners for the
- * history of these versions, see {@link aitta.core.quorum.HistoryRound}.
+ * <p>A stored context gains an entry for each writer id, and replicas choose new ids at every
+ * start. To keep tokens small, a long context is <em>abbreviated</em>: it names only the versions
+ * that were returned to the client. Before a write with such a context, the coordinator fetches the
+ * history of these versions from the owners, see {@link aitta.core.quorum.HistoryRound}.
  *
- * @param context dots of the versions
- * @param timestamp highest hybrid logical time among them; a write that supersedes them is newer
- * @param abbreviated whether {@code context} leaves out what these versions have superseded
+ * @param context the dots of the versions
+ * @param timestamp the highest hybrid logical time of the versions; a write that supersedes them
+ *     gets a higher one
+ * @param abbreviated whether {@code context} omits the versions that these have superseded
  */
 public record ClientContext(Context context, long timestamp, boolean abbreviated) {
   public static final ClientContext NOTHING = new ClientContext(Context.EMPTY, 0);
 
   /**
-   * Number of entries above which a context is abbreviated. An entry takes 9 to 17 bytes.
+   * The number of entries above which a context is abbreviated. An entry takes 9 to 17 bytes.
    *
-   * <p>Without restarts, a key with three owners stays below this limit: each owner adds at most
-   * two vector entries and eight single dots. That matters for concurrent writers, because a digest
-   * cannot supply their history while it has a sibling that they have not seen.
+   * <p>Without restarts, a key with three owners stays below this limit, because each owner adds at
+   * most two vector entries and eight single dots. This matters for concurrent writers: an
+   * abbreviated context cannot be completed from a replica that has a sibling which the client has
+   * not seen.
    */
   public static final int MAX_ENTRIES = 32;
 
@@ -29,12 +31,12 @@ public record ClientContext(Context context, long timestamp, boolean abbreviated
     this(context, timestamp, false);
   }
 
-  /** Creates the context of some dots whose timestamps are unknown. */
+  /** Creates a client context for dots whose timestamps are unknown. */
   public static ClientContext of(Context context) {
     return new ClientContext(context, 0);
   }
 
-  /** Returns a context that covers both. */
+  /** Returns the union of both contexts. */
   public ClientContext join(ClientContext other) {
     return new ClientContext(
         context.join(other.context),

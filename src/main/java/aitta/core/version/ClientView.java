@@ -7,14 +7,15 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * View that a client gets of a key's siblings.
+ * The siblings of a key as they are presented to a client.
  *
- * <p>Under the conflict policy {@code siblings}: nothing if no version is live, the version if it
- * is the only one, else all of them, tombstones and expired ones as deleted. Under {@code latest}:
- * the newest version, whatever policy it was written under.
+ * <p>Under the conflict policy {@code siblings}, a client sees nothing if no version is live, and
+ * otherwise all versions, with tombstones and expired versions marked as deleted. Under the policy
+ * {@code latest} (last write wins), it sees only the newest version, regardless of the policy under
+ * which that version was written.
  */
 public sealed interface ClientView {
-  /** No version is live. */
+  /** The key reads as absent, because it was never written, is deleted, or has expired. */
   enum Nothing implements ClientView {
     INSTANCE
   }
@@ -23,7 +24,7 @@ public sealed interface ClientView {
   record One(Version version) implements ClientView {}
 
   /**
-   * At least two versions, one of them live, in the order of their dots. Expired ones appear as
+   * Two or more siblings, of which at least one is live, ordered by dot. Expired versions appear as
    * tombstones.
    */
   record Several(List<Version> versions) implements ClientView {
@@ -31,7 +32,10 @@ public sealed interface ClientView {
       versions = List.copyOf(versions);
     }
 
-    /** Entity tag of all versions together; changes whenever one comes, goes or expires. */
+    /**
+     * Returns an entity tag for the whole set of siblings. It changes whenever a version is added,
+     * removed or expires.
+     */
     public String etag() {
       MessageDigest digest = Md5.start();
       for (Version version : versions) {
@@ -43,10 +47,10 @@ public sealed interface ClientView {
   }
 
   /**
-   * Resolves siblings by the bucket's conflict policy.
+   * Resolves siblings according to the bucket's conflict policy.
    *
-   * @param latest whether the policy is {@code latest}
-   * @param nowMillis wall clock, only for times to live
+   * @param latest whether the policy is {@code latest} (last write wins)
+   * @param nowMillis the wall-clock time, used only to check expiry
    */
   static ClientView of(Siblings siblings, boolean latest, long nowMillis) {
     List<Version> versions = siblings.versions();
@@ -65,7 +69,7 @@ public sealed interface ClientView {
         : new Several(versions.stream().map(version -> version.at(nowMillis)).toList());
   }
 
-  /** Entity tag, without quotes; null if there is nothing. */
+  /** Returns the entity tag without quotes, or null if the key reads as absent. */
   default String currentEtag() {
     if (this instanceof One one) {
       return one.version().etag();

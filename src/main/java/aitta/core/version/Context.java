@@ -9,16 +9,16 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Causal context: a set of dots, as a version vector and single dots. The entry {@code i:n} of the
- * vector stands for the dots 1 to n of writer i; single dots are those it does not cover.
- * Immutable.
+ * An immutable causal context: a set of dots, represented as a version vector plus single dots. The
+ * vector entry {@code i:n} stands for the dots 1 to n of writer i. Single dots are the dots that
+ * the vector does not cover.
  */
 public final class Context {
   public static final Context EMPTY = new Context(new long[0], new long[0], List.of());
 
-  private final long[] writers; // ascending, unsigned
-  private final long[] counters; // of the writer at the same index
-  private final List<Dot> dots; // ascending, none covered by the vector
+  private final long[] writers; // The writer ids of the vector, in ascending unsigned order.
+  private final long[] counters; // The counter of the writer at the same index.
+  private final List<Dot> dots; // The single dots, ascending. The vector covers none of them.
 
   private Context(long[] writers, long[] counters, List<Dot> dots) {
     this.writers = writers;
@@ -26,27 +26,29 @@ public final class Context {
     this.dots = dots;
   }
 
-  /** Context of one single dot. */
+  /** Returns a context that contains only {@code dot}. */
   public static Context ofDot(Dot dot) {
     return new Context(new long[0], new long[0], List.of(dot));
   }
 
-  /** Context of single dots. */
+  /** Returns a context that contains exactly the given dots, as single dots. */
   public static Context ofDots(List<Dot> dots) {
     return EMPTY.withDots(dots, List.of());
   }
 
   /**
-   * Context of the dots 1 to {@code counter} of {@code writer}; empty for 0.
+   * Returns a context that contains the dots 1 to {@code counter} of {@code writer}. It is empty if
+   * {@code counter} is 0.
    *
    * @throws IllegalArgumentException if {@code counter} is negative
    */
   public static Context upTo(long writer, long counter) {
     if (counter < 0) {
-      throw new IllegalArgumentException("counters start at 1, not at " + counter);
+      throw new IllegalArgumentException("the counter must not be negative, but is " + counter);
     }
     if (counter == 0) {
-      return EMPTY; // an entry without dots would be a second form of the same context
+      // An entry with counter 0 would be a second representation of the empty context.
+      return EMPTY;
     }
     return new Context(new long[] {writer}, new long[] {counter}, List.of());
   }
@@ -55,18 +57,24 @@ public final class Context {
     return writers.length == 0 && dots.isEmpty();
   }
 
-  /** Number of vector entries and single dots; determines the size of a token. */
+  /**
+   * Returns the number of vector entries plus single dots, which determines the size of a context
+   * token.
+   */
   public int size() {
     return writers.length + dots.size();
   }
 
-  /** Vector entry of {@code writer}; 0 if there is none. */
+  /** Returns the counter of {@code writer} in the version vector, or 0 if it has no entry. */
   public long counterOf(long writer) {
     int at = indexOf(writer);
     return at < 0 ? 0 : counters[at];
   }
 
-  /** Highest counter of {@code writer} in the vector or a single dot; 0 if there is none. */
+  /**
+   * Returns the highest counter of {@code writer} in the vector or among the single dots, or 0 if
+   * there is none.
+   */
   public long highestOf(long writer) {
     long highest = counterOf(writer);
     for (Dot dot : dots) {
@@ -82,8 +90,8 @@ public final class Context {
   }
 
   /**
-   * Whether joining {@code other} would change nothing. A vector entry is covered only by another
-   * entry, never by single dots: which counters a key has used is not known.
+   * Returns whether joining {@code other} would leave this context unchanged. Single dots never
+   * cover a vector entry, because the counters that a writer has used for this key are not known.
    */
   public boolean covers(Context other) {
     if (this == other) {
@@ -102,7 +110,7 @@ public final class Context {
     return true;
   }
 
-  /** Union of both contexts. */
+  /** Returns the union of both contexts. */
   public Context join(Context other) {
     if (covers(other)) {
       return this;
@@ -145,20 +153,23 @@ public final class Context {
     return new Context(writers, counters, kept.stream().sorted().distinct().toList());
   }
 
-  /** Adds {@code dot} as a single dot. */
+  /** Returns a context that also contains {@code dot}, without the writer's earlier dots. */
   public Context with(Dot dot) {
     return join(ofDot(dot));
   }
 
   /**
-   * Adds every dot of the writer up to {@code dot}. Only for the writer itself, which knows them
-   * all.
+   * Returns a context that also contains {@code dot} and all earlier dots of its writer. Only that
+   * writer may call this, because only it is certain to have seen them all.
    */
   public Context advancedTo(Dot dot) {
     return join(upTo(dot.writer(), dot.counter()));
   }
 
-  /** Keeps only the {@code most} highest single dots of each writer. */
+  /**
+   * Returns a copy that keeps the whole vector but only the {@code most} highest single dots of
+   * each writer.
+   */
   Context withFewSingles(int most) {
     List<Dot> kept = new ArrayList<>(dots.size());
     for (int i = 0; i < dots.size(); i++) {
@@ -174,7 +185,7 @@ public final class Context {
     return counterOf(dot.writer()) >= dot.counter();
   }
 
-  /** Index of {@code writer} in the vector; negative if it is not there. */
+  /** Returns the index of {@code writer} in the vector, or -1 if it has no entry. */
   int indexOf(long writer) {
     int low = 0;
     int high = writers.length - 1;
@@ -194,7 +205,12 @@ public final class Context {
 
   Dot entryAt(long index) {
     if (index < 0 || index >= writers.length) {
-      throw new MalformedException("no entry " + index + " in a vector of " + writers.length);
+      throw new MalformedException(
+          "index "
+              + index
+              + " is out of bounds for a version vector with "
+              + writers.length
+              + " entries");
     }
     return new Dot(writers[(int) index], counters[(int) index]);
   }
@@ -212,7 +228,9 @@ public final class Context {
   }
 
   /**
-   * @throws MalformedException unless the bytes are what {@link #writeTo} makes
+   * Reads a context that {@link #writeTo} wrote.
+   *
+   * @throws MalformedException if the input is not a valid encoding
    */
   public static Context readFrom(Input in) {
     int entries = in.getCount(9);
@@ -222,13 +240,15 @@ public final class Context {
       writers[i] = in.getLong();
       counters[i] = in.getVarint();
       if (counters[i] < 1 || i > 0 && Long.compareUnsigned(writers[i - 1], writers[i]) >= 0) {
-        throw new MalformedException("the entries of a context are not in order");
+        throw new MalformedException(
+            "invalid context: vector entries must be sorted by writer and have positive counters");
       }
     }
     List<Dot> dots = Dot.readAscending(in);
     Context context = new Context(writers, counters, dots);
     if (dots.stream().anyMatch(context::vectorCovers)) {
-      throw new MalformedException("a single dot that the vector covers");
+      throw new MalformedException(
+          "invalid context: a single dot is already covered by the version vector");
     }
     return context;
   }

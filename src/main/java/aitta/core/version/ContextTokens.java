@@ -12,39 +12,44 @@ import java.util.List;
 import javax.crypto.Mac;
 
 /**
- * Encodes client contexts as opaque tokens, and checks and decodes them. A keyed checksum
- * (HMAC-SHA256 over bucket, key and content, cut to 96 bits) rejects tokens that were damaged,
- * invented, or made for another key. Safe for use by many threads.
+ * Encodes client contexts as opaque tokens, and validates and decodes them. A keyed checksum
+ * (HMAC-SHA256 over bucket, key and content, truncated to 96 bits) detects tokens that are corrupt,
+ * forged, or issued for another key. This class is thread-safe.
  */
 public final class ContextTokens {
-  /** Default length limit of a token, in characters. */
+  /** The default maximum length of a token, in characters. */
   public static final int USUAL_MAX = 8192;
 
   private static final int FORMAT = 3;
 
   private final int maxCharacters;
-  private final List<KeyedChecksum> secrets; // the first one signs, all check
+  private final List<KeyedChecksum> secrets; // The first secret signs; all of them verify.
 
   /**
-   * @param secrets each of at least 16 bytes. The first one signs; the others belong to clusters
-   *     whose data was restored here, and only check
+   * Creates a token codec with the default length limit.
+   *
+   * @param secrets the secrets, at least 16 bytes each. The first one signs tokens. The others
+   *     belong to clusters whose data was restored into this one, and only verify tokens
    */
   public ContextTokens(List<byte[]> secrets) {
     this(secrets, USUAL_MAX);
   }
 
   /**
-   * @param maxCharacters longest token that is accepted; no limit for new ones
+   * Creates a token codec with a custom length limit.
+   *
+   * @param maxCharacters the maximum length that {@link #decode} accepts; it does not limit {@link
+   *     #encode}
    */
   public ContextTokens(List<byte[]> secrets, int maxCharacters) {
     if (secrets.isEmpty()) {
-      throw new IllegalArgumentException("context tokens need a secret");
+      throw new IllegalArgumentException("at least one secret is required to sign context tokens");
     }
     this.maxCharacters = maxCharacters;
     this.secrets = secrets.stream().map(KeyedChecksum::new).toList();
   }
 
-  /** Creates a token: URL-safe base64 without padding. */
+  /** Encodes a context as a token in URL-safe base64 without padding. */
   public String encode(Key key, ClientContext seen) {
     Output out = new Output(32 + seen.context().encodedSizeBound());
     out.putByte(FORMAT).putByte(seen.abbreviated() ? 1 : 0).putLong(seen.timestamp());
@@ -55,28 +60,29 @@ public final class ContextTokens {
   }
 
   /**
-   * Checks and decodes a token.
+   * Validates and decodes a token.
    *
-   * @throws InvalidContextException unless {@link #encode} made {@code text} for this key with one
-   *     of the secrets
+   * @throws InvalidContextException unless {@link #encode} produced {@code text} for this key with
+   *     one of the secrets
    */
   public ClientContext decode(Key key, String text) throws InvalidContextException {
     if (text.length() > maxCharacters) {
       throw new InvalidContextException(
-          "has " + text.length() + " characters; at most " + maxCharacters + " are taken");
+          "has " + text.length() + " characters; at most " + maxCharacters + " are allowed");
     }
     byte[] bytes;
     try {
       bytes = Base64.getUrlDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw new InvalidContextException("is not a token that this store has given out");
+      throw new InvalidContextException("is not a token that this store issued");
     }
-    if (!text(bytes).equals(text)) { // the decoder looks at neither padding nor left-over bits
-      throw new InvalidContextException("was damaged at its end");
+    // The base64 decoder ignores padding and unused trailing bits, so they are checked here.
+    if (!text(bytes).equals(text)) {
+      throw new InvalidContextException("has invalid trailing characters");
     }
     int contentLength = bytes.length - KeyedChecksum.BYTES;
     if (contentLength < 1) {
-      throw new InvalidContextException("is cut short");
+      throw new InvalidContextException("is truncated");
     }
     byte[] content = Arrays.copyOf(bytes, contentLength);
     byte[] checksum = Arrays.copyOfRange(bytes, contentLength, bytes.length);
@@ -85,7 +91,7 @@ public final class ContextTokens {
         return read(content);
       }
     }
-    throw new InvalidContextException("was damaged, or made for another key or another store");
+    throw new InvalidContextException("is damaged, or was issued for another key or another store");
   }
 
   private static String text(byte[] bytes) {
@@ -115,7 +121,10 @@ public final class ContextTokens {
     return KeyedChecksum.end(mac, content);
   }
 
-  /** Adds a name with its length: else bytes could move between it and what follows. */
+  /**
+   * Adds a length-prefixed name to the checksum. Without the length, bytes could be moved between
+   * the name and the following data without changing the checksum.
+   */
   private static void update(Mac mac, byte[] name) {
     mac.update((byte) (name.length >>> 8));
     mac.update((byte) name.length);
@@ -123,8 +132,8 @@ public final class ContextTokens {
   }
 
   /**
-   * Thrown for a context token that this cluster did not issue for this key. The message completes
-   * "the context …".
+   * Thrown when a context token was not issued by this cluster for this key. The message completes
+   * the sentence "the context …".
    */
   public static final class InvalidContextException extends Exception {
 

@@ -6,12 +6,13 @@ import aitta.core.codec.Output;
 import java.util.List;
 
 /**
- * Summary of {@link Siblings} without values, sufficient to compare what two replicas know of a
- * key. A read asks one owner for the value, and the others of its quorum for this.
+ * A summary of {@link Siblings} without the values, which suffices to compare the states of a key
+ * on two replicas. A read fetches the values from one owner and only digests from the rest of its
+ * quorum.
  *
- * @param context all dots that the siblings have seen
- * @param dots dots of the present versions, ascending
- * @param newest newest {@code latest} version ever seen
+ * @param context all dots that the replica has seen for the key
+ * @param dots the dots of the current versions, in ascending order
+ * @param newest the newest last-write-wins version that the replica has ever seen
  */
 public record Digest(Context context, List<Dot> dots, Newest newest) {
   public static final Digest EMPTY = new Digest(Context.EMPTY, List.of(), Newest.NONE);
@@ -20,22 +21,26 @@ public record Digest(Context context, List<Dot> dots, Newest newest) {
     dots = List.copyOf(dots);
   }
 
-  /** Whether joining the siblings of {@code other} would change nothing. */
+  /**
+   * Returns whether joining the siblings that {@code other} summarizes would leave this replica's
+   * siblings unchanged.
+   */
   public boolean includes(Digest other) {
     if (!newest.isAtLeast(other.newest) || !context.covers(other.context)) {
       return false;
     }
     for (Dot dot : dots) {
       if (other.context.covers(dot) && !other.dots.contains(dot)) {
-        return false; // the other side has dropped it, this one not
+        return false; // The other replica has dropped this version, but this one still has it.
       }
     }
     return true;
   }
 
   /**
-   * Whether {@code other} has a version that is neither present nor superseded here. If not, this
-   * side may still hold versions that {@code other} has dropped: see {@link #includes}.
+   * Returns whether {@code other} has a version that this replica has never seen. Even if the
+   * result is false, this replica may hold versions that {@code other} has dropped; {@link
+   * #includes} checks for both.
    */
   public boolean lacksVersionOf(Digest other) {
     for (Dot dot : other.dots) {
@@ -53,14 +58,17 @@ public record Digest(Context context, List<Dot> dots, Newest newest) {
   }
 
   /**
-   * @throws MalformedException unless the bytes are what {@link #writeTo} makes
+   * Reads a digest that {@link #writeTo} wrote.
+   *
+   * @throws MalformedException if the input is not a valid encoding
    */
   public static Digest readFrom(Input in) {
     Context context = Context.readFrom(in);
     Newest newest = Newest.readFrom(in);
     List<Dot> dots = Dot.readAscending(in);
     if (!dots.stream().allMatch(context::covers)) {
-      throw new MalformedException("a version that its context does not cover");
+      throw new MalformedException(
+          "invalid digest: the context does not cover the dot of a version");
     }
     return new Digest(context, dots, newest);
   }

@@ -8,25 +8,28 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Unique id of one write: a writer id and a counter. A replica has one counter for all its keys, so
- * those of one key have gaps. Never reused, since each start of a replica, and each term of a Raft
- * leader, has a new writer id. Preguiça et al., <em>Dotted Version Vectors</em>, 2012, section 4.
+ * The unique id of one write, consisting of a writer id and a counter. Preguiça et al., <em>Dotted
+ * Version Vectors</em>, 2012, section 4.
+ *
+ * <p>A replica uses one counter for all its keys, so the counters of one key have gaps. A dot is
+ * never reused, because each start of a replica and each term of a Raft leader has a new writer id.
  *
  * @param writer 64 random bits, or {@link #DECIDED}
- * @param counter from 1 on
+ * @param counter the writer's sequence number, starting at 1
  */
 public record Dot(long writer, long counter) implements Comparable<Dot> {
 
   /**
-   * Reserved writer id whose counters are the change ids of one range's Raft log. These restart in
-   * a new cluster, so the versions that clients see have the random writer id of a leader instead.
+   * The reserved writer id whose counters are the change ids of one range's Raft log. Change ids
+   * start over in a new cluster, so the versions that clients see carry the random writer id of a
+   * leader instead.
    */
   public static final long DECIDED = 2;
 
-  /** Lowest random writer id, unsigned. */
+  /** The lowest random writer id, compared as unsigned. Lower ids are reserved. */
   public static final long FIRST_RANDOM = 1L << 16;
 
-  /** Draws a new writer id. */
+  /** Returns a new random writer id outside the reserved range. */
   public static long drawWriter(RandomGenerator random) {
     long writer = random.nextLong();
     while (Long.compareUnsigned(writer, FIRST_RANDOM) < 0) {
@@ -37,7 +40,7 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
 
   public Dot {
     if (counter < 1) {
-      throw new IllegalArgumentException("the counter of a dot starts at 1, not at " + counter);
+      throw new IllegalArgumentException("the counter of a dot must be at least 1, not " + counter);
     }
   }
 
@@ -47,7 +50,7 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
     return order != 0 ? order : Long.compare(counter, other.counter);
   }
 
-  /** Strong entity tag, without quotes. */
+  /** Returns the dot as a strong HTTP entity tag, without quotes. */
   public String etag() {
     return Long.toHexString(writer) + "-" + Long.toHexString(counter);
   }
@@ -57,13 +60,15 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
   }
 
   /**
-   * @throws MalformedException unless the bytes are what {@link #writeTo} makes
+   * Reads a dot that {@link #writeTo} wrote.
+   *
+   * @throws MalformedException if the input is not a valid encoding
    */
   public static Dot readFrom(Input in) {
     long writer = in.getLong();
     long counter = in.getVarint();
     if (counter < 1) {
-      throw new MalformedException("a dot with counter " + counter);
+      throw new MalformedException("the counter of a dot must be at least 1, not " + counter);
     }
     return new Dot(writer, counter);
   }
@@ -74,14 +79,17 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
     dots.forEach(dot -> dot.writeTo(out));
   }
 
-  /** Reads what {@link #writeAll} wrote of a sorted list. */
+  /**
+   * Reads a list that {@link #writeAll} wrote, and checks that its dots are in strictly ascending
+   * order.
+   */
   static List<Dot> readAscending(Input in) {
     int count = in.getCount(9);
     List<Dot> dots = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       Dot dot = readFrom(in);
       if (i > 0 && dots.get(i - 1).compareTo(dot) >= 0) {
-        throw new MalformedException("the dots are not in order");
+        throw new MalformedException("invalid list of dots: expected strictly ascending order");
       }
       dots.add(dot);
     }

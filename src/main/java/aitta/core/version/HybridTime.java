@@ -1,16 +1,16 @@
 package aitta.core.version;
 
 /**
- * Hybrid logical timestamps: 48 bits of wall clock in ms since 1970, then 16 bits that count events
- * within a millisecond or while the clock lags. Kulkarni et al., <em>Logical Physical Clocks</em>,
- * 2014, section 3.
+ * Operations on hybrid logical timestamps. The upper 48 bits are the wall-clock time in ms since
+ * 1970. The lower 16 bits count events within one millisecond, or while the wall clock lags behind.
+ * Kulkarni et al., <em>Logical Physical Clocks</em>, 2014, section 3.
  */
 public final class HybridTime {
   private static final int LOGICAL_BITS = 16;
 
   private HybridTime() {}
 
-  /** First timestamp of a millisecond. */
+  /** Returns the lowest timestamp of the given millisecond. */
   public static long ofMillis(long millis) {
     return millis << LOGICAL_BITS;
   }
@@ -19,14 +19,18 @@ public final class HybridTime {
     return timestamp >>> LOGICAL_BITS;
   }
 
-  /** Next timestamp: above {@code last}, and not before {@code nowMillis}. */
+  /**
+   * Returns the next timestamp, which is greater than {@code last} and not earlier than {@code
+   * nowMillis}.
+   */
   public static long next(long last, long nowMillis) {
     return Math.max(last + 1, ofMillis(nowMillis));
   }
 
   /**
-   * Advances the clock to a received timestamp. Ignores timestamps more than {@code maxAheadMillis}
-   * ahead, so that one broken clock does not spread.
+   * Returns the clock value after receiving a timestamp from another node. A timestamp more than
+   * {@code maxAheadMillis} in the future is ignored, so that one broken clock does not affect other
+   * nodes.
    */
   public static long observe(long last, long received, long nowMillis, long maxAheadMillis) {
     return received > ofMillis(nowMillis + maxAheadMillis) ? last : Math.max(last, received);

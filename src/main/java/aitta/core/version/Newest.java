@@ -5,13 +5,15 @@ import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 
 /**
- * Newest {@code latest} version that a replica has ever seen of a key; older ones are dropped. Part
- * of the siblings, since otherwise a join would depend on the order of merges: A writes a1, B a
- * later b1, and C replaces b1 alone. Without this, a1 would survive if it met the state of C first,
- * and not if it met that of B.
+ * Identifies the newest last-write-wins ({@code latest}) version of a key that a replica has ever
+ * seen. Older last-write-wins versions are dropped.
  *
- * @param timestamp hybrid logical time; 0 for none
- * @param dot breaks ties; null for none
+ * <p>It is part of the siblings, because the result of joins would otherwise depend on their order.
+ * For example, A writes a1, B later writes b1, and C replaces only b1. Without this record, a1
+ * would survive if it were merged with C's state first, but not if it were merged with B's first.
+ *
+ * @param timestamp the version's hybrid logical time, or 0 if there is no such version
+ * @param dot the version's dot, which breaks ties, or null if there is no such version
  */
 public record Newest(long timestamp, Dot dot) {
   public static final Newest NONE = new Newest(0, null);
@@ -47,7 +49,8 @@ public record Newest(long timestamp, Dot dot) {
   static Newest readFrom(Input in) {
     int kind = in.getByte();
     if (kind > 1) {
-      throw new MalformedException("a newest version of kind " + kind);
+      throw new MalformedException(
+          "the presence flag of the newest version must be 0 or 1, not " + kind);
     }
     return kind == 0 ? NONE : new Newest(in.getLong(), Dot.readFrom(in));
   }

@@ -1,13 +1,16 @@
 package aitta.core.version;
 
-/** Result of assigning the next version of a key: an {@link AssignedVersion}, or a refusal. */
+/**
+ * The result of assigning the next version of a key: either an {@link AssignedVersion} or a
+ * rejection.
+ */
 public sealed interface NextVersion permits AssignedVersion, NextVersion.Rejected {
-  /** The write is refused, and nothing has changed. */
+  /** The write was rejected and has changed nothing. */
   sealed interface Rejected extends NextVersion {}
 
-  /** The write would leave more siblings, or more bytes of them, than allowed. */
+  /** The write would exceed the limit on the number or total size of the key's siblings. */
   record TooMany(int count, long bytes) implements Rejected {}
 
-  /** The context of the write has dots that this writer has not assigned. */
+  /** The write's context contains a dot of this writer that the writer has never assigned. */
   record NeverAssigned(long counter, long assigned) implements Rejected {}
 }

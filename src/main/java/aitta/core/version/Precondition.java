@@ -3,23 +3,23 @@ package aitta.core.version;
 import java.util.Set;
 
 /**
- * Precondition of a write on the present state of its key. RFC 9110, section 13, with strong
- * comparison.
+ * An HTTP precondition that the current state of a key must meet for a write to proceed. Entity
+ * tags use strong comparison. RFC 9110, section 13.
  */
 public sealed interface Precondition {
-  /** {@code If-None-Match: *}. */
+  /** {@code If-None-Match: *}, which requires that the key has no live version. */
   enum NothingLive implements Precondition {
     INSTANCE
   }
 
-  /** {@code If-Match: *}. */
+  /** {@code If-Match: *}, which requires that the key has a live version. */
   enum SomethingLive implements Precondition {
     INSTANCE
   }
 
   /**
-   * {@code If-Match} with entity tags, without quotes, of single versions or of all siblings
-   * together.
+   * {@code If-Match}, which requires that the key's current entity tag is one of {@code etags}. The
+   * tags are unquoted, and each identifies a single version or a whole set of siblings.
    */
   record Matches(Set<String> etags) implements Precondition {
     public Matches {
@@ -27,7 +27,10 @@ public sealed interface Precondition {
     }
   }
 
-  /** {@code If-None-Match} with entity tags: none of them matches. */
+  /**
+   * {@code If-None-Match}, which requires that the key's current entity tag is not one of {@code
+   * etags}.
+   */
   record MatchesNone(Set<String> etags) implements Precondition {
     public MatchesNone {
       etags = Set.copyOf(etags);

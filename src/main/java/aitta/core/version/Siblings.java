@@ -5,25 +5,29 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * State of one key on a replica: its concurrent versions and their causal context. A dotted version
- * vector set; immutable.
+ * The immutable state of one key on a replica: its concurrent versions and their causal context,
+ * which together form a dotted version vector set.
  *
- * @param context every dot that was ever present or superseded here
- * @param versions versions that nothing has superseded, in the order of their dots
- * @param newest newest {@code latest} version ever seen; older {@code latest} versions are dropped
+ * @param context every dot that this replica has ever stored or superseded
+ * @param versions the versions that no write has superseded, ordered by dot
+ * @param newest the newest last-write-wins ({@code latest}) version ever seen; older ones are
+ *     dropped
  */
 public record Siblings(Context context, List<Version> versions, Newest newest) {
   public static final Siblings EMPTY = new Siblings(Context.EMPTY, List.of(), Newest.NONE);
   private static final Comparator<Version> BY_DOT = Comparator.comparing(Version::dot);
 
-  /** Number of single dots per writer that a client's context keeps. */
+  /** The maximum number of single dots per writer in a context that is returned to a client. */
   private static final int SINGLES_KEPT = 8;
 
   public Siblings {
     versions = List.copyOf(versions);
   }
 
-  /** Siblings of one version, which knows of all earlier ones of its writer. */
+  /**
+   * Returns a state with a single version, whose context covers all earlier dots of the same
+   * writer.
+   */
   public static Siblings of(Version only) {
     return new Siblings(
         Context.upTo(only.dot().writer(), only.dot().counter()),
@@ -61,20 +65,27 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Adds a new version. Only for a writer that has every version it assigned before for this key.
+   * Returns the state after a write. The caller must hold every version that it has assigned for
+   * this key before.
    *
-   * @param seen context that the write supersedes, unknown dots included
-   * @param version the new version; its dot is the writer's next, its timestamp above those of all
+   * @param seen the context that the write supersedes, which may contain dots unknown to this
+   *     replica
+   * @param version the new version, with the writer's next dot and a timestamp above those of all
    *     versions that {@code seen} covers
-   * @throws IllegalArgumentException if {@code version} is older than a version that it supersedes,
-   *     or that was superseded before: both would be lost
+   * @throws IllegalArgumentException if {@code version} is a last-write-wins version that is older
+   *     than one that it supersedes or that is already superseded, because both would be lost
    */
   public Siblings write(Context seen, Version version) {
     Newest after = version.latest() ? newest.max(Newest.of(version)) : newest;
     boolean beaten = version.latest() && !after.dot().equals(version.dot());
     if (beaten && (seen.covers(newest.dot()) || !has(newest.dot()))) {
       throw new IllegalArgumentException(
-          version + " at " + version.timestamp() + " comes after the later " + newest);
+          "version "
+              + version
+              + " with timestamp "
+              + version.timestamp()
+              + " must be newer than the superseded "
+              + newest);
     }
     List<Version> kept = new ArrayList<>(versions.size() + 1);
     for (Version old : versions) {
@@ -87,9 +98,10 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Drops the versions that {@code other} shows to be superseded. Changes nothing if {@code other}
-   * has versions that are unknown here, since its context would cover them, and so drop them in a
-   * later join.
+   * Drops the versions that another replica's digest shows to be superseded.
+   *
+   * <p>Nothing changes if the digest lists versions that are unknown here. Adopting its context
+   * would mark those versions as seen, and a later join would then drop them.
    */
   public Siblings informedBy(Digest other) {
     Digest own = digest();
@@ -101,7 +113,10 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     return join(new Siblings(other.context(), shared, other.newest()));
   }
 
-  /** Drops the {@code latest} versions that have lost to the newest one, and sorts the rest. */
+  /**
+   * Builds normalized siblings: drops all last-write-wins versions except the newest, and sorts the
+   * rest by dot.
+   */
   private static Siblings normal(Context context, List<Version> versions, Newest newest) {
     versions.removeIf(version -> version.latest() && !version.dot().equals(newest.dot()));
     versions.sort(BY_DOT);
@@ -112,7 +127,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     return find(dot) != null;
   }
 
-  /** Finds the version with this dot; null if it is not present. */
+  /** Returns the version with this dot, or null if there is none. */
   public Version find(Dot dot) {
     for (Version version : versions) {
       if (version.dot().equals(dot)) {
@@ -122,29 +137,29 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     return null;
   }
 
-  /** Whether the key was never written. */
+  /** Returns whether this is the state of a key that was never written. */
   public boolean isEmpty() {
     return versions.isEmpty() && context.isEmpty();
   }
 
-  /** Whether joining {@code other} would change nothing. */
+  /** Returns whether joining {@code other} would leave this state unchanged. */
   public boolean includes(Siblings other) {
     return digest().includes(other.digest());
   }
 
   public Digest digest() {
-    if (versions.size() == 1) { // nearly always
+    if (versions.size() == 1) { // Fast path for the common case.
       return new Digest(context, List.of(versions.get(0).dot()), newest);
     }
     return new Digest(context, versions.stream().map(Version::dot).toList(), newest);
   }
 
   /**
-   * Timestamp that a writer must exceed so that its next {@code latest} version wins once it is
-   * joined into these siblings: that of the newest here, or one more if both are equal and the
-   * writer would lose by its dot.
+   * Returns the timestamp that a writer's next last-write-wins version must exceed in order to win
+   * against these siblings. This is the highest timestamp here, plus one if the writer's previous
+   * version tied on timestamp and lost by its dot.
    *
-   * @param written the writer's siblings, already joined into these
+   * @param written the writer's own siblings, which have already been joined into these
    */
   public long timestampToExceed(Siblings written) {
     boolean losesByDot =
@@ -152,7 +167,10 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     return losesByDot ? highestTimestamp() + 1 : highestTimestamp();
   }
 
-  /** Highest timestamp; 0 for none. */
+  /**
+   * Returns the highest timestamp of any current version or of {@link #newest}, or 0 if there is
+   * none.
+   */
   public long highestTimestamp() {
     long highest = newest.timestamp();
     for (Version version : versions) {
@@ -161,7 +179,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     return highest;
   }
 
-  /** Total size of all values, in bytes. */
+  /** Returns the total size of all values, in bytes. */
   public long valueBytes() {
     long sum = 0;
     for (Version version : versions) {
@@ -175,8 +193,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Returns the context for a client that was shown all versions. It is {@linkplain #abbreviated
-   * abbreviated} if it would have more than {@link ClientContext#MAX_ENTRIES} entries.
+   * Returns the context for a client that has read all current versions. The context is {@linkplain
+   * #abbreviated abbreviated} if it would have more than {@link ClientContext#MAX_ENTRIES} entries.
    */
   public ClientContext seen() {
     Context full = context.withFewSingles(SINGLES_KEPT);
@@ -186,8 +204,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Returns a context that covers all present versions, but not their history. It has one entry for
-   * each writer of a present version, however many writers the key has had.
+   * Returns a context that covers all current versions but not their history. It has one entry per
+   * writer of a current version, regardless of how many writers the key has had.
    */
   public ClientContext abbreviated() {
     Context shown = Context.EMPTY;
@@ -199,12 +217,13 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Context for the client of a write: what it superseded, and the new version. If that is the only
-   * version, the full context; otherwise the version is one single dot.
+   * Returns the context for the response to a write, which covers the new version and everything
+   * that it superseded. If the new version has no siblings, this is the full context. Otherwise the
+   * new version is included as a single dot, so that unseen siblings are not covered.
    *
-   * <p>Leaves out the oldest single dots, or two clients that keep writing side by side would
-   * collect one with each write. Replicas with the new version have dropped those already; one that
-   * lags may show them again until it has caught up.
+   * <p>The oldest single dots are omitted, because two clients that keep writing concurrently would
+   * otherwise accumulate one per write. Replicas that have the new version have already dropped
+   * those old versions. A lagging replica may return them again until it has caught up.
    */
   public ClientContext seenByWriterOf(Dot dot, Context superseded) {
     Version version = find(dot);

@@ -9,13 +9,14 @@ import java.util.List;
 /**
  * Encodes {@link Siblings} for rows on disk, journal events and messages.
  *
- * <p>Format 3 consists of the format byte, the context, the newest {@code latest} version, the
- * number of versions, and the versions. Each version has the index of its writer in the context's
- * vector, the distance of its counter from that entry, flags and a timestamp; then, where the flags
- * say so, an expiry, a content type and a content encoding; and last the value with its length.
+ * <p>Format 3 consists of the format byte, the context, the newest last-write-wins version, the
+ * number of versions, and the versions. Each version starts with the index of its writer in the
+ * context's vector, the distance of its counter from that entry, flags and a timestamp. The expiry
+ * time, content type and content encoding follow if the flags say so. The length-prefixed value
+ * comes last.
  *
- * <p>This format cannot grow by appending, because a node that joins siblings would drop what it
- * does not understand. A change needs a new format number and a new {@link
+ * <p>This format cannot be extended by appending fields, because an older node would drop them when
+ * it joins siblings. A change needs a new format number and a new {@link
  * aitta.core.codec.FeatureLevel}.
  */
 public final class SiblingsFormat {
@@ -79,6 +80,8 @@ public final class SiblingsFormat {
   }
 
   /**
+   * Decodes the result of {@link #encode}, ignoring trailing bytes.
+   *
    * @throws MalformedException if the bytes do not begin with a valid encoding
    */
   public static Siblings decode(byte[] bytes) {
@@ -86,7 +89,9 @@ public final class SiblingsFormat {
   }
 
   /**
-   * @throws MalformedException if the next bytes are no valid encoding
+   * Reads siblings from the current position of the input.
+   *
+   * @throws MalformedException if the next bytes are not a valid encoding
    */
   public static Siblings read(Input in) {
     in.expectFormat(FORMAT, "versions");
@@ -98,23 +103,25 @@ public final class SiblingsFormat {
       versions.add(readVersion(in, context));
     }
     Siblings siblings = new Siblings(context, versions, newest);
-    requireLawful(siblings);
+    checkInvariants(siblings);
     return siblings;
   }
 
   /** Checks the invariants on which {@link Siblings#join} relies. */
-  private static void requireLawful(Siblings siblings) {
+  private static void checkInvariants(Siblings siblings) {
     Newest newest = siblings.newest();
     if (!newest.isNone() && !siblings.context().covers(newest.dot())) {
-      throw new MalformedException("a newest version that the context does not cover");
+      throw new MalformedException(
+          "invalid siblings: the context does not cover the newest last-write-wins version");
     }
     Dot before = null;
     for (Version version : siblings.versions()) {
       if (before != null && before.compareTo(version.dot()) >= 0) {
-        throw new MalformedException("the versions are not in order");
+        throw new MalformedException("invalid siblings: the versions are not sorted by dot");
       }
       if (version.latest() != newest.equals(Newest.of(version))) {
-        throw new MalformedException("a newest version that is not the only one by time");
+        throw new MalformedException(
+            "invalid siblings: the last-write-wins flag of a version contradicts the recorded newest version");
       }
       before = version.dot();
     }
@@ -124,11 +131,12 @@ public final class SiblingsFormat {
     Dot entry = context.entryAt(in.getVarint());
     long counter = entry.counter() - in.getVarint();
     if (counter < 1 || counter > entry.counter()) {
-      throw new MalformedException("a version that its context does not cover");
+      throw new MalformedException(
+          "invalid siblings: the context does not cover the dot of a version");
     }
     int flags = in.getByte();
     if (flags > ALL_FLAGS) {
-      throw new MalformedException("unknown flags " + flags);
+      throw new MalformedException("invalid version: unknown flags " + flags);
     }
     Dot dot = new Dot(entry.writer(), counter);
     long timestamp = in.getLong();
@@ -139,7 +147,8 @@ public final class SiblingsFormat {
     boolean latest = (flags & LATEST) != 0;
     byte[] value = in.getBytes();
     if (deleted && value.length > 0 || expires < 0) {
-      throw new MalformedException("a tombstone with a value, or a time before 1970");
+      throw new MalformedException(
+          "invalid version: it is a tombstone with a value, or its expiry time is negative");
     }
     return new Version(dot, timestamp, latest, deleted, expires, type, encoding, value);
   }

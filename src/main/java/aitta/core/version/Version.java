@@ -3,18 +3,18 @@ package aitta.core.version;
 import java.util.Arrays;
 
 /**
- * One version of a key: a value, or a tombstone.
+ * One version of a key, which is either a value or a tombstone.
  *
- * @param dot unique id of the write that made it
- * @param timestamp hybrid logical time of that write, see {@link HybridTime}
- * @param latest whether the bucket's conflict policy was {@code latest} at that time. Of all such
- *     versions of a key, only the newest one is kept
- * @param deleted whether it is a tombstone, whose value is empty
- * @param expiresAtMillis wall clock time from which it reads as deleted, in ms since 1970; 0 for
- *     never
- * @param contentType as given by the client
- * @param contentEncoding as given by the client; empty for none
- * @param value shared, and must not be modified
+ * @param dot the unique id of the write that created the version
+ * @param timestamp the hybrid logical time of that write, see {@link HybridTime}
+ * @param latest whether the version was written under the conflict policy {@code latest} (last
+ *     write wins). Of all such versions of a key, only the newest is kept
+ * @param deleted whether the version is a tombstone, whose value is empty
+ * @param expiresAtMillis the wall-clock time in ms since 1970 from which the version reads as
+ *     deleted, or 0 if it never expires
+ * @param contentType the content type that the client supplied
+ * @param contentEncoding the content encoding that the client supplied, or an empty string
+ * @param value the value, which is shared and must not be modified
  */
 public record Version(
     Dot dot,
@@ -32,7 +32,9 @@ public record Version(
   public Version {
     if (deleted && value.length > 0 || expiresAtMillis < 0) {
       throw new IllegalArgumentException(
-          dot + ": a tombstone has no value, and an expiry is not before 1970");
+          "invalid version "
+              + dot
+              + ": a tombstone must have an empty value, and the expiry time must not be negative");
     }
   }
 
@@ -40,12 +42,15 @@ public record Version(
     return new Version(dot, timestamp, latest, true, 0, DEFAULT_TYPE, "", NO_VALUE);
   }
 
-  /** Copies the version with an empty value. */
+  /** Returns a copy of this version with an empty value. */
   public Version withoutValue() {
     return with(deleted, NO_VALUE);
   }
 
-  /** Returns a tombstone with the same dot if the version has expired by {@code nowMillis}. */
+  /**
+   * Returns a tombstone with the same dot if this version has expired by {@code nowMillis}, and
+   * otherwise this version.
+   */
   Version at(long nowMillis) {
     return deleted || isLive(nowMillis) ? this : with(true, NO_VALUE);
   }
@@ -55,7 +60,7 @@ public record Version(
         dot, timestamp, latest, isDeleted, expiresAtMillis, contentType, contentEncoding, bytes);
   }
 
-  /** Whether it is neither a tombstone nor expired. */
+  /** Returns whether this version is neither a tombstone nor expired. */
   public boolean isLive(long nowMillis) {
     return !deleted && (expiresAtMillis == 0 || nowMillis < expiresAtMillis);
   }
@@ -67,12 +72,12 @@ public record Version(
         : dot.compareTo(other.dot) > 0;
   }
 
-  /** Time of the write, in ms since 1970. */
+  /** Returns the time of the write, in ms since 1970. */
   public long lastModifiedMillis() {
     return HybridTime.millis(timestamp);
   }
 
-  /** Strong entity tag, without quotes. */
+  /** Returns the strong HTTP entity tag of this version, without quotes. */
   public String etag() {
     return dot.etag();
   }

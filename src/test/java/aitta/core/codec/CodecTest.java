@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 /** Checks that reuse of a thread's array never changes bytes that were returned before. */
 class CodecTest {
   @Test
-  void writtenBytesNeverChangeLater() {
+  void bufferReuseDoesNotChangeReturnedBytes() {
     SplittableRandom random = new SplittableRandom(7);
     List<byte[]> written = new ArrayList<>();
     List<byte[]> expected = new ArrayList<>();
     for (int i = 0; i < 2000; i++) {
       byte[] content = new byte[random.nextInt(300)];
       random.nextBytes(content);
-      // Bounds that are too large, just right, and too small.
+      // The size hint is randomly too large, exact, or too small.
       written.add(new Output(random.nextInt(400)).putRaw(content).toBytes());
       expected.add(content);
     }

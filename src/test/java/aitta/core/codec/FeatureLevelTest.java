@@ -11,20 +11,22 @@ class FeatureLevelTest {
   private static final List<FeatureLevel> KNOWN = List.of(ONE, TWO);
 
   @Test
-  void aRingRisesToWhatAllItsMembersKnow() {
+  void ringLevelIsTheHighestThatAllMembersSupport() {
     assertThat(FeatureLevel.ofAll(KNOWN, List.of(2, 2, 3))).isEqualTo(TWO);
     assertThat(FeatureLevel.ofAll(KNOWN, List.of(2, 1, 2))).isEqualTo(ONE);
-    assertThat(FeatureLevel.ofAll(KNOWN, List.of(2, 0))).as("one is away").isEqualTo(ONE);
+    assertThat(FeatureLevel.ofAll(KNOWN, List.of(2, 0)))
+        .as("one member has not reported its level")
+        .isEqualTo(ONE);
   }
 
   @Test
-  void aLevelNeverFalls() {
+  void joinReturnsTheHigherLevel() {
     assertThat(ONE.join(TWO)).isEqualTo(TWO);
     assertThat(TWO.join(ONE)).isEqualTo(TWO);
   }
 
   @Test
-  void thisBuildKnowsEachLevelUpToItsNewest() {
+  void thisBuildSupportsEveryLevelUpToItsNewest() {
     for (int i = 0; i < FeatureLevel.KNOWN.size(); i++) {
       assertThat(FeatureLevel.KNOWN.get(i).number()).isEqualTo(i + 1);
       assertThat(FeatureLevel.KNOWN.get(i).isKnown()).isTrue();

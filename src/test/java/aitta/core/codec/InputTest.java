@@ -35,7 +35,7 @@ class InputTest {
   }
 
   @Test
-  void numbersOfEveryMagnitudeComeBack() {
+  void numbersOfEveryMagnitudeRoundTrip() {
     SplittableRandom random = new SplittableRandom(1);
     for (int bits = 0; bits <= 64; bits++) {
       for (int i = 0; i < 200; i++) {
@@ -51,16 +51,16 @@ class InputTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "8000", // zero in two bytes
+        "8000", // Zero, encoded in two bytes instead of one.
         "ff00",
-        "ffffffffffffffffff02", // bit 65
+        "ffffffffffffffffff02", // A value that needs 65 bits.
         "ffffffffffffffffff7f",
         "ffffffffffffffffffff01",
         "80808080808080808080",
         "80",
         ""
       })
-  void aNumberInAnyOtherFormIsMalformed(String hex) {
+  void overlongOrTruncatedVarintIsMalformed(String hex) {
     byte[] bytes = HexFormat.of().parseHex(hex);
     assertThatExceptionOfType(MalformedException.class)
         .isThrownBy(() -> new Input(bytes).getVarint());
@@ -80,7 +80,7 @@ class InputTest {
   }
 
   @Test
-  void missingComponentsAreEmptyOnceTheyAreOptional() {
+  void missingOptionalFieldsReadAsZeroOrEmpty() {
     Input in = new Input(new byte[] {7}).optional();
     assertThat(in.getVarint()).isEqualTo(7);
     assertThat(in.getVarint()).isZero();
@@ -92,7 +92,7 @@ class InputTest {
   }
 
   @Test
-  void componentsCutShortAreMalformedAlsoIfOptional() {
+  void truncatedOptionalFieldIsMalformed() {
     byte[][] cut = {{(byte) 0x80}, {2, 'a'}, {1, 2, 3}};
     assertThatThrownBy(() -> new Input(cut[0]).optional().getVarint())
         .isInstanceOf(MalformedException.class);
@@ -103,13 +103,14 @@ class InputTest {
   }
 
   @Test
-  void whatLaterVersionsAddToARecordIsPassedOver() {
+  void fieldsAddedByLaterVersionsAreSkipped() {
     byte[] bytes =
         new Output(0)
             .putByte(1)
             .endRecord()
             .putByte(2)
-            .putBytes(new byte[] {8, 8, 8}) // added to the second record
+            // Fields that a later version added to the second record.
+            .putBytes(new byte[] {8, 8, 8})
             .putByte(3)
             .toBytes();
     Input in = new Input(bytes);

@@ -29,13 +29,13 @@ class FeedCursorsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 16, 256})
-  void cursorIsReadAsItWasWritten(int ranges) throws Exception {
+  void cursorRoundTrips(int ranges) throws Exception {
     FeedCursor cursor = random(ranges, ranges);
     assertThat(CURSORS.decode("b", CURSORS.encode("b", cursor))).isEqualTo(cursor);
   }
 
   @Test
-  void cursorOfTheLargestPartFitsIntoAnAddressAndAHeader() {
+  void largestCursorFitsIntoAUrlOrHttpHeader() {
     String text = CURSORS.encode("b", random(1, FeedPart.MAX_RANGES));
     assertThat(text).matches("[A-Za-z0-9_-]+").hasSizeLessThan(7000);
   }
@@ -53,7 +53,7 @@ class FeedCursorsTest {
   }
 
   @Test
-  void damagedCursorIsRefusedWhereverItIsDamaged() {
+  void cursorCorruptedAtAnyOffsetIsRejected() {
     String text = CURSORS.encode("b", random(1, 2));
     for (int i = 0; i < text.length(); i++) {
       String damaged =
@@ -69,7 +69,7 @@ class FeedCursorsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 16, 257, 8192})
-  void partsHaveEachRangeOnce(int count) {
+  void feedPartsCoverEachRangeExactlyOnce(int count) {
     List<Integer> all = IntStream.range(0, count).boxed().toList();
     for (int of : new int[] {FeedPart.leastFor(count), count}) {
       List<Integer> found = new ArrayList<>();

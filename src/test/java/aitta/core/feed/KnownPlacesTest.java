@@ -16,13 +16,13 @@ class KnownPlacesTest {
     return KnownPlaces.NONE.started(OWN, 0);
   }
 
-  /** The other owner always has as many changes as this one. */
+  /** Adds a sync point at which both owners had the same change number. */
   private static KnownPlaces matched(KnownPlaces places, long number) {
     return places.with(new Match(new Place(PEER, number), number));
   }
 
   @Test
-  void aMatchThatSaysNothingNewIsNotNoted() {
+  void redundantSyncPointIsNotRecorded() {
     KnownPlaces places = matched(started(), 100);
     assertThat(matched(places, 100)).isSameAs(places);
     assertThat(places.with(new Match(new Place(PEER, 120), 90))).isSameAs(places);
@@ -31,7 +31,7 @@ class KnownPlacesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void whoWasAwayForLongRepeatsLittleInProportion(long seed) {
+  void redeliveryAfterFailoverIsProportionalToTheReadersLag(long seed) {
     Random random = new Random(seed);
     KnownPlaces places = started();
     long now = 0;
@@ -47,10 +47,11 @@ class KnownPlacesTest {
   }
 
   @Test
-  void theReadersOfManyPeersAndStartsAreRemembered() {
+  void positionsFromManyPeerIncarnationsCanBeResumed() {
     KnownPlaces places = started();
     for (int i = 1; i <= 1_000; i++) {
-      places = places.with(new Match(new Place(i / 50, 7 * i), i)); // a new start now and then
+      // The peer restarts after every 50 sync points.
+      places = places.with(new Match(new Place(i / 50, 7 * i), i));
     }
     assertThat(places.goOn(BARN, new Place(20, 7_000), 1_000).number()).isEqualTo(1_000);
     assertThat(places.goOn(BARN, new Place(19, 7_000), 1_000).number()).isBetween(950L, 999L);
@@ -58,7 +59,7 @@ class KnownPlacesTest {
   }
 
   @Test
-  void aFirstReadGoesOnWhereItsBeginningIsBehindWhatIsForgotten() {
+  void initialReadIsUnaffectedByCollectionOfEarlierDeletes() {
     KnownPlaces places = started().forgotten(BARN, 50);
     Place begun = places.goOn(BARN, Place.BEGINNING, 100);
     assertThat(begun).isEqualTo(new Place(OWN, 0, 100));
@@ -70,7 +71,7 @@ class KnownPlacesTest {
   }
 
   @Test
-  void aForgottenDeleteConcernsItsBucketAlone() {
+  void collectedTombstoneExpiresOnlyPositionsOfItsBucket() {
     KnownPlaces places = started().forgotten("busy", 50);
     assertThat(places.goOn(BARN, new Place(OWN, 10), 100)).isNotNull();
     assertThat(places.goOn("busy", new Place(OWN, 10), 100)).isNull();
@@ -83,14 +84,14 @@ class KnownPlacesTest {
   }
 
   @Test
-  void whatWasToldBeforeACrashCountsAsFarAsItIsThere() {
+  void positionFromBeforeACrashIsCappedAtTheSurvivingChanges() {
     KnownPlaces places = started().started(OWN - 9, 149);
     assertThat(places.goOn(BARN, new Place(OWN, 150), 160)).isEqualTo(new Place(OWN - 9, 149));
     assertThat(places.goOn(BARN, new Place(OWN, 140), 160)).isEqualTo(new Place(OWN - 9, 140));
   }
 
   @Test
-  void whatWasReadShortOfTheEndCountsOnlyUnderTheSameStart() {
+  void laggingReaderKeepsItsProgressOnlyWithinTheSameIncarnation() {
     KnownPlaces places = matched(matched(started(), 10), 40);
     Place here = new Place(OWN, 20).pausedAt(30).pausedAt(50);
     Place there = new Place(PEER, 20).pausedAt(50);
@@ -101,7 +102,7 @@ class KnownPlacesTest {
   }
 
   @Test
-  void whatIsKnownIsReadAsItWasWritten() {
+  void stateRoundTripsThroughEncoding() {
     KnownPlaces places = matched(started().forgotten(2).forgotten(BARN, 3), 100);
     assertThat(KnownPlaces.decode(places.encode())).isEqualTo(places);
     assertThat(KnownPlaces.decode(null)).isEqualTo(KnownPlaces.NONE);

@@ -17,36 +17,36 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that a reader misses nothing without being told, whatever owners do and wherever it goes
- * on.
+ * Searches for histories in which a change feed reader silently misses a change, while owners
+ * write, crash and collect tombstones, and the reader switches between them.
  */
 class ReaderSearchTest {
   private static final int STATES = Integer.getInteger("aitta.feed.states", 20_000);
   private static final int WALKS = Integer.getInteger("aitta.feed.walks", 5_000);
 
-  private record Story(World world, List<Step> steps) {}
+  private record Trace(World world, List<Step> steps) {}
 
-  /** All short stories of two owners and a key, the shortest first. */
+  /** Explores the short histories of two owners and one key breadth-first. */
   @Test
-  void shortStories() {
+  void readerMissesNoChangeInAnyShortHistory() {
     assertThat(search(Mistake.NONE)).isEmpty();
   }
 
   private static String search(Mistake mistake) {
-    Deque<Story> open = new ArrayDeque<>(List.of(new Story(new World(2, 1, mistake), List.of())));
+    Deque<Trace> open = new ArrayDeque<>(List.of(new Trace(new World(2, 1, mistake), List.of())));
     Set<String> seen = new HashSet<>();
     while (!open.isEmpty() && seen.size() < STATES) {
-      Story story = open.poll();
-      for (Step step : story.world().steps()) {
-        World next = story.world().copy();
+      Trace trace = open.poll();
+      for (Step step : trace.world().steps()) {
+        World next = trace.world().copy();
         if (next.play(step) && seen.add(next.name())) {
-          List<Step> steps = new ArrayList<>(story.steps());
+          List<Step> steps = new ArrayList<>(trace.steps());
           steps.add(step);
           String wrong = wrong(next, 2);
           if (!wrong.isEmpty()) {
             return wrong + " after " + steps;
           }
-          open.add(new Story(next, steps));
+          open.add(new Trace(next, steps));
         }
       }
     }
@@ -64,15 +64,15 @@ class ReaderSearchTest {
   }
 
   @Test
-  void longStories() {
+  void readerMissesNoChangeInLongRandomHistories() {
     for (long seed = 0; seed < WALKS; seed++) {
       assertThat(walk(seed, Mistake.NONE)).isEmpty();
     }
   }
 
-  /** A story that walks come upon too seldom. */
+  /** Replays a specific history that the random walks reach too rarely. */
   @Test
-  void lostChangeDoesNotHideTheOneBeforeIt() {
+  void lostChangeDoesNotHideThePreviousChangeOfItsKey() {
     assertThat(afterLostChange(Mistake.NONE)).isEmpty();
     assertThat(afterLostChange(Mistake.BEHIND_AS_AT_THE_END)).isNotEmpty();
   }
@@ -95,7 +95,7 @@ class ReaderSearchTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"NONE", "BEHIND_AS_AT_THE_END"})
-  void eachMistakeIsFound(Mistake mistake) {
+  void searchDetectsEveryPlantedBug(Mistake mistake) {
     String wrong = "";
     for (long seed = 0; seed < 20 * WALKS && wrong.isEmpty(); seed++) {
       wrong = walk(seed, mistake);

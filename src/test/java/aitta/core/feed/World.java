@@ -7,12 +7,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Owners of one range that take writes, compare, lose events and forget deletes, and a reader that
- * follows them, also while they lack something. All else of a replica is left out: a key's state is
- * a number, odd for a delete, and the higher one wins.
+ * A model of the change feed of one range. Its owners accept writes, run anti-entropy, lose events
+ * and collect tombstones, while one reader follows any of them, even a stale one.
+ *
+ * <p>Everything else about a replica is omitted. The state of a key is a number, which is odd for a
+ * delete, and the higher number wins.
  */
 final class World {
-  /** Ways to do it wrong, each of which the search has to find. */
+  /** Bugs that can be planted in the model. The search must detect each of them. */
   enum Mistake {
     NONE,
     STARTS_IGNORED,
@@ -30,7 +32,7 @@ final class World {
     RESTART,
     CRASH,
     LOSE_DISK,
-    /** Also with changes that no other owner has. */
+    /** Loses a disk even if it holds changes that no other owner has. */
     LOSE_ONLY_DISK,
     DECIDE,
     FORGET,
@@ -40,8 +42,10 @@ final class World {
   }
 
   /**
-   * @param owner the one that does something
-   * @param other another owner, a key, or how many changes are read
+   * One action in a history.
+   *
+   * @param owner the owner that acts
+   * @param other depending on the kind: another owner, a key, or the number of changes to read
    */
   record Step(Kind kind, int owner, int other) {}
 
@@ -65,8 +69,8 @@ final class World {
     }
   }
 
-  /** Half of a comparison: what both sides had, and where. */
-  private record Look(Owner one, Owner other) {}
+  /** An anti-entropy exchange in progress: the states of both owners when it began. */
+  private record Exchange(Owner one, Owner other) {}
 
   private record Decided(int key, int state) {}
 
@@ -75,10 +79,11 @@ final class World {
   private final Mistake mistake;
   private final int keys;
   private Owner[] owners;
-  private Look[] looks;
+  private Exchange[] exchanges;
   private List<Decided> decided = List.of();
-  private Map<Integer, Integer> told = Map.of(); // to the reader
-  private Place place = Place.BEGINNING;
+  private Map<Integer, Integer> delivered =
+      Map.of(); // The state of each key as the reader last saw it.
+  private Place position = Place.BEGINNING;
   private int writes;
   private long starts;
 
@@ -86,7 +91,7 @@ final class World {
     this.mistake = mistake;
     this.keys = keys;
     this.owners = new Owner[owners];
-    this.looks = new Look[owners * owners];
+    this.exchanges = new Exchange[owners * owners];
     for (int i = 0; i < owners; i++) {
       Saved nothing = new Saved(Map.of(), KnownPlaces.NONE, 0);
       this.owners[i] = started(new Owner(List.of(nothing), KnownPlaces.NONE, true, true));
@@ -96,18 +101,24 @@ final class World {
   World copy() {
     World copy = new World(0, keys, mistake);
     copy.owners = owners.clone();
-    copy.looks = looks.clone();
+    copy.exchanges = exchanges.clone();
     copy.decided = decided;
-    copy.told = told;
-    copy.place = place;
+    copy.delivered = delivered;
+    copy.position = position;
     copy.writes = writes;
     copy.starts = starts;
     return copy;
   }
 
-  /** Equal for worlds that go on in the same way. */
+  /** Returns a fingerprint that is equal for model states with the same future behaviour. */
   String name() {
-    return List.of(List.of(owners), java.util.Arrays.asList(looks), decided, told, place, writes)
+    return List.of(
+            List.of(owners),
+            java.util.Arrays.asList(exchanges),
+            decided,
+            delivered,
+            position,
+            writes)
         .toString();
   }
 
@@ -123,7 +134,7 @@ final class World {
     return steps;
   }
 
-  /** Does a step; returns false if it cannot be done now. */
+  /** Executes a step, or returns false if the step is not possible in the current state. */
   boolean play(Step step) {
     int one = step.owner();
     int other = step.other();
@@ -149,14 +160,16 @@ final class World {
     return other < owners.length && one != other;
   }
 
-  // Owners
+  // Actions of the owners.
 
   private Owner started(Owner owner) {
     KnownPlaces places = owner.places().started(++starts, owner.next());
     return new Owner(owner.events(), places, owner.isNew(), owner.hasAll());
   }
 
-  /** Writes an event, which also has what is known of places. */
+  /**
+   * Appends an event to an owner's log. The event also persists the owner's known feed positions.
+   */
   private void append(int at, int forgotten, Consumer<Map<Integer, Row>> change) {
     Owner owner = owners[at];
     Map<Integer, Row> rows = new TreeMap<>(owner.now().rows());
@@ -209,14 +222,17 @@ final class World {
 
   private boolean begin(int one, int other) {
     int look = one * owners.length + other;
-    boolean isPossible = looks[look] == null && catchUpForgetting(one, other);
+    boolean isPossible = exchanges[look] == null && catchUpForgetting(one, other);
     if (isPossible) {
-      looks[look] = new Look(owners[one], owners[other]);
+      exchanges[look] = new Exchange(owners[one], owners[other]);
     }
     return isPossible;
   }
 
-  /** Lets the side that has forgotten less do as the other one; one that was away begins anew. */
+  /**
+   * Brings two owners to the same round of tombstone collection. An owner that is more than one
+   * round behind discards its data and starts from scratch.
+   */
   private boolean catchUpForgetting(int one, int other) {
     int ahead = owners[one].now().forgotten() - owners[other].now().forgotten();
     int late = ahead > 0 ? other : one;
@@ -234,8 +250,8 @@ final class World {
   }
 
   private boolean finish(int one, int other) {
-    Look look = looks[one * owners.length + other];
-    looks[one * owners.length + other] = null;
+    Exchange look = exchanges[one * owners.length + other];
+    exchanges[one * owners.length + other] = null;
     if (look == null
         || !haveForgottenTheSame(owners[one], owners[other])
         || look.one().now().forgotten() != owners[one].now().forgotten()
@@ -277,7 +293,10 @@ final class World {
     return true;
   }
 
-  /** Loses the last event, as after a power cut; what was acknowledged others have, too. */
+  /**
+   * Drops an owner's last event, as a power failure would. This is allowed only if another owner
+   * has the same data, as it has for acknowledged writes.
+   */
   private boolean crash(int at) {
     List<Saved> events = owners[at].events();
     boolean isElsewhere =
@@ -309,15 +328,18 @@ final class World {
     return restart(at, List.of(new Saved(Map.of(), KnownPlaces.NONE, 0)), false);
   }
 
-  /** Not with a change that the reader was told: nobody could take that back. */
+  /**
+   * Wipes an owner's disk, unless it holds the only copy of a change that the reader has received,
+   * which no feed could retract.
+   */
   private boolean loseOnlyDisk(int at) {
     boolean isUntold =
         owners[at].now().rows().keySet().stream()
-            .allMatch(key -> isElsewhere(at, key, told.getOrDefault(key, 0)));
+            .allMatch(key -> isElsewhere(at, key, delivered.getOrDefault(key, 0)));
     return isUntold && restart(at, List.of(new Saved(Map.of(), KnownPlaces.NONE, 0)), false);
   }
 
-  // Deletes that are forgotten
+  // Tombstone collection.
 
   private boolean decide(int key) {
     int state = owners[0].state(key);
@@ -351,36 +373,39 @@ final class World {
     return true;
   }
 
-  // The reader
+  // Actions of the reader.
 
-  /** Begins with what an owner has now, read in another way. */
+  /**
+   * Starts the reader from a snapshot of an owner's current data, and lets it follow only later
+   * changes.
+   */
   private boolean follow(int at) {
-    place = owners[at].places().goOn(BUCKET, Place.NOW, owners[at].next());
-    told = new TreeMap<>();
-    owners[at].now().rows().forEach((key, row) -> told.put(key, row.state()));
+    position = owners[at].places().goOn(BUCKET, Place.NOW, owners[at].next());
+    delivered = new TreeMap<>();
+    owners[at].now().rows().forEach((key, row) -> delivered.put(key, row.state()));
     return true;
   }
 
   private boolean read(int at, int max) {
     Owner owner = owners[at];
     Place given =
-        mistake == Mistake.STARTS_IGNORED && place.start() != 0
-            ? new Place(startOf(owner), place.number(), place.began())
-            : place;
+        mistake == Mistake.STARTS_IGNORED && position.start() != 0
+            ? new Place(startOf(owner), position.number(), position.began())
+            : position;
     Place from = owner.places().goOn(BUCKET, given, owner.next());
     if (from == null) {
-      place = Place.BEGINNING;
-      told = Map.of();
+      position = Place.BEGINNING;
+      delivered = Map.of();
       return true;
     }
     List<Integer> changed = new ArrayList<>(owner.now().rows().keySet());
     changed.removeIf(key -> owner.now().rows().get(key).number() < from.number());
     changed.sort((a, b) -> Long.compare(numberOf(owner, a), numberOf(owner, b)));
-    told = new TreeMap<>(told);
-    changed.stream().limit(max).forEach(key -> told.put(key, owner.state(key)));
+    delivered = new TreeMap<>(delivered);
+    changed.stream().limit(max).forEach(key -> delivered.put(key, owner.state(key)));
     boolean isBehind = changed.size() > max;
     long next = isBehind ? numberOf(owner, changed.get(max)) : owner.next();
-    place =
+    position =
         isBehind && mistake != Mistake.BEHIND_AS_AT_THE_END
             ? from.pausedAt(next)
             : from.movedTo(next);
@@ -392,13 +417,14 @@ final class World {
   }
 
   /**
-   * Lets all owners come to rest, then the reader read one of them to the end.
+   * Lets all owners converge, reads the feed of owner {@code last} to the end, and compares the
+   * reader's state with that owner's.
    *
-   * @return what it believes, where that is wrong; empty if all is well
+   * @return a description of the first difference, or an empty string if there is none
    */
   String wrong(int last) {
     World rest = copy();
-    rest.looks = new Look[looks.length];
+    rest.exchanges = new Exchange[exchanges.length];
     for (int round = 0; round < 3; round++) {
       for (int i = 0; i < owners.length; i++) {
         while (rest.forget(i)) {}
@@ -417,7 +443,7 @@ final class World {
     rest.read(last, Integer.MAX_VALUE);
     for (int key = 0; key < keys; key++) {
       int state = owner.state(key);
-      int known = rest.told.getOrDefault(key, 0);
+      int known = rest.delivered.getOrDefault(key, 0);
       boolean isRight = state == known || isGone(state) && isGone(known);
       if (!isRight) {
         return "owner " + last + " has " + state + " of key " + key + ", the reader " + known;

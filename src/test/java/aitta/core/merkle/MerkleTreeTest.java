@@ -16,18 +16,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a tree depends on the present state only, not on its history. */
+/**
+ * Checks that a Merkle tree depends only on the current state of its keys, not on their history.
+ */
 class MerkleTreeTest {
   private static final int LEAVES = 256;
 
-  /** Change of one key. */
+  /** Sets the hash of one key. A hash of 0 removes the key. */
   private record Change(int key, long hash) {}
 
   private static int leafOf(int key) {
     return new Random(key).nextInt(LEAVES);
   }
 
-  /** Applies the changes one after the other, and collects the final state. */
+  /**
+   * Builds a tree by applying the changes in order, and records the final hash of each key in
+   * {@code state}.
+   */
   private static MerkleTree grown(List<Change> changes, Map<Integer, Long> state) {
     MerkleTree tree = new MerkleTree(LEAVES);
     for (Change change : changes) {
@@ -103,7 +108,7 @@ class MerkleTreeTest {
   }
 
   @Test
-  void sameHashesInOtherLeavesMakeAnotherTree() {
+  void sameHashInADifferentLeafGivesADifferentRoot() {
     MerkleTree one = new MerkleTree(LEAVES);
     one.change(3, 0, 7);
     MerkleTree neighbour = new MerkleTree(LEAVES);
@@ -115,7 +120,7 @@ class MerkleTreeTest {
   }
 
   @Test
-  void emptyTreeHashesToZero_alsoAfterAllKeysAreGone() {
+  void rootIsZeroInitiallyAndAfterAllKeysAreRemoved() {
     MerkleTree tree = new MerkleTree(LEAVES);
     assertThat(tree.root()).isZero();
     tree.change(9, 0, 12345);
@@ -159,7 +164,7 @@ class MerkleTreeTest {
   }
 
   @Test
-  void leavesThatFillNoBranchAreRefused() {
+  void leafCountMustBeAPositiveMultipleOfTheFanOut() {
     assertThatIllegalArgumentException().isThrownBy(() -> new MerkleTree(33));
     assertThatIllegalArgumentException().isThrownBy(() -> new MerkleTree(0));
   }

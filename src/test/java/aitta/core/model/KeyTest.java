@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 class KeyTest {
   @Test
   void tokenIsMd5OfBucketZeroByteName() {
-    // printf 'b\0k' | md5sum
+    // The expected value is the output of: printf 'b\0k' | md5sum
     assertThat(Key.of("b", "k").token().toString()).isEqualTo("6e32641b32b6b5240a642b1b41c7c200");
   }
 
   @Test
-  void everyTokenLiesInItsRange() {
+  void everyTokenIsWithinTheBoundsOfItsRange() {
     RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
     for (int count = KeyRange.MIN_COUNT; count <= KeyRange.MAX_COUNT; count *= 2) {
       for (int i = 0; i < 100; i++) {
@@ -54,7 +54,7 @@ class KeyTest {
   }
 
   @Test
-  void orderIsThatOfUnsignedBytes() {
+  void keysAreOrderedByBucketThenUnsignedBytes() {
     assertThat(new Key("b", new byte[] {(byte) 0x80})).isGreaterThan(Key.of("b", "~"));
     assertThat(Key.of("a", "z")).isLessThan(Key.of("b", "a"));
   }

@@ -22,8 +22,7 @@ class BoundedMatchingTest {
 
   @Test
   void aRejectedRangeMayReturnToANodeItSkippedBefore() {
-    // Nodes 0 and 1 share a zone. Range 0 passes node 1 over, until range 1 drives it out of node
-    // 0.
+    // Nodes 0 and 1 share a zone, so range 0 skips node 1 until range 1 displaces it from node 0.
     int[] zones = {0, 0, 1, 2};
     int[][] candidates = {{0, 1, 2, 3}, {0, 2, 3, 1}};
     double[][] distances = {{0.5, 0.6, 0.7, 0.8}, {0.1, 0.2, 0.3, 0.4}};
@@ -35,8 +34,9 @@ class BoundedMatchingTest {
   }
 
   @Test
-  void aRangeWithoutAnOwnerIsGivenRoomByTheOthers() {
-    // Range 1 knows node 0 alone and loses it to range 0, which is nearer but could go elsewhere.
+  void otherRangesAreReassignedToMakeRoomForAnUnownedRange() {
+    // Node 0 is the only candidate of range 1. Range 0 is nearer and takes node 0 first, but has an
+    // alternative.
     int[][] candidates = {{0, 1}, {0}};
     double[][] distances = {{0.1, 0.2}, {0.9}};
     int[][] owners =
@@ -45,7 +45,7 @@ class BoundedMatchingTest {
   }
 
   @Test
-  void roomIsFoundThroughLongChains() {
+  void findsLongAugmentingPaths() {
     int length = 50;
     int[][] candidates = new int[length][];
     double[][] distances = new double[length][];
@@ -72,7 +72,8 @@ class BoundedMatchingTest {
       int ranges = 8 * perZone;
       int[] zones = IntStream.range(0, 4 * perZone).map(v -> v / perZone).toArray();
       int[] bounds = new int[zones.length];
-      Arrays.fill(bounds, ranges * 3 / zones.length); // 3 owners in 4 zones, not one place to spare
+      // With 3 owners per range in 4 zones, these bounds leave no spare capacity.
+      Arrays.fill(bounds, ranges * 3 / zones.length);
       int[][] candidates = new int[ranges][];
       double[][] distances = new double[ranges][4];
       for (int range = 0; range < ranges; range++) {
@@ -93,7 +94,7 @@ class BoundedMatchingTest {
   }
 
   @Test
-  void failsIfThereIsNoRoom() {
+  void failsIfTheBoundsAreTooLowForAllRanges() {
     int[][] candidates = {{0}, {0}};
     double[][] distances = {{0.1}, {0.2}};
     BoundedMatching matching =

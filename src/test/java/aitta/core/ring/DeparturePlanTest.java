@@ -58,7 +58,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void aNodeMayLeaveIfEnoughAreLeft() {
+  void nodeMayLeaveIfEnoughNodesRemain() {
     Ring four = ring(4, 3);
     assertThat(granted(leave(four, N1)).moves())
         .hasSize(four.rangesOwnedBy(N1).size())
@@ -78,9 +78,9 @@ class DeparturePlanTest {
     granted(remove(ring(3, 3), N1, true));
   }
 
-  /** Each departure is allowed without the other; together they are not. */
+  /** Each departure is allowed on its own, but both together would leave too few nodes. */
   @Test
-  void ofTwoDeparturesThatLeaveTooFewNodesTheOneThatSeesBothIsWithdrawn() {
+  void departureIsRevertedIfAConcurrentOneWouldLeaveTooFewNodes() {
     Ring four = ring(4, 3);
     Ring leaves = four.withLeaving(N1).merge(four.withLeaving(N2));
     assertThat(DeparturePlan.unlessTooMany(leaves, four, N1))
@@ -115,7 +115,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void aLeavingNodeMayBeAskedAgainAndMayBeRemoved() {
+  void leavingNodeAcceptsARepeatedLeaveAndARemoval() {
     Ring leaving = ring(3, 3).withLeaving(N1);
     assertThat(granted(leave(leaving, N1)).moves()).isEmpty();
     granted(remove(leaving, N1));
@@ -132,7 +132,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void rangesThatWouldLoseTheirMajorityAreNamed() {
+  void refusalReportsTheRangesThatWouldLoseTheirMajority() {
     Ring twoGone = ring(6, 3).withoutMember(N1);
     int both =
         (int)
@@ -145,7 +145,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void rangesThatCouldDecideOnNoNewOwnersAreRefusedWithWhoTheyNeed() {
+  void refusalNamesTheUnreachableNodesNeededForAMajority() {
     Ring six = ring(6, 3);
     assertRefused(
         DeparturePlan.judgeRemoval(six, N1, node -> !List.of(N1, N2).contains(node), false),
@@ -154,7 +154,7 @@ class DeparturePlanTest {
     granted(DeparturePlan.judgeRemoval(six, N1, node -> !List.of(N1, N2).contains(node), true));
     Ring begun = six.withoutMember(N1);
     granted(DeparturePlan.judgeRemoval(begun, N1, node -> !List.of(N1, N2).contains(node), false));
-    Ring five = ring(6, 5); // three of five owners are left
+    Ring five = ring(6, 5); // With N = 5, the three reachable owners are still a majority.
     granted(DeparturePlan.judgeRemoval(five, N1, node -> !List.of(N1, N2).contains(node), false));
   }
 
@@ -177,9 +177,9 @@ class DeparturePlanTest {
     assertThat(DeparturePlan.removed(before, N1).isRemoved(N1)).isTrue();
   }
 
-  /** Entries of members and replica sets arrive separately, in any order. */
+  /** Member entries and replica sets are gossiped separately and can arrive in any order. */
   @Test
-  void anOwnerWhoseEntryHasNotArrivedIsNotGone() {
+  void ownerWhoseRingEntryHasNotArrivedDoesNotCountAsRemoved() {
     NodeId joined = new NodeId("joined");
     Ring two = ring(2, 2);
     ReplicaSet moved = new ReplicaSet(0, 2, List.of(N2, joined));
@@ -193,7 +193,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void aForcedReconfigurationKeepsRemainingOwners_andChangesNoReplicaSetWithAMajority() {
+  void forcedRemovalKeepsSurvivingOwnersAndChangesOnlyRangesWithoutAMajority() {
     for (long seed = 0; seed < 200; seed++) {
       RandomGenerator random = Members.random(seed);
       int replicas = 1 + random.nextInt(5);

@@ -19,7 +19,7 @@ class FairSharesTest {
   }
 
   @Test
-  void rangesBeyondANodesMaximumGoToTheOthersByWeight() {
+  void excessShareOfAHeavyNodeGoesToTheOthersByWeight() {
     FairShares fair = new FairShares(100, 2, new double[] {1, 3, 50}, new int[] {0, 0, 0});
     assertThat(fair.share(2)).isCloseTo(100, EXACT);
     assertThat(fair.share(1)).isCloseTo(75, EXACT);
@@ -27,16 +27,17 @@ class FairSharesTest {
   }
 
   @Test
-  void noZoneHoldsARangeTwiceIfThereAreEnough() {
+  void noZoneHoldsARangeTwiceIfThereAreEnoughZones() {
     FairShares fair =
         new FairShares(120, 2, new double[] {1, 1, 1, 1, 1, 1}, new int[] {0, 0, 0, 0, 1, 2});
     assertThat(fair.extras()).isZero();
-    assertThat(fair.share(0)).isCloseTo(30, EXACT); // 40 by weight, but zone 0 cannot hold 160
+    // By weight each node would get 40, but zone 0 can hold only 120 ranges, not 160.
+    assertThat(fair.share(0)).isCloseTo(30, EXACT);
     assertThat(fair.share(4)).isCloseTo(60, EXACT);
   }
 
   @Test
-  void everyZoneHoldsEveryRangeIfThereAreTooFew() {
+  void everyZoneHoldsEveryRangeIfThereAreFewerZonesThanReplicas() {
     FairShares fair =
         new FairShares(120, 3, new double[] {1, 1, 1, 1, 1}, new int[] {0, 0, 0, 0, 1});
     assertThat(fair.extras()).isEqualTo(1);
@@ -45,15 +46,17 @@ class FairSharesTest {
   }
 
   @Test
-  void boundsAreRaisedIfThatGivesZonesRoom() {
-    // 1.05 × 161.7 is 169, and six nodes hold 1014 of 1024 ranges; 1.06 × makes it 171 and 1026.
+  void boundsAreRaisedSlightlyIfASmallZoneLacksCapacity() {
+    // A bound of 1.05 × 161.7 = 169 lets a zone of six nodes hold only 1014 of 1024 ranges. With
+    // 1.06, the bound is 171 and the zone can hold 1026.
     FairShares fair = new FairShares(1024, 3, equal(19), zones(7, 6, 6));
     assertThat(fair.bounds()).containsOnly(171);
   }
 
   @Test
-  void boundsFollowTheSharesByZoneIfRaisingIsNotEnough() {
-    // Even 1.06 × 41.1 or one more (43) is too little for four nodes to hold 192 ranges.
+  void boundsUsePerZoneSharesIfAZoneIsMuchTooSmall() {
+    // The fair share is 41.1. Even the raised bound of 43 is too low for a zone of four nodes to
+    // hold all 192 ranges.
     FairShares fair = new FairShares(192, 3, equal(14), zones(5, 5, 4));
     assertThat(fair.share(13)).isCloseTo(48, EXACT);
     assertThat(fair.bounds()[13]).isEqualTo(50);

@@ -72,7 +72,8 @@ class FallbackNodesTest {
   void theFirstFallbacksAreInDifferentZones() {
     Ring ring = ring(20, 5, 3);
     for (int range = 0; range < 128; range++) {
-      Set<NodeId> down = new HashSet<>(ring.replicaSetOf(range).owners()); // all three of them
+      // All three owners are down.
+      Set<NodeId> down = new HashSet<>(ring.replicaSetOf(range).owners());
       List<NodeId> fallbacks = ring.fallbacks(ring.replicaSetOf(range), down);
       assertThat(fallbacks.subList(0, 5).stream().map(n -> ring.members().get(n).zone()).distinct())
           .hasSize(5);
@@ -94,7 +95,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void ownersOfANewerReplicaSetAreNoFallbacks_butThoseBeforeThemAre() {
+  void newOwnersAreExcludedAndFormerOwnersBecomeFallbacks() {
     Ring ring = ring(12, 3, 8);
     for (ReplicaSet replicaSet : ring.replicaSets()) {
       List<NodeId> others = ring.fallbacks(replicaSet, Set.of());
@@ -107,7 +108,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void everyNodeComputesTheSame() {
+  void everyNodeComputesTheSameFallbackOrder() {
     List<RingMember> members = Members.wild(30, Members.random(5));
     List<RingMember> shuffled = new ArrayList<>(members);
     Collections.shuffle(shuffled, new Random(5));
@@ -121,7 +122,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void theOrderOfTheOthersDoesNotDependOnNodesThatAreDown() {
+  void downNodeDoesNotChangeTheOrderOfTheRemainingFallbacks() {
     Ring ring = ring(12, 1, 6);
     for (int range = 0; range < 128; range++) {
       List<NodeId> all = ring.fallbacks(ring.replicaSetOf(range), Set.of());
@@ -145,7 +146,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void removedNodesAreNoFallbacks_butARemovedOwnerStillOccupiesItsZone() {
+  void removedNodeIsNotAFallbackButARemovedOwnersZoneStillRanksLast() {
     Ring ring = ring(5, 5, 7);
     NodeId owner = ring.replicaSetOf(0).primary();
     NodeId other = ring.fallbacks(ring.replicaSetOf(0), Set.of()).get(0);

@@ -5,11 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Slow reference check whether any placement keeps given bounds under the zone rules: the maximum
- * flow from ranges over zones to nodes.
+ * A slow reference check of whether any placement satisfies the given bounds and the zone
+ * constraints. It computes the maximum flow from ranges through zones to nodes.
  */
 final class Flow {
-  private final List<int[]> arcs = new ArrayList<>(); // from, to, capacity left; odd ones lead back
+  // Each arc is {from, to, residual capacity}. Odd indexes hold the reverse arcs.
+  private final List<int[]> arcs = new ArrayList<>();
   private final List<List<Integer>> leaving = new ArrayList<>();
 
   private Flow() {}

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Random members for tests, determined by a seed. */
+/** Generates random ring members for tests, reproducibly from a seed. */
 final class Members {
   private Members() {}
 
@@ -14,7 +14,7 @@ final class Members {
     return new SplittableRandom(seed);
   }
 
-  /** Nodes of weight 1, spread over {@code zones} zones in turn. */
+  /** Returns nodes of weight 1, assigned round-robin to {@code zones} zones. */
   static List<RingMember> equal(int count, int zones, RandomGenerator random) {
     List<RingMember> members = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -23,7 +23,7 @@ final class Members {
     return members;
   }
 
-  /** Nodes with weights from 0.7 to 1.3, in one zone. */
+  /** Returns nodes with weights from 0.7 to 1.3, all in one zone. */
   static List<RingMember> mild(int count, RandomGenerator random) {
     List<RingMember> members = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -32,13 +32,17 @@ final class Members {
     return members;
   }
 
-  /** Nodes with weights from 0.1 to 100, half the time all 1, in up to eight zones of any size. */
+  /**
+   * Returns nodes in up to eight zones of uneven size. In half of the calls all weights are 1, and
+   * otherwise they range from 0.1 to 100.
+   */
   static List<RingMember> wild(int count, RandomGenerator random) {
     int zones = 1 + random.nextInt(8);
     double spread = random.nextBoolean() ? 0 : random.nextDouble();
     List<RingMember> members = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      int zone = Math.min(random.nextInt(zones), random.nextInt(zones)); // low ones are larger
+      // Zones with low numbers get more nodes.
+      int zone = Math.min(random.nextInt(zones), random.nextInt(zones));
       double exponent = spread * (3 * random.nextDouble() - 1);
       members.add(new RingMember(randomId(random), "zone-" + zone, Math.pow(10, exponent)));
     }

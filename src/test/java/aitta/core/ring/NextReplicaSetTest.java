@@ -34,7 +34,7 @@ class NextReplicaSetTest {
   }
 
   @Test
-  void aLoneOwnerStaysUntilAnotherHasItsData() {
+  void soleOwnerStaysUntilAnotherOwnerHasItsData() {
     assertThat(next(nodes("a"), nodes("b"))).isEqualTo(nodes("a", "b"));
     assertThat(next(nodes("a", "b"), nodes("b"))).isEqualTo(nodes("b"));
   }

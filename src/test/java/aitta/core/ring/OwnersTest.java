@@ -17,7 +17,7 @@ class OwnersTest {
   private final List<ReplicaSet> news = new ArrayList<>();
 
   @Test
-  void aDecidedReplicaSetCountsBeforeTheRingHasIt() {
+  void decidedReplicaSetTakesEffectBeforeGossipDeliversIt() {
     owners.tell(news::add);
     ReplicaSet next = new ReplicaSet(3, 2, List.of(A, B));
     owners.learn(next);
@@ -28,7 +28,7 @@ class OwnersTest {
   }
 
   @Test
-  void aKnownReplicaSetIsIgnored() {
+  void duplicateOrOlderReplicaSetIsIgnored() {
     owners.tell(news::add);
     ReplicaSet third = new ReplicaSet(3, 3, List.of(B));
     owners.learn(third);
@@ -40,7 +40,7 @@ class OwnersTest {
   }
 
   @Test
-  void aNewerReplicaSetOfTheRingCounts() {
+  void newerReplicaSetInTheRingOverridesALearnedOne() {
     owners.learn(new ReplicaSet(3, 2, List.of(A)));
     ReplicaSet newest = new ReplicaSet(3, 5, List.of(B));
     ring = ring.withReplicaSets(newest);

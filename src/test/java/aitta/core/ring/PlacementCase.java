@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Placement of random members, determined by a seed, with the expected bounds. */
+/**
+ * A test case for placement: random members generated from a seed, their computed owners, and the
+ * expected bounds.
+ */
 record PlacementCase(
     long seed, List<RingMember> members, int ranges, int replicas, List<List<NodeId>> owners) {
   static PlacementCase of(long seed) {
@@ -30,7 +33,10 @@ record PlacementCase(
     return members.stream().mapToInt(m -> names.indexOf(m.zone())).toArray();
   }
 
-  /** Fair share of each member by weight, at most Q; computed the obvious way. */
+  /**
+   * Returns each member's fair share by weight, capped at Q. This naive computation serves as a
+   * reference for the production code.
+   */
   double[] fairShares() {
     double[] shares = new double[members.size()];
     double left = (double) ranges * wanted();
@@ -53,14 +59,20 @@ record PlacementCase(
     }
   }
 
-  /** Guaranteed bound: 1.06 × the fair share, or one range more. */
+  /**
+   * Returns the guaranteed maximum load of each member: 1.06 × its fair share or one range more
+   * than that share, whichever is larger.
+   */
   int[] bounds() {
     return Arrays.stream(fairShares())
         .mapToInt(f -> (int) Math.min(ranges, Math.max(1.06 * f, f + 1) + 1e-9))
         .toArray();
   }
 
-  /** Whether the bounds can be kept, by Hall's condition; {@link Flow} is the reference. */
+  /**
+   * Returns whether some placement satisfies the bounds, according to Hall's condition. This
+   * shortcut is tested against {@link Flow}.
+   */
   boolean boundsCanBeKept() {
     int[] bounds = bounds();
     int[] zones = zones();

@@ -19,12 +19,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PlacementMovementTest {
   private static final int SEEDS = 20;
 
-  /** Mean and worst result of joins and leaves, each relative to the minimum. */
+  /**
+   * The mean and the worst number of replicas moved by a join or leave, relative to the minimum.
+   */
   private record Moved(double mean, double worst) {}
 
   @ParameterizedTest(name = "{0} nodes, Q={1}, N={2}: mean {3}, worst {4}")
   @CsvSource({
-    // Q/S of 20 and a little more: the hardest case, for shares are smallest
+    // About 20 ranges per node is the hardest case, because shares are smallest.
     "  3,  128, 3, 1.05, 1.15",
     "  5,  128, 3, 1.10, 1.25",
     "  6,  128, 3, 1.10, 1.25",
@@ -32,11 +34,11 @@ class PlacementMovementTest {
     " 25,  512, 3, 1.20, 1.35",
     " 50, 1024, 3, 1.25, 1.50",
     " 50, 1024, 5, 1.15, 1.25",
-    // more ranges a node
+    // More ranges per node.
     "  6,  512, 3, 1.05, 1.15",
     " 16, 1024, 3, 1.10, 1.15",
     " 25, 4096, 3, 1.05, 1.10",
-    // few replicas: a share of 20 or 40 places may not even exceed its mean by 2 or 3
+    // With few replicas, a node holds only 20 or 40, so its bound leaves a slack of at most 2.
     "  6,  128, 2, 1.15, 1.30",
     "  6,  128, 1, 1.30, 1.60",
     " 25,  512, 2, 1.30, 1.50",
@@ -55,7 +57,7 @@ class PlacementMovementTest {
     " 25,  512, 3, 1.20, 1.40",
     " 16, 1024, 3, 1.10, 1.15",
   })
-  void mildlyUnevenWeightsMoveLittleMore(
+  void movementStaysNearTheMinimumWithMildlyUnevenWeights(
       int count, int ranges, int replicas, double mean, double worst) {
     Moved moved = measure(ranges, replicas, random -> Members.mild(count + 1, random));
     assertWithin(moved, mean, worst);
@@ -63,16 +65,16 @@ class PlacementMovementTest {
 
   @ParameterizedTest(name = "{0} nodes in {1} zones, Q={2}, N={3}: mean {4}, worst {5}")
   @CsvSource({
-    "  3,  3,  128, 3, 1.05, 1.10", // the newcomer shares a zone with one other
+    "  3,  3,  128, 3, 1.05, 1.10", // The joining node shares a zone with one other node.
     "  6,  3,  128, 3, 1.10, 1.25",
     " 12,  3,  256, 3, 1.15, 1.30",
     "  6,  2,  128, 3, 1.20, 1.35",
     " 12,  2,  256, 3, 1.20, 1.35",
-    " 12, 13,  256, 3, 1.15, 1.25", // a zone for each node
-    " 12,  4,  256, 3, 1.35, 1.55", // the newcomer makes its zone a third larger
+    " 12, 13,  256, 3, 1.15, 1.25", // Each node has its own zone.
+    " 12,  4,  256, 3, 1.35, 1.55", // The joining node enlarges its zone by a third.
     " 48,  4, 4096, 3, 1.20, 1.30",
   })
-  void balancedZonesMoveLittleMore(
+  void movementStaysNearTheMinimumWithBalancedZones(
       int count, int zones, int ranges, int replicas, double mean, double worst) {
     Moved moved = measure(ranges, replicas, random -> Members.equal(count + 1, zones, random));
     assertWithin(moved, mean, worst);
@@ -92,9 +94,9 @@ class PlacementMovementTest {
       List<RingMember> without = new ArrayList<>(with.subList(0, with.size() - 1));
       List<List<NodeId>> before = Placement.owners(without, ranges, replicas);
       List<List<NodeId>> after = Placement.owners(with, ranges, replicas);
-      long places = after.stream().filter(list -> list.contains(last.id())).count();
-      double join = gained(before, after) / (double) places;
-      double leave = gained(after, before) / (double) places;
+      long replicasOfLast = after.stream().filter(list -> list.contains(last.id())).count();
+      double join = gained(before, after) / (double) replicasOfLast;
+      double leave = gained(after, before) / (double) replicasOfLast;
       sum += join + leave;
       worst = Math.max(worst, Math.max(join, leave));
     }

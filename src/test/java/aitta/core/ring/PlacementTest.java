@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Invariants of the placement for any members. See also {@link PlacementMovementTest}. */
+/**
+ * Checks the invariants of placement for random sets of members. See also {@link
+ * PlacementMovementTest}.
+ */
 class PlacementTest {
   private static final List<PlacementCase> CASES =
       LongStream.range(0, 200).mapToObj(PlacementCase::of).toList();
@@ -64,12 +67,13 @@ class PlacementTest {
         assertThat(load).as("%s of %s", c.members().get(i), c).isLessThanOrEqualTo(bounds[i]);
       }
     }
-    assertThat(kept).as("cases that count").isBetween(100, 190);
+    assertThat(kept).as("cases whose bounds can be satisfied").isBetween(100, 190);
   }
 
   @Test
-  void ifZonesForbidTheBoundNodesOfOneZoneStillShareByWeight() {
-    // N = 3 and three zones: each zone holds everything, so the single node of zone c holds all.
+  void nodesWithinAZoneShareByWeightEvenIfZonesAreUnbalanced() {
+    // With N = 3 and three zones, each zone holds every range, so the only node of zone c owns them
+    // all.
     List<RingMember> members = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       members.add(new RingMember(new NodeId("a" + i), "a", 1));
@@ -81,8 +85,10 @@ class PlacementTest {
     Map<NodeId, Integer> loads = c.loads();
     assertThat(loads.get(new NodeId("c"))).isEqualTo(256);
     for (int i = 0; i < 6; i++) {
-      assertThat(loads.get(new NodeId("a" + i))).isBetween(35, 44); // fair in the zone: 42.7
-      assertThat(loads.get(new NodeId("b" + i))).isLessThanOrEqualTo(i < 3 ? 29 : 59); // 28.4, 56.9
+      // The fair share within zone a is 42.7.
+      assertThat(loads.get(new NodeId("a" + i))).isBetween(35, 44);
+      // The fair shares within zone b are 28.4 and 56.9.
+      assertThat(loads.get(new NodeId("b" + i))).isLessThanOrEqualTo(i < 3 ? 29 : 59);
     }
   }
 
@@ -112,7 +118,7 @@ class PlacementTest {
   }
 
   @Test
-  void noNodeIsPrimaryOfMuchMoreThanItsPart() {
+  void primariesAreSpreadEvenlyOverNodes() {
     for (PlacementCase c : CASES) {
       Map<NodeId, Integer> leads = new HashMap<>();
       c.owners().forEach(list -> leads.merge(list.get(0), 1, Integer::sum));
@@ -128,7 +134,7 @@ class PlacementTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
-  void upToNNodesAllOwnEverything(int count) {
+  void everyNodeOwnsEveryRangeIfThereAreAtMostNNodes(int count) {
     List<RingMember> members = Members.wild(count, Members.random(count));
     List<NodeId> ids = members.stream().map(RingMember::id).toList();
     assertThat(Placement.owners(members, 128, 3))
@@ -136,11 +142,11 @@ class PlacementTest {
   }
 
   @Test
-  void noMembersOwnNothing() {
+  void rangesHaveNoOwnersIfThereAreNoMembers() {
     assertThat(Placement.owners(List.of(), 16, 3)).hasSize(16).containsOnly(List.of());
   }
 
-  /** A release with another placement would move data when it is installed. */
+  /** If a release changed the placement, upgrading to it would move data. */
   @Test
   void placementIsTheSameInEveryRelease() throws IOException {
     List<RingMember> members = new ArrayList<>();

@@ -17,7 +17,10 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 class RingFormatTest {
-  /** Ring of the sample file: uneven, and in the middle of changes. */
+  /**
+   * Returns the ring that the sample file encodes. It has uneven weights and unfinished membership
+   * changes.
+   */
   private static Ring sample() {
     NodeId one = new NodeId("node-1");
     NodeId two = new NodeId("node-2");
@@ -46,7 +49,7 @@ class RingFormatTest {
   }
 
   @Test
-  void ringsAreReadBack() {
+  void ringsRoundTrip() {
     for (long seed = 0; seed < 30; seed++) {
       RandomGenerator random = Members.random(seed);
       List<RingMember> members = Members.wild(1 + random.nextInt(64), random);
@@ -62,7 +65,7 @@ class RingFormatTest {
   }
 
   @Test
-  void isCompact() {
+  void encodingTakesAboutSevenBytesPerRange() {
     Ring ring = Ring.create("r", Members.equal(5, 1, Members.random(1)), 128, 3);
     assertThat(RingFormat.encode(ring)).hasSizeLessThan(128 * 7 + 5 * 50 + 20);
   }
@@ -112,14 +115,14 @@ class RingFormatTest {
   }
 
   @Test
-  void messagesNameTheError() {
+  void errorMessagesSayWhatIsMalformed() {
     byte[] body =
         Arrays.copyOf(RingFormat.encode(sample()), RingFormat.encode(sample()).length - 4);
     assertRefused(new byte[] {1, 2, 3}, "more than 3 bytes");
     assertThat(RingFormat.decode(signed(Arrays.copyOf(body, body.length + 2))))
-        .as("added by a later version")
+        .as("bytes appended by a later version are ignored")
         .isEqualTo(sample());
-    assertRefused(signed(Arrays.copyOf(body, body.length - 1)), "cut short");
+    assertRefused(signed(Arrays.copyOf(body, body.length - 1)), "truncated input");
     byte[] newer = body.clone();
     newer[0] = 2;
     assertRefused(signed(newer), "format 2 of a ring; this version reads format 1");

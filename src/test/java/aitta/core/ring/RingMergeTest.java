@@ -9,7 +9,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that have received the same changes have the same ring, in whatever order they arrived. */
+/**
+ * Checks that nodes that have received the same changes have the same ring, regardless of the order
+ * of arrival.
+ */
 class RingMergeTest {
   private static final Ring INITIAL =
       Ring.create("r1", IntStream.range(0, 4).mapToObj(i -> node(i, 1)).toList(), 16, 3);
@@ -18,7 +21,7 @@ class RingMergeTest {
     return new RingMember(new NodeId("n" + i), "z", weight);
   }
 
-  /** Ring after some random changes. */
+  /** Returns the ring after up to five random changes. */
   private static Ring changed(Ring ring, RandomGenerator random) {
     Ring now = ring;
     for (int i = random.nextInt(6); i > 0; i--) {
@@ -87,7 +90,7 @@ class RingMergeTest {
   }
 
   @Test
-  void aRemovalWinsOverAChangeMadeAtTheSameTime() {
+  void removalWinsOverAConcurrentChange() {
     Ring removed = INITIAL.withoutMember(new NodeId("n1"));
     Ring heavier = INITIAL.withMember(node(1, 5));
     assertThat(removed.merge(heavier).members()).doesNotContainKey(new NodeId("n1"));

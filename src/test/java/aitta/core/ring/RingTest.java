@@ -38,7 +38,7 @@ class RingTest {
   }
 
   @Test
-  void aSingleNodeOwnsEverythingAlone() {
+  void singleNodeIsTheOnlyOwnerOfEveryRange() {
     Ring ring = ring(1);
     assertThat(ring.replicaSets())
         .allMatch(replicaSet -> replicaSet.n() == 1 && replicaSet.primary().equals(N1));
@@ -48,9 +48,10 @@ class RingTest {
   @Test
   void keysAreOwnedByTheOwnersOfTheirRange() {
     Ring ring = ring(5);
-    Key key = Key.of("b", "k"); // token 6e32…: 0x6e = 110, and with 128 ranges half of that
+    // The token starts with 0x6e = 110. Its upper 7 bits, 55, select one of 128 ranges.
+    Key key = Key.of("b", "k");
     assertThat(ring.rangeOf(key)).isEqualTo(55);
-    assertThatThrownBy(() -> ring.replicaSetOf(128)).hasMessageContaining("not one of 0 to 127");
+    assertThatThrownBy(() -> ring.replicaSetOf(128)).hasMessageContaining("from 0 to 127, not 128");
   }
 
   @Test
@@ -65,7 +66,7 @@ class RingTest {
   }
 
   @Test
-  void joinsAndLeavesMoveNoRangeByThemselves() {
+  void membershipChangesUpdateTheTargetButNotTheReplicaSets() {
     Ring before = ring(3);
     Ring joined = before.withMember(node(4));
     assertThat(joined.replicaSets()).isEqualTo(before.replicaSets());
@@ -99,7 +100,7 @@ class RingTest {
   }
 
   @Test
-  void aLeavingNodeGoesOnLeavingAfterOtherChanges() {
+  void leavingNodeRemainsLeavingWhenItsZoneOrWeightChanges() {
     Ring changed = ring(4).withLeaving(N4).withMember(new RingMember(N4, "elsewhere", 7));
     assertThat(changed.isLeaving(N4)).isTrue();
     assertThat(changed.entryOf(N4).orElseThrow().version()).isEqualTo(3);
@@ -112,9 +113,9 @@ class RingTest {
     assertThat(all.target()).isEqualTo(ring(2).target());
   }
 
-  /** Each of two leaves was allowed without knowledge of the other. */
+  /** Two leaves were granted concurrently, each without knowledge of the other. */
   @Test
-  void leavingNodesAreHeldBackUntilNAreLeft() {
+  void leavingNodeKeepsItsRangesWhileFewerThanNNodesWouldRemain() {
     Ring four = ring(4);
     Ring both = four.withLeaving(N1).merge(four.withLeaving(N4));
     assertThat(both.isHeldBack(N1)).isTrue();
@@ -127,7 +128,7 @@ class RingTest {
   }
 
   @Test
-  void aForcedLeaveIsNotHeldBack() {
+  void forcedLeaveProceedsEvenIfFewerThanNNodesRemain() {
     Ring forced = ring(3).withLeavingByForce(N1);
     assertThat(forced.isLeaving(N1)).isTrue();
     assertThat(forced.isHeldBack(N1)).isFalse();
@@ -141,7 +142,7 @@ class RingTest {
   }
 
   @Test
-  void aReplicaSetStaysForcedUntilTheNextIsDecided() {
+  void rangeStaysMarkedAsForcedUntilItsNextReplicaSetIsDecided() {
     Ring ring = ring(4);
     ReplicaSet third = new ReplicaSet(7, 3, List.of(N4));
     Ring forced = ring.withForced(List.of(third));
@@ -155,7 +156,7 @@ class RingTest {
   }
 
   @Test
-  void onlyANewerReplicaSetReplacesTheOneBefore() {
+  void onlyANewerEpochReplacesAReplicaSet() {
     Ring ring = ring(4);
     ReplicaSet second = new ReplicaSet(7, 2, List.of(N4, N1));
     Ring changed = ring.withReplicaSets(second);
@@ -175,7 +176,7 @@ class RingTest {
   }
 
   @Test
-  void refusesInvalidParts() {
+  void rejectsInvalidMembersAndReplicaSets() {
     ReplicaSets lists =
         new ReplicaSets(Ring.create("r", List.of(node(1)), 16, 1).replicaSets(), Set.of());
     assertThatThrownBy(() -> Ring.create("r", List.of(), 16, 1))
@@ -199,9 +200,9 @@ class RingTest {
     ReplicaSet beyond = new ReplicaSet(ring.ranges(), 2, List.of(N1));
     assertThatThrownBy(() -> ring.withReplicaSets(beyond))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("is not one of 0 to");
+        .hasMessageContaining("range index must be from 0 to");
     assertThatThrownBy(() -> ring.withReplicaSets(List.of(ring.replicaSetOf(0), beyond)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("is not one of 0 to");
+        .hasMessageContaining("range index must be from 0 to");
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class TokensTest {
   @Test
-  void everyNodeHasEachTokenNumberExactlyOnce() {
+  void tokenRanksOfANodeAreAPermutation() {
     RandomGenerator random = Members.random(1);
     for (int ranges = 16; ranges <= 65_536; ranges *= 2) {
       for (int i = 0; i < 5; i++) {
@@ -26,8 +26,8 @@ class TokensTest {
 
   @Test
   void nodesWithSimilarNamesHaveUnrelatedTokens() {
-    // Of the 64 lowest tokens of one node, another has about 64 × 64 / 1024 = 4 of its lowest
-    // there.
+    // For independent nodes, the 64 lowest-ranked of 1024 ranges overlap in about 64 × 64 / 1024 =
+    // 4.
     double common = 0;
     for (int node = 0; node < 200; node++) {
       Tokens one = new Tokens(new NodeId("node-" + node), 1024);

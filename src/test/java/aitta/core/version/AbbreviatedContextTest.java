@@ -20,19 +20,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Context tokens stay small, however many writers a key has had. */
+/** Checks that context tokens stay small, regardless of how many writers a key has had. */
 class AbbreviatedContextTest {
   private static final Key KEY = Key.of("bucket", "key");
   private static final List<NodeId> OWNERS =
       List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
   private static final int RESTARTS = 1000;
 
-  /** The limit that the HTTP API documents. */
+  /** The maximum token length that the HTTP API documents. */
   private static final int MAX_TOKEN_LENGTH = 760;
 
   private final ContextTokens tokens = new ContextTokens(List.of(new byte[16]));
 
-  /** Returns a key that each of some writers has overwritten once. */
+  /**
+   * Returns the state of a key that {@code writers} different writers have each overwritten once.
+   */
   private static Siblings overwrittenBy(int writers) {
     Siblings siblings = Siblings.EMPTY;
     for (int i = 1; i <= writers; i++) {
@@ -77,7 +79,7 @@ class AbbreviatedContextTest {
   }
 
   @Test
-  void theWriterOfTheOnlyVersionGetsTheContextOfAReader() {
+  void writeWithoutSiblingsReturnsTheSameContextAsARead() {
     Siblings before = overwrittenBy(50);
     Version written = version(100, 3, 70);
     Siblings after = before.write(before.context(), written);
@@ -108,12 +110,12 @@ class AbbreviatedContextTest {
   }
 
   /**
-   * The owners restart in turn. The restarted owner, which has missed the previous write, then
-   * coordinates a write with the token from that write or from a read.
+   * The owners restart one at a time. Each restarted owner has missed the previous write, and
+   * coordinates the next one with the token from that write or from a read.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aTokenStaysSmallAndReplacesEverythingAfterAThousandRestarts(boolean readsFirst)
+  void tokenStaysSmallAndSupersedesAllVersionsAfterAThousandRestarts(boolean readsFirst)
       throws InvalidContextException {
     SplittableRandom random = new SplittableRandom(1);
     List<Siblings> held = new ArrayList<>(Collections.nCopies(OWNERS.size(), Siblings.EMPTY));
@@ -133,7 +135,7 @@ class AbbreviatedContextTest {
       assertThat(last.versions()).as("after restart %d", restart).hasSize(1);
       written.add(version.dot());
 
-      int other = (self + 2) % OWNERS.size(); // the next coordinator misses this write
+      int other = (self + 2) % OWNERS.size(); // The next coordinator misses this write.
       held.set(self, last);
       held.set(other, held.get(other).join(last));
       token =

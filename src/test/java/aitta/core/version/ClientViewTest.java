@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Views of siblings under both conflict policies. */
+/** Checks how siblings are presented to clients under both conflict policies. */
 class ClientViewTest {
   private static final long NOW = 10_000;
 
   @Test
-  void anUnwrittenKeyShowsNothing() {
+  void unwrittenKeyReadsAsAbsent() {
     assertThat(ClientView.of(Siblings.EMPTY, false, NOW)).isEqualTo(ClientView.Nothing.INSTANCE);
     assertThat(ClientView.of(Siblings.EMPTY, true, NOW)).isEqualTo(ClientView.Nothing.INSTANCE);
     assertThat(ClientView.Nothing.INSTANCE.currentEtag()).isNull();
@@ -30,7 +30,7 @@ class ClientViewTest {
   }
 
   @Test
-  void onlyTombstonesOrExpiredVersionsAreNothing() {
+  void keyWithOnlyTombstonesOrExpiredVersionsReadsAsAbsent() {
     Siblings gone = siblings(deleted(1, 5), expiring(2, 6, NOW), deleted(3, 7));
     assertThat(ClientView.of(gone, false, NOW)).isEqualTo(ClientView.Nothing.INSTANCE);
     assertThat(ClientView.of(gone, true, NOW)).isEqualTo(ClientView.Nothing.INSTANCE);
@@ -44,7 +44,7 @@ class ClientViewTest {
     assertThat(before.versions()).isEqualTo(mixed.versions());
     assertThat(after.versions()).extracting(Version::dot).isEqualTo(dots(mixed));
     assertThat(after.versions()).extracting(Version::deleted).containsExactly(false, true, true);
-    assertThat(after.versions().get(2).value()).as("of what has expired").isEmpty();
+    assertThat(after.versions().get(2).value()).as("the value of the expired version").isEmpty();
     assertThat(after.etag()).as("a version has expired").isNotEqualTo(before.etag());
   }
 
@@ -53,7 +53,7 @@ class ClientViewTest {
   }
 
   @Test
-  void underLatestTheNewestWins_alsoOfVersionsWrittenUnderSiblings() {
+  void lastWriteWinsAlsoResolvesVersionsWrittenAsSiblings() {
     Siblings mixed = siblings(live(1, 5), live(2, 9), live(3, 7));
     assertThat(ClientView.of(mixed, true, NOW))
         .isEqualTo(new ClientView.One(mixed.versions().get(1)));
@@ -66,7 +66,7 @@ class ClientViewTest {
   }
 
   @Test
-  void underLatestADeletedOrExpiredNewestVersionHidesOlderOnes() {
+  void deletedOrExpiredNewestVersionHidesOlderOnesUnderLastWriteWins() {
     assertThat(ClientView.of(siblings(live(1, 5), deleted(2, 9)), true, NOW))
         .isEqualTo(ClientView.Nothing.INSTANCE);
     Siblings expiring = siblings(live(1, 5), expiring(2, 9, NOW));
@@ -76,22 +76,22 @@ class ClientViewTest {
   }
 
   @Test
-  void underLatestEqualTimesAreDecidedByTheDot() {
+  void lastWriteWinsBreaksTimestampTiesByDot() {
     Siblings even = siblings(live(2, 5), live(1, 5));
     assertThat(ClientView.of(even, true, NOW).currentEtag()).isEqualTo(live(2, 5).etag());
   }
 
   @Test
-  void aVersionExpiresAtItsVeryMillisecondAndNotBefore() {
+  void versionExpiresExactlyAtItsExpiryTime() {
     Version version = expiring(1, 5, NOW);
     assertThat(version.isLive(NOW - 1)).isTrue();
     assertThat(version.isLive(NOW)).isFalse();
     assertThat(version.isLive(Long.MAX_VALUE)).isFalse();
-    assertThat(live(1, 5).isLive(Long.MAX_VALUE)).as("0 is never").isTrue();
+    assertThat(live(1, 5).isLive(Long.MAX_VALUE)).as("an expiry time of 0 never expires").isTrue();
   }
 
   @Test
-  void theTagOfSiblingsChangesWheneverAVersionComesOrGoes() {
+  void etagChangesWheneverASiblingIsAddedOrRemoved() {
     List<Version> versions = List.of(live(1, 5), live(2, 5), deleted(3, 5), live(11, 5));
     Set<String> tags = new HashSet<>();
     int views = 0;

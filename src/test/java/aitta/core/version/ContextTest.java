@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares {@link Context} with a plain set of dots, for four writers. */
 class ContextTest {
-  private static final long[] WRITERS = {1, 2, Long.MAX_VALUE, -5}; // -5 is large
+  // As an unsigned id, -5 is the largest.
+  private static final long[] WRITERS = {1, 2, Long.MAX_VALUE, -5};
   private static final int COUNTERS = 6;
   private static final List<Dot> WORLD = world();
   private final SplittableRandom random = new SplittableRandom(1);
@@ -74,7 +75,7 @@ class ContextTest {
   }
 
   @Test
-  void aVectorEntryIsMoreThanItsSingleDots_sinceCountersHaveGaps() {
+  void vectorEntryCoversASingleDotButNotViceVersa() {
     Dot dot = new Dot(2, 1);
     Context single = Context.ofDot(dot);
     Context entry = Context.upTo(2, 1);
@@ -85,7 +86,7 @@ class ContextTest {
   }
 
   @Test
-  void upToZeroIsNoDotAndNoEntry() {
+  void contextUpToCounterZeroIsEmpty() {
     assertThat(Context.upTo(7, 0)).isEqualTo(Context.EMPTY);
     assertThat(Context.upTo(7, 0).size()).isZero();
     assertThatThrownBy(() -> Context.upTo(7, -1)).isInstanceOf(IllegalArgumentException.class);
@@ -93,14 +94,14 @@ class ContextTest {
   }
 
   @Test
-  void writersAreTakenAsUnsigned() {
+  void writerIdsAreComparedAsUnsigned() {
     assertThat(new Dot(-5, 1)).isGreaterThan(new Dot(Long.MAX_VALUE, 9));
     assertThat(new Dot(-5, 2)).isGreaterThan(new Dot(-5, 1));
     assertThat(new Dot(-5, 16).etag()).isEqualTo("fffffffffffffffb-10");
   }
 
   @Test
-  void fewSinglesKeepsTheHighestOfEachWriterAndTheWholeVector() {
+  void pruningKeepsTheVectorAndTheHighestSingleDotsOfEachWriter() {
     for (int i = 0; i < 3_000; i++) {
       Context context = anyContext();
       int most = random.nextInt(4);
@@ -116,7 +117,7 @@ class ContextTest {
   }
 
   @Test
-  void contextsAreReadBackAndWithinTheSizeBound() {
+  void contextsRoundTripWithinTheSizeBound() {
     for (int i = 0; i < 10_000; i++) {
       Context context = anyContext();
       Output out = new Output(0);
@@ -131,7 +132,7 @@ class ContextTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "entry 2 0", // no dot at all
+        "entry 2 0", // A vector entry with counter 0.
         "entry 2 -1",
         "entry 3 1 entry 2 1",
         "entry 2 1 entry 2 1",

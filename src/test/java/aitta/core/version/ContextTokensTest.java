@@ -45,8 +45,9 @@ class ContextTokensTest {
   }
 
   @Test
-  void everyChangedCharacterIsRefused() {
-    for (Siblings siblings : VersionSamples.sets().values()) { // tokens of every length modulo 4
+  void tokenWithAnyChangedCharacterIsRejected() {
+    // The samples cover every token length modulo 4.
+    for (Siblings siblings : VersionSamples.sets().values()) {
       String token = tokens.encode(KEY, siblings.seen());
       for (int at = 0; at < token.length(); at++) {
         for (char c : (ALPHABET + "=+/ .\n\0é水").toCharArray()) {
@@ -59,7 +60,7 @@ class ContextTokensTest {
   }
 
   @Test
-  void everyCutAndEveryAdditionIsRefused() {
+  void truncatedOrExtendedTokenIsRejected() {
     for (Siblings siblings : VersionSamples.sets().values()) {
       String token = tokens.encode(KEY, siblings.seen());
       for (int cut = 0; cut < token.length(); cut++) {
@@ -74,18 +75,19 @@ class ContextTokensTest {
   }
 
   @Test
-  void aTokenBelongsToOneKey() {
+  void tokenIsRejectedForAnyOtherKey() {
     String token = tokens.encode(KEY, ClientContext.NOTHING);
     refuses(Key.of("bucket", "other"), token);
     refuses(Key.of("other", "key"), token);
     refuses(Key.of("buckets", "key"), token);
     refuses(Key.of("bucket", "key\0"), token);
     refuses(Key.of("b", "ucketkey"), token);
-    refuses(new Key("bucket", new byte[] {'k', 'e', 'y', 1}), token); // begins like the content
+    // The key is extended by a byte that could pass for a format number.
+    refuses(new Key("bucket", new byte[] {'k', 'e', 'y', 1}), token);
   }
 
   @Test
-  void bytesCannotMoveBetweenKeyAndContent() {
+  void movingAByteFromTheTokenToTheKeyInvalidatesTheChecksum() {
     String token = tokens.encode(KEY, ClientContext.NOTHING);
     byte[] bytes = Base64.getUrlDecoder().decode(token);
     byte[] longer = Arrays.copyOf(KEY.name(), KEY.name().length + 1);
@@ -135,7 +137,7 @@ class ContextTokensTest {
   }
 
   @Test
-  void aTokenOfTheLargestSizeIsTakenAndALargerOneIsNot() throws InvalidContextException {
+  void acceptsTokensUpToTheLengthLimitAndRejectsLongerOnes() throws InvalidContextException {
     Context context = Context.EMPTY;
     String token = "";
     for (long writer = 1; token.length() <= ContextTokens.USUAL_MAX - 16; writer++) {
@@ -180,17 +182,17 @@ class ContextTokensTest {
   }
 
   @Test
-  void manyThreadsMayUseIt() {
+  void encodingAndDecodingAreThreadSafe() {
     ClientContext seen = VersionSamples.sets().get("siblings").seen();
     String token = tokens.encode(KEY, seen);
     assertThat(
             IntStream.range(0, 20_000)
                 .parallel()
-                .filter(i -> !tokens.encode(KEY, seen).equals(token) || !isTaken(token)))
+                .filter(i -> !tokens.encode(KEY, seen).equals(token) || !isAccepted(token)))
         .isEmpty();
   }
 
-  private boolean isTaken(String token) {
+  private boolean isAccepted(String token) {
     try {
       return tokens.decode(KEY, token) != null;
     } catch (InvalidContextException e) {

@@ -9,24 +9,25 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Random history of one key: replicas that coordinate writes, crash and return with a new writer
- * id; messages that are lost, late or repeated; clients with contexts of any age. After each step,
- * all {@link Siblings} are compared with their {@link Knowledge}.
+ * Runs a random history of one key. Replicas coordinate writes, crash, and restart with a new
+ * writer id. Messages are lost, delayed or duplicated, and clients use contexts of any age. After
+ * each step, the resulting {@link Siblings} are compared with the reference model, {@link
+ * Knowledge}.
  */
 final class History {
   private static final int REPLICAS = 4;
 
-  /** State of a replica, or content of a message. */
+  /** The real siblings and their reference model, as held by a replica or carried by a message. */
   record State(Siblings real, Knowledge model) {
     State join(State other) {
       return new State(real.join(other.real), model.join(other.model));
     }
   }
 
-  /** Context of a client, and the dots that it covered when it was created. */
+  /** A context that a client holds, and the dots that it covered when it was created. */
   record Carried(ClientContext seen, Set<Dot> dots) {}
 
-  /** Conflict policy under which versions are written. */
+  /** The conflict policy under which versions are written. */
   enum Policy {
     SIBLINGS,
     LATEST,
@@ -37,12 +38,12 @@ final class History {
     State state = new State(Siblings.EMPTY, Knowledge.NONE);
     State persisted = state;
     long writer;
-    long counter; // counts writes of all keys, so one key sees gaps
+    long counter; // Shared by all keys, so the counters of one key have gaps.
     long clockSkewMillis;
   }
 
   final VersionLedger ledger = new VersionLedger();
-  final List<State> states = new ArrayList<>(); // all states ever reached
+  final List<State> states = new ArrayList<>(); // Every state that a replica has reached.
   private final long seed;
   private final Policy policy;
   private final SplittableRandom random;
@@ -119,8 +120,8 @@ final class History {
   }
 
   /**
-   * Chooses the context of a write: none, one of any age, or, for a plain overwrite, that of some
-   * replicas.
+   * Chooses the context of a write: an empty one, one that a client obtained earlier, or the merged
+   * context of some replicas, as for an unconditional overwrite.
    */
   private Carried contextOfWrite() {
     int kind = random.nextInt(6);
@@ -133,7 +134,7 @@ final class History {
     }
     Carried carried = kind == 2 ? any(clients) : clients.get(clients.size() - 1);
     assertThat(ledger.coveredBy(carried.seen.context()))
-        .as("%s: a context never comes to cover what was written after it", where())
+        .as("%s: a context never covers later writes", where())
         .isEqualTo(carried.dots);
     return carried;
   }
@@ -143,9 +144,9 @@ final class History {
     Set<Dot> covered = ledger.coveredBy(seen.context());
     Set<Dot> shown = new HashSet<>(with.dots);
     shown.add(written);
-    assertThat(covered).as("%s: the write itself", where()).contains(written);
+    assertThat(covered).as("%s: the returned context covers the write", where()).contains(written);
     assertThat(ledger.past(shown))
-        .as("%s: nothing that the client has not seen", where())
+        .as("%s: the returned context covers only what the client has seen", where())
         .containsAll(covered);
     clients.add(new Carried(seen, covered));
   }
@@ -163,8 +164,12 @@ final class History {
   private Carried shown(State state) {
     ClientContext seen = state.real.seen();
     Set<Dot> covered = ledger.coveredBy(seen.context());
-    assertThat(covered).as("%s: all that is shown", where()).containsAll(state.model.alive(ledger));
-    assertThat(state.model.known()).as("%s: nothing else", where()).containsAll(covered);
+    assertThat(covered)
+        .as("%s: the context of a read covers all returned versions", where())
+        .containsAll(state.model.alive(ledger));
+    assertThat(state.model.known())
+        .as("%s: the context of a read covers only known dots", where())
+        .containsAll(covered);
     return new Carried(seen, covered);
   }
 
@@ -174,7 +179,7 @@ final class History {
     }
     int at = random.nextInt(messages.size());
     hold(to, to.state.join(messages.get(at)));
-    if (random.nextInt(3) > 0) { // otherwise it is delivered again
+    if (random.nextInt(3) > 0) { // A message that stays in the list can be delivered again.
       messages.remove(at);
     }
     if (messages.size() > 12) {
@@ -219,10 +224,10 @@ final class History {
         .as("%s: the context", where())
         .isEqualTo(state.model.known());
     assertThat(real.newest().dot())
-        .as("%s: the newest", where())
+        .as("%s: the newest last-write-wins version", where())
         .isEqualTo(state.model.newest(ledger));
     assertThat(ledger.past(alive))
-        .as("%s: all that is gone was superseded by something that is here", where())
+        .as("%s: every dropped version was superseded by a current one", where())
         .containsAll(state.model.known());
     for (Version version : real.versions()) {
       assertThat(real.context().counterOf(version.dot().writer()))

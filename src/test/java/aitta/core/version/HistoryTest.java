@@ -29,7 +29,7 @@ class HistoryTest {
 
   @ParameterizedTest
   @EnumSource(History.Policy.class)
-  void aVersionIsDroppedOnlyIfASuccessorOrANewerLatestVersionIsPresent(History.Policy policy) {
+  void versionIsDroppedOnlyIfSupersededOrBeatenByLastWriteWins(History.Policy policy) {
     for (long seed = 1; seed <= HISTORIES; seed++) {
       History history = new History(seed, policy).run(40);
       History.State settled = history.settled();
@@ -43,7 +43,7 @@ class HistoryTest {
 
   @ParameterizedTest
   @EnumSource(History.Policy.class)
-  void aVersionIsLackingOnlyIfItsDotWasNeverSeen(History.Policy policy) {
+  void digestReportsAMissingVersionOnlyIfItsDotWasNeverSeen(History.Policy policy) {
     for (long seed = 1; seed <= 20; seed++) {
       History history = new History(seed, policy).run(60);
       for (History.State x : history.states) {

@@ -28,7 +28,7 @@ class HybridTimeTest {
   }
 
   @Test
-  void moreEventsThanFitIntoAMillisecondBorrowFromTheNext() {
+  void logicalCounterOverflowsIntoTheNextMillisecond() {
     long last = HybridTime.ofMillis(NOW) + 0xffff;
     assertThat(HybridTime.millis(last)).isEqualTo(NOW);
     assertThat(HybridTime.next(last, NOW)).isEqualTo(HybridTime.ofMillis(NOW + 1));
@@ -60,8 +60,8 @@ class HybridTimeTest {
   }
 
   @Test
-  void theLastMillisecondIsRepresentable() {
-    long farthest = (1L << 47) - 1; // year 6429
+  void timesUpToTheYear6429AreRepresentable() {
+    long farthest = (1L << 47) - 1; // This is in the year 6429.
     assertThat(HybridTime.millis(HybridTime.ofMillis(farthest))).isEqualTo(farthest);
     assertThat(HybridTime.ofMillis(farthest)).isPositive();
   }

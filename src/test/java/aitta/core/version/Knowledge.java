@@ -4,11 +4,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Slow, obvious model of {@link Siblings}: sets of dots that only grow.
+ * A slow but simple reference model of {@link Siblings}, built from grow-only sets of dots.
  *
  * @param known every dot ever seen
- * @param removed dots that a write superseded
- * @param met {@code latest} versions that were present at any time
+ * @param removed the dots that a write has superseded
+ * @param met the last-write-wins versions that were present at any time
  */
 record Knowledge(Set<Dot> known, Set<Dot> removed, Set<Dot> met) {
   static final Knowledge NONE = new Knowledge(Set.of(), Set.of(), Set.of());
@@ -26,7 +26,10 @@ record Knowledge(Set<Dot> known, Set<Dot> removed, Set<Dot> met) {
         version.latest() ? union(met, written) : met);
   }
 
-  /** Versions that nothing has superseded, and no newer {@code latest} version has replaced. */
+  /**
+   * Returns the versions that no write has superseded and that have not lost to a newer
+   * last-write-wins version.
+   */
   Set<Dot> alive(VersionLedger ledger) {
     Set<Dot> alive = new HashSet<>(known);
     alive.removeAll(removed);
@@ -34,7 +37,7 @@ record Knowledge(Set<Dot> known, Set<Dot> removed, Set<Dot> met) {
     return alive;
   }
 
-  /** Newest of {@link #met}, or null. */
+  /** Returns the newest last-write-wins version ever seen, or null if there is none. */
   Dot newest(VersionLedger ledger) {
     return met.stream()
         .filter(dot -> met.stream().noneMatch(newer -> ledger.isBeaten(dot, newer)))

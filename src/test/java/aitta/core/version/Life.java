@@ -2,7 +2,10 @@ package aitta.core.version;
 
 import java.nio.charset.StandardCharsets;
 
-/** Coordinator of one key that assigns its versions one after the other: shorthand for tests. */
+/**
+ * A minimal coordinator for tests, which holds the siblings of one key and assigns consecutive dots
+ * to its writes.
+ */
 final class Life {
   final long writer;
   Siblings siblings = Siblings.EMPTY;
@@ -13,9 +16,9 @@ final class Life {
   }
 
   /**
-   * Writes {@code value}.
+   * Writes {@code value} with the given client context.
    *
-   * @return the context that the client gets
+   * @return the context that the response would return to the client
    */
   ClientContext put(String value, ClientContext with) {
     return store(value, with, false, 0);
@@ -42,7 +45,7 @@ final class Life {
     return siblings.seenByWriterOf(dot, with.context());
   }
 
-  /** Skips counters, like writes of other keys. */
+  /** Skips counters, as writes to other keys would. */
   Life skip(long by) {
     counter += by;
     return this;

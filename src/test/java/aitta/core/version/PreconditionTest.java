@@ -7,7 +7,10 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Truth table of {@link Precondition#holds} for no version, one version, and siblings. */
+/**
+ * Checks the truth table of {@link Precondition#holds} for an absent key, a single version, and
+ * siblings.
+ */
 class PreconditionTest {
   private static final Version A = version(0xa);
   private static final Version B = version(0xb);
@@ -30,7 +33,8 @@ class PreconditionTest {
     "If-None-Match: b-1 a-1 set, true,  false, false",
     "If-None-Match:,             true,  true,  true"
   })
-  void holds(String header, boolean ofNothing, boolean ofOne, boolean ofSeveral) {
+  void matchesTheTruthTableOfConditionalRequests(
+      String header, boolean ofNothing, boolean ofOne, boolean ofSeveral) {
     Precondition precondition = parse(header);
     assertThat(precondition.holds(ClientView.Nothing.INSTANCE)).isEqualTo(ofNothing);
     assertThat(precondition.holds(ONE)).isEqualTo(ofOne);

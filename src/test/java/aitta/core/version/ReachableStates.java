@@ -47,7 +47,7 @@ final class ReachableStates {
   private static final SiblingLimits LIMITS = new SiblingLimits(8, 1 << 20);
   private static final long MAX_CLOCK_AHEAD_MILLIS = 50;
 
-  /** A context token, and the way in which its client got it. */
+  /** A context token, and how the client obtained it. */
   private record Token(ClientContext seen, Case origin) {}
 
   /** A version of a forwarded write that waits for the approval of the forwarding node. */
@@ -58,7 +58,7 @@ final class ReachableStates {
     ReplicaWriter writer;
     Siblings held = Siblings.EMPTY;
     Siblings onDisk = Siblings.EMPTY;
-    Siblings sent; // since the restart
+    Siblings sent; // The siblings that this owner last replicated since its restart.
     boolean isCaughtUp;
     long hybridTime;
     long skewMillis;
@@ -141,7 +141,7 @@ final class ReachableStates {
     Request.Write write = request();
     ClientContext read = readContext(write);
     long above = Math.max(read.timestamp(), owner.hybridTime);
-    if (random.nextBoolean()) { // a write to another key leaves a gap in the counters
+    if (random.nextBoolean()) { // A write to another key leaves a gap in the counters.
       owner.writer.prepare(
           Siblings.EMPTY, Siblings.EMPTY, request(Supersedes.Nothing.INSTANCE), read, 0, now);
     }
@@ -157,7 +157,10 @@ final class ReachableStates {
     }
   }
 
-  /** Continues a forwarded write: an overwrite is sent as it is, other writes are rebuilt. */
+  /**
+   * Completes a forwarded write that was prepared earlier. An overwrite is replicated unchanged,
+   * and any other write is rebuilt on the current siblings.
+   */
   private void finishPrepared(Owner owner) {
     if (owner.prepared.isEmpty()) {
       return;
@@ -175,7 +178,8 @@ final class ReachableStates {
   }
 
   private void writeOnFallbackNode() {
-    if (hint.isEmpty() || random.nextBoolean()) { // the last hint was delivered
+    // Simulate that the previous hint has been delivered.
+    if (hint.isEmpty() || random.nextBoolean()) {
       hint = Siblings.EMPTY;
       hintWriter = Dot.drawWriter(random);
     }
@@ -217,7 +221,7 @@ final class ReachableStates {
     }
   }
 
-  /** Unlike a real collection, this one does not wait for the other owners. */
+  /** Collects a tombstone. Unlike the production code, this does not wait for the other owners. */
   private void collectTombstone(Owner owner) {
     if (!owner.held.isEmpty() && !owner.held.hasLive(now)) {
       cases.add(Case.TOMBSTONE_COLLECTED);
@@ -247,7 +251,10 @@ final class ReachableStates {
         KEY, content, supersedes, null, ConsistencyLevel.ONE, false, latest, Duration.ofSeconds(1));
   }
 
-  /** Completes an abbreviated context with the digests of up to two owners. */
+  /**
+   * Returns the context of a token. An abbreviated context is first completed with the digests of
+   * up to two owners.
+   */
   private ClientContext contextOf(Token token) {
     if (!token.seen().abbreviated()) {
       cases.add(token.origin());
@@ -263,7 +270,9 @@ final class ReachableStates {
     return round.context();
   }
 
-  /** Returns what a coordinator may have read from another owner before an overwrite. */
+  /**
+   * Returns the context that a coordinator may have read from another owner before an overwrite.
+   */
   private ClientContext readContext(Request.Write write) {
     Siblings other =
         write.replacesAll() && random.nextBoolean() ? any(owners).held : Siblings.EMPTY;

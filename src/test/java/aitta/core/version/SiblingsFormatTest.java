@@ -17,14 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Encoding of siblings and digests, intact and damaged. For round trips see also {@link
- * SiblingsLawsTest}.
+ * Checks the decoding of intact and corrupt siblings and digests. {@link SiblingsLawsTest} has
+ * further round-trip tests.
  */
 class SiblingsFormatTest {
   private static final List<Siblings> SAMPLES = List.copyOf(VersionSamples.sets().values());
 
   @Test
-  void siblingsAreReadBackAndWithinTheSizeBound() {
+  void siblingsRoundTripWithinTheSizeBound() {
     for (Siblings siblings : SAMPLES) {
       byte[] bytes = SiblingsFormat.encode(siblings);
       assertThat(SiblingsFormat.decode(bytes)).isEqualTo(siblings);
@@ -33,7 +33,7 @@ class SiblingsFormatTest {
   }
 
   @Test
-  void siblingsAreReadOneAfterTheOther() {
+  void concatenatedEncodingsAreReadInOrder() {
     Output out = new Output(0);
     SAMPLES.forEach(siblings -> SiblingsFormat.write(siblings, out));
     Input in = new Input(out.toBytes());
@@ -42,7 +42,7 @@ class SiblingsFormatTest {
   }
 
   @Test
-  void digestsAreReadBack() {
+  void digestsRoundTrip() {
     for (Siblings siblings : SAMPLES) {
       Input in = new Input(digestBytes(siblings));
       assertThat(Digest.readFrom(in)).isEqualTo(siblings.digest());
@@ -51,7 +51,7 @@ class SiblingsFormatTest {
   }
 
   @Test
-  void everyCutIsMalformed() {
+  void everyTruncationIsMalformed() {
     for (Siblings siblings : SAMPLES) {
       byte[] bytes = SiblingsFormat.encode(siblings);
       byte[] digest = digestBytes(siblings);
@@ -85,10 +85,11 @@ class SiblingsFormatTest {
       random.nextBytes(bytes);
       for (int j = random.nextInt(8); j > 0 && bytes.length > 0; j--) {
         bytes[random.nextInt(bytes.length)] =
-            (byte) random.nextInt(3); // otherwise decoding ends at once
+            // Small values keep the decoder from failing at the first length field.
+            (byte) random.nextInt(3);
       }
       if (bytes.length > 0) {
-        bytes[0] = 3; // the format number
+        bytes[0] = 3; // Start with the valid format number.
       }
       decodeDamaged(bytes, Siblings.EMPTY);
       readDamagedDigest(bytes);
@@ -110,7 +111,7 @@ class SiblingsFormatTest {
 
   @ParameterizedTest
   @ValueSource(bytes = {1, 2, 4})
-  void earlierAndLaterFormatsAreRefusedByNumber(byte format) {
+  void otherFormatVersionsAreRejectedAndNamedInTheError(byte format) {
     byte[] bytes = SiblingsFormat.encode(Siblings.EMPTY);
     bytes[0] = format;
     assertThatThrownBy(() -> SiblingsFormat.decode(bytes))
@@ -119,7 +120,7 @@ class SiblingsFormatTest {
   }
 
   @Test
-  void aVersionThatCouldNotBeReadBackIsRefused() {
+  void rejectsTombstoneWithValueAndNegativeExpiry() {
     Dot dot = new Dot(0x10000, 1);
     assertThatThrownBy(() -> new Version(dot, 1, false, true, 0, "a/b", "", new byte[1]))
         .isInstanceOf(IllegalArgumentException.class);
@@ -132,7 +133,7 @@ class SiblingsFormatTest {
     try {
       siblings = SiblingsFormat.decode(bytes);
     } catch (MalformedException e) {
-      return; // as it should
+      return; // Rejecting corrupt input is correct.
     }
     Siblings both = siblings.join(original);
     boolean valid =
@@ -152,7 +153,7 @@ class SiblingsFormatTest {
     try {
       digest = Digest.readFrom(new Input(bytes));
     } catch (MalformedException e) {
-      return; // as it should
+      return; // Rejecting corrupt input is correct.
     }
     assertThat(digest.includes(digest) && !digest.lacksVersionOf(digest)).as("%s", digest).isTrue();
   }

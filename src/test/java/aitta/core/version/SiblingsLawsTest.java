@@ -39,7 +39,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void theHistoriesContainEveryCase() {
+  void generatedHistoriesCoverEveryCase() {
     Set<ReachableStates.Case> missing = EnumSet.allOf(ReachableStates.Case.class);
     histories.forEach(history -> missing.removeAll(history.cases));
     assertThat(missing).as("-Daitta.seed=%d", SEED).isEmpty();
@@ -63,7 +63,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void anUnwrittenKeyIsTheIdentity() {
+  void emptyStateIsTheIdentityOfJoin() {
     forStates(
         x -> assertThat(x.join(Siblings.EMPTY)).isEqualTo(Siblings.EMPTY.join(x)).isEqualTo(x));
   }
@@ -75,7 +75,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void includesIsTheOrderOfTheJoin() {
+  void includesIsThePartialOrderInducedByJoin() {
     forTriples(
         (x, y, z) -> {
           assertThat(x.includes(y)).isEqualTo(x.join(y).equals(x));
@@ -104,9 +104,12 @@ class SiblingsLawsTest {
         });
   }
 
-  /** A client has read x, and the coordinator of its write asks an owner that has y. */
+  /**
+   * A client has read state x, and the coordinator of its write completes the abbreviated context
+   * from an owner in state y.
+   */
   @Test
-  void completingAContextSupersedesNoFurtherVersionThatWouldSurviveAJoin() {
+  void completingAnAbbreviatedContextCoversNoAdditionalLiveVersion() {
     NodeId owner = new NodeId("owner");
     forTriples(
         (x, y, z) -> {
@@ -143,7 +146,10 @@ class SiblingsLawsTest {
     }
   }
 
-  /** Half of the triples are close together in their history, where states conflict most often. */
+  /**
+   * Checks a law on random triples of states. Half of the triples are close together in their
+   * history, where states conflict most often.
+   */
   private static void forTriples(Law law) {
     SplittableRandom random = new SplittableRandom(SEED);
     for (ReachableStates history : histories) {

@@ -18,8 +18,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that format 3, as it is in data directories and clients' tokens, stays readable. The
- * sample file never changes: a new format gets its own.
+ * Checks that format 3, which exists in data directories and in clients' tokens, stays readable.
+ * Never change the sample file: a new format gets a new file.
  */
 class StoredFormatsTest {
   private static final HexFormat HEX = HexFormat.of();
@@ -45,7 +45,7 @@ class StoredFormatsTest {
     assertThat(file).hasSize(4 * VersionSamples.sets().size());
   }
 
-  /** To be removed once a newer format is written. */
+  /** Remove this test once the code writes a newer format. */
   @Test
   void theSamplesAreWrittenByteForByte() {
     assertThat(written()).isEqualTo(file);

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Record of all writes of a key, as no node could have it: each version, and the dots that its
- * writer had seen.
+ * A global record of all writes to a key, which no real node has. It holds each version and the
+ * dots that its writer had seen.
  */
 final class VersionLedger {
   private final Map<Dot, Version> versions = new HashMap<>();
@@ -28,7 +28,7 @@ final class VersionLedger {
     return versions.get(dot);
   }
 
-  /** Dots of this key that {@code context} covers, checked one by one. */
+  /** Returns the dots of this key that {@code context} covers. */
   Set<Dot> coveredBy(Context context) {
     Set<Dot> covered = new HashSet<>();
     for (Dot dot : versions.keySet()) {
@@ -39,7 +39,7 @@ final class VersionLedger {
     return covered;
   }
 
-  /** Whether both are {@code latest} versions and {@code one} is older. */
+  /** Returns whether both dots belong to last-write-wins versions and {@code one} is the older. */
   boolean isBeaten(Dot one, Dot other) {
     Version a = versions.get(one);
     Version b = versions.get(other);
@@ -47,8 +47,8 @@ final class VersionLedger {
   }
 
   /**
-   * Returns {@code shown} and everything they superseded, directly or indirectly. A {@code latest}
-   * version supersedes every older one.
+   * Returns the dots in {@code shown} and all dots that they supersede, directly or transitively. A
+   * last-write-wins version supersedes every older last-write-wins version.
    */
   Set<Dot> past(Set<Dot> shown) {
     Set<Dot> past = new HashSet<>();

@@ -5,7 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Siblings of every kind that the formats know; the sample files contain their bytes. */
+/**
+ * Sample siblings that cover every feature of the encoding. The sample files contain their bytes.
+ */
 final class VersionSamples {
   private static final long A = 0x0123456789abcdefL;
   private static final long B = 0xfedcba9876543210L;

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Context in the answer to a write: what the client has seen, and no more. */
+/**
+ * Checks that the context returned by a write covers what the client has seen, and nothing else.
+ */
 class WhatAWriteAnswersTest {
   private static final Key KEY = Key.of("b", "k");
   private final ContextTokens tokens = new ContextTokens(List.of(new byte[16]));
@@ -38,7 +40,7 @@ class WhatAWriteAnswersTest {
   }
 
   @Test
-  void aVersionOverwrittenBeforeItsAnswerDoesNotCoverWhatOverwroteIt() {
+  void contextDoesNotCoverAnOverwriteThatPrecededTheResponse() {
     a.put("mine", ClientContext.NOTHING);
     Dot mine = a.last();
     a.put("theirs", a.siblings.seen());
@@ -49,7 +51,7 @@ class WhatAWriteAnswersTest {
   }
 
   @Test
-  void theContextOfAVersionThatLostByTimeDoesNotCoverSiblingsItsClientNeverSaw() {
+  void contextOfAWriteThatLostByTimestampDoesNotCoverUnseenSiblings() {
     a.put("unseen", ClientContext.NOTHING);
     b.putLatest("newer", ClientContext.NOTHING, 20);
     a.receives(b.siblings);
@@ -73,7 +75,8 @@ class WhatAWriteAnswersTest {
   }
 
   @Test
-  void norThroughThreeCoordinatorsWithLateMessages() throws InvalidContextException {
+  void twoClientsCreateAtMostTwoSiblingsWithThreeCoordinatorsAndDelayedMessages()
+      throws InvalidContextException {
     List<Life> all = List.of(a, b, new Life(0xc0000));
     for (long seed = 1; seed <= 50; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

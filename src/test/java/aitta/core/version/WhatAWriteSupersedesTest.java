@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** Versions that a write supersedes, depending on its context. */
+/** Checks which versions a write supersedes, depending on its context. */
 class WhatAWriteSupersedesTest {
   private final Life a = new Life(0xa0000);
   private final Life b = new Life(0xb0000);
@@ -63,7 +63,7 @@ class WhatAWriteSupersedesTest {
   void aLaterSiblingOfAWriterDoesNotCoverItsEarlierOnes() {
     a.put("one", ClientContext.NOTHING);
     ClientContext second = a.skip(3).put("two", ClientContext.NOTHING);
-    b.put("three", second); // knows neither
+    b.put("three", second); // Coordinator b has seen neither version.
     assertThat(b.siblings.context().covers(new Dot(a.writer, 1))).isFalse();
     b.receives(a.siblings);
     assertThat(b.values()).isEqualTo("one three");
@@ -81,11 +81,13 @@ class WhatAWriteSupersedesTest {
     assertThat(b.values()).isEqualTo("one three");
     b.receives(a.siblings);
     assertThat(b.values()).isEqualTo("one three");
-    assertThat(b.siblings.context().size()).as("the vector has taken in the dot").isEqualTo(2);
+    assertThat(b.siblings.context().size())
+        .as("the vector has absorbed the single dot")
+        .isEqualTo(2);
   }
 
   @Test
-  void aReplicaThatKnowsAllVersionsOfAnotherMayStillHoldADroppedOne() {
+  void replicaThatLacksNoVersionMayStillHoldASupersededOne() {
     ClientContext one = a.put("one", ClientContext.NOTHING);
     b.receives(a.siblings);
     a.put("two", one);
@@ -99,7 +101,7 @@ class WhatAWriteSupersedesTest {
   }
 
   @Test
-  void theNewestLatestVersionWinsWhicheverIsHeardFirst() {
+  void lastWriteWinsRegardlessOfArrivalOrder() {
     a.putLatest("early", ClientContext.NOTHING, 10);
     b.putLatest("late", ClientContext.NOTHING, 20);
     Siblings early = a.siblings;
@@ -110,7 +112,7 @@ class WhatAWriteSupersedesTest {
   }
 
   @Test
-  void equalTimesAreDecidedByTheDots() {
+  void lastWriteWinsBreaksTimestampTiesByDot() {
     a.putLatest("a", ClientContext.NOTHING, 10);
     b.putLatest("b", ClientContext.NOTHING, 10);
     a.receives(b.siblings);
@@ -118,12 +120,12 @@ class WhatAWriteSupersedesTest {
   }
 
   @Test
-  void aVersionThatLostByTimeStaysGoneAfterTheWinnerIsSuperseded() {
+  void lastWriteWinsLoserDoesNotReappearAfterTheWinnerIsSuperseded() {
     a.putLatest("beaten", ClientContext.NOTHING, 10);
     Siblings beaten = a.siblings;
     Life c = new Life(0xc0000);
     ClientContext winner = b.putLatest("winner", ClientContext.NOTHING, 20);
-    c.put("after", winner); // by a coordinator that never saw the winner itself
+    c.put("after", winner); // Coordinator c has never received the winner.
     Siblings one = b.siblings.join(beaten).join(c.siblings);
     Siblings other = b.siblings.join(c.siblings).join(beaten);
     assertThat(one).isEqualTo(other);
@@ -131,21 +133,23 @@ class WhatAWriteSupersedesTest {
   }
 
   @Test
-  void timeDecidesOnlyAmongLatestVersions() {
-    a.put("kept", ClientContext.NOTHING); // at 1000 ms
+  void timestampsDecideOnlyAmongLastWriteWinsVersions() {
+    a.put("kept", ClientContext.NOTHING); // This version is written at 1000 ms.
     b.putLatest("latest", ClientContext.NOTHING, HybridTime.ofMillis(9000));
     a.receives(b.siblings);
     assertThat(a.values()).isEqualTo("kept latest");
     a.putLatest("late", ClientContext.NOTHING, 5);
-    assertThat(a.values()).as("late to arrive, older by time").isEqualTo("kept latest");
+    assertThat(a.values())
+        .as("the last write has an older timestamp and loses")
+        .isEqualTo("kept latest");
   }
 
   @Test
-  void aLatestVersionOlderThanWhatItSupersedesIsRefused() {
+  void lastWriteWinsVersionOlderThanTheOneItSupersedesIsRejected() {
     ClientContext seen = a.putLatest("one", ClientContext.NOTHING, 20);
     assertThatThrownBy(() -> a.putLatest("two", seen, 10))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("comes after the later");
+        .hasMessageContaining("must be newer than the superseded");
     assertThat(a.values()).isEqualTo("one");
     ClientContext unmarked = a.put("unmarked", seen);
     ClientContext alone = new ClientContext(Context.ofDot(a.last()), unmarked.timestamp());
@@ -154,9 +158,11 @@ class WhatAWriteSupersedesTest {
     assertThat(a.values()).isEqualTo("unmarked");
   }
 
-  /** With equal timestamps the dot decides: the loser must use a higher timestamp. */
+  /**
+   * On equal timestamps the dot decides, so the losing writer must retry with a higher timestamp.
+   */
   @Test
-  void aVersionThatLosesOnlyByItsDotNeedsAHigherTimestamp() {
+  void writerThatLosesATimestampTieMustUseAHigherTimestamp() {
     Siblings one = latestAt(7, new Dot(1, 1));
     Siblings other = latestAt(7, new Dot(2, 1));
     Siblings joined = one.join(other);
